@@ -5,7 +5,7 @@ import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import { type Finding, formatFinding, NOT_RUN } from "../cluster/check/finding.js";
 import type { CheckReport } from "../cluster/check/index.js";
-import { green, print, printJson, progress, red } from "./print.js";
+import { green, print, printJson, printProgress, red } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
 
 interface CheckFlags extends ListFlags {
@@ -86,9 +86,11 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
     minUptime: flags.minUptime,
   });
 
-  progress(`Waiting up to ${flags.timeout} for rollouts`);
-  const clearProgress = (): void => progress();
-  const report: CheckReport = await requireSuccess(api.ask("POST", `/mockube/check?${query}`)).finally(clearProgress);
+  printProgress(`Waiting up to ${flags.timeout} for rollouts`);
+  const clearProgress = (): void => printProgress();
+  const report: CheckReport = await requireSuccess(api.request("POST", `/mockube/check?${query}`)).finally(
+    clearProgress,
+  );
 
   const passed = !report.findings.some(
     ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),

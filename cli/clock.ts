@@ -45,7 +45,9 @@ Examples:
 
 async function callClockRoute(command: Command, flags: TargetFlags, method: string, route: string): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  const { now, clock, movedMs, pending } = (await requireSuccess(api.ask(method, `/mockube/${route}`))) as ClockStatus;
+  const { now, clock, movedMs, pending } = (await requireSuccess(
+    api.request(method, `/mockube/${route}`),
+  )) as ClockStatus;
   const detail =
     movedMs === undefined
       ? `the clock is ${clock}`

@@ -137,8 +137,8 @@ export async function createProgram(commandName?: string): Promise<Command> {
     .addHelpText("after", EXAMPLES);
   for (const command of await commandsFor(commandName)) program.addCommand(command);
   program.commandsGroup("Other commands:").helpCommand(true);
-  for (const command of withSubcommands(program)) command.configureHelp(HELP_LAYOUT);
+  for (const command of flattenCommands(program)) command.configureHelp(HELP_LAYOUT);
   return program;
 }
 
-export const withSubcommands = (command: Command): Command[] => [command, ...command.commands.flatMap(withSubcommands)];
+export const flattenCommands = (command: Command): Command[] => [command, ...command.commands.flatMap(flattenCommands)];

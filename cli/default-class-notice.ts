@@ -1,7 +1,12 @@
 /** Tells the user of `up` or `exec`, once, that a claim waits for a default StorageClass. */
 import { keyOf } from "../client/api.js";
 import type { Informers } from "../client/index.js";
-import { CLAIMS, CLASSES, type PersistentVolumeClaim, type StorageClass } from "../controllers/volume/api.js";
+import {
+  CLASSES,
+  PERSISTENT_VOLUME_CLAIMS,
+  type PersistentVolumeClaim,
+  type StorageClass,
+} from "../controllers/volume/api.js";
 import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/default-class.js";
 
 /** The delay before warning. It lets the claim bind, or a StorageClass later in the same manifest be created. */
@@ -23,7 +28,7 @@ export function watchForMissingDefaultClass(
   command: "up" | "exec",
   warn: (line: string) => void,
 ): () => void {
-  const claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const claims = informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
   /** The claims without a class that were created since the last check. */
   const candidates: PersistentVolumeClaim[] = [];
   let timer: NodeJS.Timeout | undefined;

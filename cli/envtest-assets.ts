@@ -54,7 +54,7 @@ async function createAssets(dir: string, { kubernetesVersion, latency }: Envtest
   requirePosixShell("mockube envtest-assets");
   const folder = path.resolve(dir);
   // This relative path works both from this file and from dist/bundle/.
-  const main = fileURLToPath(new URL("../cli/main.js", import.meta.url));
-  await writeAssets(folder, { main, kubernetesVersion, latencyMs: latency, warn });
+  const executable = fileURLToPath(new URL("../cli/main.js", import.meta.url));
+  await writeAssets(folder, { executable, kubernetesVersion, latencyMs: latency, warn });
   print(folder);
 }

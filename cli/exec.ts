@@ -4,7 +4,7 @@ import { Command } from "commander";
 import spawn from "cross-spawn";
 import { UserError } from "../client/user-error.js";
 import { openAuditLog } from "../cluster/audit/flags.js";
-import { environmentFor } from "../cluster/identity/environment.js";
+import { childProcessEnv } from "../cluster/identity/environment.js";
 import { createControllerFilter } from "../cluster/options/controller-names.js";
 import { toClusterOptions } from "../cluster/options/flags/cluster-options.js";
 import { type DefaultedFlags, FLAG_DEFAULTS } from "../cluster/options/flags/definitions.js";
@@ -12,8 +12,8 @@ import type { FlagValues } from "../cluster/options/flags/types.js";
 import { overrideFlags } from "../cluster/options/flags/values.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
-import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
-import { quote } from "../testing/process/shell-quote.js";
+import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../cluster/state/temporary/index.js";
+import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { withWatchdog } from "../testing/process/watchdog.js";
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "./cluster-flags.js";
 import { exportOnExit } from "./data/export-on-exit.js";
@@ -71,7 +71,7 @@ async function exec(
   const audit = await openAuditLog(flags, warn);
 
   const { startCluster } = await import("../cluster/index.js");
-  const folder = temporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
+  const folder = createTemporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
   const kubeconfig = path.join(folder, "kubeconfig");
   let isKept = false;
   try {
@@ -89,7 +89,7 @@ async function exec(
       const runsComponent = createControllerFilter(options.controllers ?? true);
       const bindsClaims = runsComponent("persistentvolume");
       const stopWatching = bindsClaims ? watchForMissingDefaultClass(cluster.informers, "exec", warn) : undefined;
-      process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(stopWatching);
+      process.exitCode = await runInTerminal(argv, childProcessEnv(cluster, kubeconfig)).finally(stopWatching);
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);
     } finally {
@@ -98,11 +98,11 @@ async function exec(
     }
   } finally {
     if (isKept) keepFolder(folder);
-    else await removeFolder(folder);
+    else await removeTemporaryFolder(folder);
   }
 
   if (!isKept) return;
-  const openCommand = `mockube up --state ${quote(folder)}${flags.clock === "real" ? "" : ` --clock ${flags.clock}`}`;
+  const openCommand = `mockube up --state ${quoteForHostShell(folder)}${flags.clock === "real" ? "" : ` --clock ${flags.clock}`}`;
   warn(`the command failed. Its cluster is in ${folder}; to open it: ${openCommand}`);
 }
 

@@ -56,7 +56,7 @@ export function faultCommand(): Command {
 async function addFault(options: string[], flags: TargetFlags, self: Command): Promise<void> {
   const query = new URLSearchParams(options.map((option) => splitNameAndValue(option)));
   const api = await connect(resolveKubeconfig(self, flags));
-  const { id } = (await requireSuccess(api.ask("POST", `/mockube/faults?${query}`))) as { id: string };
+  const { id } = (await requireSuccess(api.request("POST", `/mockube/faults?${query}`))) as { id: string };
   print(id);
 }
 
@@ -67,7 +67,7 @@ function splitNameAndValue(option: string): [string, string] {
 
 async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
-  const { faults } = (await requireSuccess(api.ask("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
+  const { faults } = (await requireSuccess(api.request("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
   if (flags.json) return printJson(JSON.stringify(faults));
   if (faults.length === 0) printStderr("there are no faults");
   for (const { id, hits, options } of faults) {
@@ -80,7 +80,7 @@ async function listFaults(flags: ListFlags, self: Command): Promise<void> {
 async function removeFaults(ids: string[], flags: TargetFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
   for (const id of ids) {
-    await requireSuccess(api.ask("DELETE", `/mockube/faults?id=${encodeURIComponent(id)}`));
+    await requireSuccess(api.request("DELETE", `/mockube/faults?id=${encodeURIComponent(id)}`));
     print(`${id} removed`);
   }
 }

@@ -2,12 +2,12 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { clusterNameOf, mockubeHome, namedClusterFolder } from "../client/named-clusters.js";
 import { clusterName, parseHostName, parseInteger } from "../cluster/options/flags/value-types.js";
-import { quote } from "../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../testing/process/shell-quote.js";
 
 export { parseNameList } from "../cluster/options/flags/value-types.js";
 
 /** The default state folder of a cluster. The Docker image sets MOCKUBE_STATE. */
-export const DEFAULT_STATE = process.env.MOCKUBE_STATE || mockubeHome();
+export const DEFAULT_STATE_FOLDER = process.env.MOCKUBE_STATE || mockubeHome();
 
 /** Wraps a parser, so that Commander reports its errors with the flag and its argument. */
 export const argumentParser =
@@ -30,7 +30,7 @@ export const parseHost = argumentParser(parseHostName);
 /** Adds `--state` and `--name`. Before the action runs, `--name` is converted to that cluster's `--state` folder. */
 export const addStateFlags = (command: Command): Command =>
   command
-    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE)
+    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE_FOLDER)
     .addOption(
       new Option("--name <name>", "name of the cluster, instead of --state")
         .argParser(argumentParser(clusterName.parse))
@@ -46,5 +46,5 @@ export const addStateFlags = (command: Command): Command =>
  */
 export function formatStateFlag(state: string): string {
   const name = clusterNameOf(state);
-  return name === undefined ? `--state ${quote(state)}` : `--name ${name}`;
+  return name === undefined ? `--state ${quoteForHostShell(state)}` : `--name ${name}`;
 }

@@ -41,7 +41,7 @@ export function imageCommand(): Command {
 }
 
 const fetchItems = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =>
-  ((await requireSuccess(api.ask("GET", path))) as { items: readonly T[] }).items;
+  ((await requireSuccess(api.request("GET", path))) as { items: readonly T[] }).items;
 
 const isSimulated = ({ status }: Node): boolean => (status?.nodeInfo?.osImage ?? "mockube") === "mockube";
 
@@ -69,7 +69,9 @@ const MAX_ATTEMPTS = 5;
 
 async function addImagesToNode(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    const { metadata, status } = (await requireSuccess(api.ask("GET", `${NODES}/${encodeURIComponent(name)}`))) as Node;
+    const { metadata, status } = (await requireSuccess(
+      api.request("GET", `${NODES}/${encodeURIComponent(name)}`),
+    )) as Node;
     const existingImages = status?.images ?? [];
     const added = images.filter((image) => !existingImages.some(({ names }) => names?.includes(canonicalImage(image))));
     if (added.length === 0) return;
@@ -79,7 +81,7 @@ async function addImagesToNode(api: ClusterApi, name: string, images: readonly s
       ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) })),
     ];
     const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { images: updatedImages } };
-    const response = api.ask(
+    const response = api.request(
       "PATCH",
       `${NODES}/${encodeURIComponent(name)}/status?fieldManager=mockube`,
       patch,

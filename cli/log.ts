@@ -2,7 +2,7 @@ import { escapeJsonControls } from "../api/kinds/text.js";
 import type { Logger } from "../cluster/index.js";
 
 /** Levels of --log-level, quietest first. */
-export const LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
+export const LOG_LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
 
 /** Creates a pino logger on stderr. For the "silent" level, returns undefined without loading pino. */
 export async function createLog(level: string): Promise<Logger | undefined> {

@@ -2,7 +2,7 @@ import { type Command, CommanderError } from "commander";
 import { UserError } from "../client/user-error.js";
 import { endFailedContainer } from "../cluster/options/flags/image-modules.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
-import { createProgram, refuseForeignCommand, withSubcommands } from "./commands.js";
+import { createProgram, flattenCommands, refuseForeignCommand } from "./commands.js";
 import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
@@ -10,7 +10,7 @@ import { printCrash, printError, printUsageError } from "./print-error.js";
 async function loadProgram(): Promise<Command> {
   refuseForeignCommand(process.argv[2]);
   const program = await createProgram(process.argv[2]);
-  for (const command of withSubcommands(program)) {
+  for (const command of flattenCommands(program)) {
     const { outputError } = command.configureOutput();
     command
       .exitOverride()
@@ -34,7 +34,7 @@ async function main(): Promise<void> {
   if (name === "kube-apiserver")
     return (await import("../testing/envtest/apiserver.js")).runApiServer(args, { print, printError: printStderr });
   if (name === "etcd") {
-    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(args, printStderr);
+    const etcd = await (await import("../testing/envtest/etcd.js")).startEtcdStandIn(args, printStderr);
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
 

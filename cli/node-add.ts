@@ -1,10 +1,10 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { BETA_ZONE, HOSTNAME, ZONE } from "../api/kinds/core/node/labels.js";
+import { BETA_ZONE_LABEL, HOSTNAME_LABEL, ZONE_LABEL } from "../api/kinds/core/node/labels.js";
 import type { Node } from "../client/api.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { NodePool } from "../cluster/index.js";
-import { buildNode, type NodeMachine, POOL, ZONES } from "../kubelet/node/pools.js";
+import { buildNode, NODE_POOL_LABEL, type NodeMachine, ZONES } from "../kubelet/node/pools.js";
 import { integerParser } from "./flags.js";
 import { print } from "./print.js";
 import { resolveKubeconfig, type TargetFlags } from "./target.js";
@@ -53,7 +53,7 @@ interface NodeTemplate {
 const isTransientTaint = (key: string): boolean =>
   key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
 /** Labels that differ between the nodes of a pool. */
-const PER_NODE_LABELS = [HOSTNAME, ZONE, BETA_ZONE];
+const PER_NODE_LABELS = [HOSTNAME_LABEL, ZONE_LABEL, BETA_ZONE_LABEL];
 
 /** Derives the template for new nodes from the pool's newest node. */
 function templateFromNewest(nodes: readonly Node[]): NodeTemplate {
@@ -63,7 +63,7 @@ function templateFromNewest(nodes: readonly Node[]): NodeTemplate {
   const labels = Object.fromEntries(
     Object.entries(metadata.labels ?? {}).filter(([key]) => !PER_NODE_LABELS.includes(key)),
   );
-  const zones = [...new Set(nodes.map((node) => node.metadata.labels?.[ZONE] ?? ZONES[0]))].sort();
+  const zones = [...new Set(nodes.map((node) => node.metadata.labels?.[ZONE_LABEL] ?? ZONES[0]))].sort();
   return {
     machine: { labels, taints: spec?.taints?.filter(({ key }) => !isTransientTaint(key)), capacity: status?.capacity },
     zones,
@@ -74,12 +74,12 @@ const createdAt = ({ metadata }: Node): string => metadata.creationTimestamp ?? 
 
 /** Returns the zone with the fewest of these nodes. */
 function emptiestZone(zones: readonly string[], nodes: readonly Node[]): string {
-  const count = (zone: string): number => nodes.filter(({ metadata }) => metadata.labels?.[ZONE] === zone).length;
+  const count = (zone: string): number => nodes.filter(({ metadata }) => metadata.labels?.[ZONE_LABEL] === zone).length;
   return zones.reduce((best, zone) => (count(zone) < count(best) ? zone : best));
 }
 
 function templateFromPool({ name, zones = ZONES, count: _, ...machine }: NodePool): NodeTemplate {
-  return { machine: { ...machine, labels: { [POOL]: name, ...machine.labels } }, zones };
+  return { machine: { ...machine, labels: { [NODE_POOL_LABEL]: name, ...machine.labels } }, zones };
 }
 
 async function readPoolTemplate(file: string, pool: string | undefined): Promise<NodeTemplate> {
@@ -103,7 +103,7 @@ function templateFromCluster(
 ): NodeTemplate {
   if (pool === undefined) return { machine: {}, zones: ZONES };
   if (poolNodes.length > 0) return templateFromNewest(poolNodes);
-  const pools = [...new Set(allNodes.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
+  const pools = [...new Set(allNodes.flatMap(({ metadata }) => metadata.labels?.[NODE_POOL_LABEL] ?? []))].join(", ");
   throw new UserError(
     `no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`,
   );
@@ -119,8 +119,8 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const fileTemplate = nodePools === undefined ? undefined : await readPoolTemplate(nodePools, pool);
 
   const api = await connect(resolveKubeconfig(command, flags));
-  const { items: existing } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
-  const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
+  const { items: existing } = (await requireSuccess(api.request("GET", NODES))) as { items: Node[] };
+  const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[NODE_POOL_LABEL] === pool);
   const { machine, zones } = fileTemplate ?? templateFromCluster(pool, poolNodes, existing);
   const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
 
@@ -131,7 +131,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
     while (usedNames.has(nodeName(nextIndex)) || (await hasPods(api, nodeName(nextIndex)))) nextIndex++;
     const node = buildNode(nodeName(nextIndex), emptiestZone(zones, poolNodes), nodeSpec);
     nextIndex++;
-    await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
+    await requireSuccess(api.request("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);
     print(`node/${node.metadata.name} added`);
   }
@@ -142,6 +142,8 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
  * would take them over.
  */
 async function hasPods(api: ClusterApi, node: string): Promise<boolean> {
-  const { items } = await requireSuccess(api.ask("GET", `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&limit=1`));
+  const { items } = await requireSuccess(
+    api.request("GET", `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&limit=1`),
+  );
   return items.length > 0;
 }

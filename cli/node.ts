@@ -3,7 +3,7 @@ import type { Node } from "../api/kinds/schema/api/core.v1.js";
 import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import { STOPPED } from "../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../kubelet/node/status.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
@@ -38,7 +38,7 @@ export function nodeCommand(): Command {
 
 const EXAMPLES = `
 A stopped node stays stopped when mockube restarts, because its Node object has
-the annotation ${STOPPED}.
+the annotation ${STOPPED_ANNOTATION}.
 
 Examples:
   $ mockube node add --count 2 --capacity cpu=4,memory=16Gi
@@ -61,14 +61,14 @@ async function setStopped(
   for (const name of names) nodes.push(await getNode(api, name));
 
   for (const { metadata } of nodes) {
-    const wasStopped = metadata.annotations?.[STOPPED] === "true";
+    const wasStopped = metadata.annotations?.[STOPPED_ANNOTATION] === "true";
     if (wasStopped === shouldStop) {
       print(`node/${metadata.name} ${shouldStop ? "is already stopped" : "is not stopped"}`);
       continue;
     }
     const url = `${objectPath(NODES, metadata.name)}?fieldManager=mockube`;
-    const patch = { metadata: { annotations: { [STOPPED]: shouldStop ? "true" : null } } };
-    await requireSuccess(api.ask("PATCH", url, patch, "application/merge-patch+json"));
+    const patch = { metadata: { annotations: { [STOPPED_ANNOTATION]: shouldStop ? "true" : null } } };
+    await requireSuccess(api.request("PATCH", url, patch, "application/merge-patch+json"));
     print(`node/${metadata.name} ${shouldStop ? "stopped" : "started"}`);
   }
 }
@@ -78,15 +78,15 @@ async function removeNodes(names: readonly string[], flags: TargetFlags, command
   // Look up all nodes before deleting any.
   for (const name of names) await getNode(api, name);
   for (const name of new Set(names)) {
-    await requireSuccess(api.ask("DELETE", objectPath(NODES, name)));
+    await requireSuccess(api.request("DELETE", objectPath(NODES, name)));
     print(`node/${name} removed`);
   }
 }
 
 async function getNode(api: ClusterApi, name: string): Promise<Node> {
-  const response = await api.ask("GET", objectPath(NODES, name));
+  const response = await api.request("GET", objectPath(NODES, name));
   if (response.code === 404) {
-    const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
+    const { items } = (await requireSuccess(api.request("GET", NODES))) as { items: Node[] };
     const names = items.map((node) => node.metadata.name ?? "");
     throw new UserError(`no node ${name}; ${describeExistingNodes(names)}`);
   }

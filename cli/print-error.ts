@@ -1,6 +1,6 @@
 /** Error messages of commands, on standard error. */
 import { fileURLToPath } from "node:url";
-import { LinesError } from "../api/kinds/text.js";
+import { MultilineError } from "../api/kinds/text.js";
 import { describeError } from "../client/user-error.js";
 import { linesOf, printStderr, warn } from "./print.js";
 
@@ -8,7 +8,7 @@ import { linesOf, printStderr, warn } from "./print.js";
 export const printError = (error: unknown): void => printStderr(...errorLines(error));
 
 export function errorLines(error: unknown): string[] {
-  const [first = "", ...laterLines] = error instanceof LinesError ? error.lines : [describeError(error)];
+  const [first = "", ...laterLines] = error instanceof MultilineError ? error.lines : [describeError(error)];
   return [`mockube: ${first}`, ...laterLines];
 }
 

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import pc from "picocolors";
-import { escapeJsonControls, oneLine } from "../api/kinds/text.js";
+import { escapeControlCharacters, escapeJsonControls } from "../api/kinds/text.js";
 
 /**
  * Marks the start of mockube's own escape codes until a line has been sanitized. The marker is random, so untrusted
@@ -26,7 +26,9 @@ export const cyan = style(36, 39);
 
 /** Sanitizes a line for the terminal. */
 export const sanitizeLine = (line: string): string =>
-  ESCAPE_PLACEHOLDER ? oneLine(line).replaceAll(ESCAPE_PLACEHOLDER, "\x1b[") : oneLine(line);
+  ESCAPE_PLACEHOLDER
+    ? escapeControlCharacters(line).replaceAll(ESCAPE_PLACEHOLDER, "\x1b[")
+    : escapeControlCharacters(line);
 
 const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
   void stream.write(lines.map((line) => `${sanitizeLine(line)}\n`).join(""));
@@ -38,7 +40,7 @@ export const printStderr = (...lines: readonly string[]): void => write(process.
 export const warn = (...lines: readonly string[]): void => printStderr(...lines.map((line) => `mockube: ${line}`));
 
 /** Overwrites the progress line if the output is a terminal. An empty text clears it. */
-export function progress(text = ""): void {
+export function printProgress(text = ""): void {
   if (!process.stderr.isTTY) return;
   const clearLine = "\r\x1b[K";
   process.stderr.write(clearLine + sanitizeLine(text).slice(0, process.stderr.columns - 1));

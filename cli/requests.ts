@@ -51,7 +51,7 @@ async function requests(flags: RequestFlags, command: Command): Promise<void> {
     objects: String(flags.objects === true),
     ...(flags.resource && { resource: flags.resource }),
   });
-  for await (const line of api.lines(`/mockube/requests?${query}`)) {
+  for await (const line of api.streamLines(`/mockube/requests?${query}`)) {
     const event: AuditEvent = JSON.parse(line);
     if (!matchesFilters(event, flags)) continue;
     if (flags.output === "json") printJson(line);

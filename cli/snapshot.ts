@@ -60,13 +60,13 @@ async function changeSnapshot(
   name: string,
 ): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  await requireSuccess(api.ask(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
+  await requireSuccess(api.request(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
   print(`${name} ${done}`);
 }
 
 async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
-  const { snapshots } = (await requireSuccess(api.ask("GET", "/mockube/snapshots"))) as {
+  const { snapshots } = (await requireSuccess(api.request("GET", "/mockube/snapshots"))) as {
     snapshots: readonly SnapshotRow[];
   };
   if (flags.json) return printJson(JSON.stringify(snapshots));

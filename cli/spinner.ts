@@ -7,7 +7,7 @@ export interface Spinner {
 }
 
 /** Shows progress on a terminal, and nothing if stderr is not a terminal or `isQuiet` is set. */
-export async function spinner(isQuiet = false): Promise<Spinner> {
+export async function createSpinner(isQuiet = false): Promise<Spinner> {
   if (isQuiet || !process.stderr.isTTY) return { step: () => {}, done: (text) => print(text), fail: () => {} };
   const { default: yoctoSpinner } = await import("yocto-spinner");
   const spin = yoctoSpinner({ text: "Starting" }).start();

@@ -7,7 +7,7 @@ import type { Command } from "commander";
 import { decodeText } from "../api/kinds/text.js";
 import { clusterNameOf, namedClusterFolder } from "../client/named-clusters.js";
 import { UserError } from "../client/user-error.js";
-import { addStateFlags, DEFAULT_STATE } from "./flags.js";
+import { addStateFlags, DEFAULT_STATE_FOLDER } from "./flags.js";
 
 /** Flags that select a running cluster. */
 export interface TargetFlags {
@@ -66,7 +66,7 @@ function candidateKubeconfigs(command: Command, kubeconfig: string | undefined):
  */
 export function resolveKubeconfig(
   command: Command,
-  { kubeconfig, state = DEFAULT_STATE }: TargetFlags,
+  { kubeconfig, state = DEFAULT_STATE_FOLDER }: TargetFlags,
 ): readonly string[] {
   const candidates = candidateKubeconfigs(command, kubeconfig);
   const usesStateFolder = candidates.length === 0;

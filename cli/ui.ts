@@ -16,7 +16,7 @@ export function uiCommand(): Command {
     .option("--no-open", "print the URL without opening a browser");
   return addTargetFlags(command).action(async (flags: TargetFlags & { readonly open: boolean }, self: Command) => {
     const api = await connect(resolveKubeconfig(self, flags));
-    const { url } = await requireSuccess(api.ask("GET", "/mockube/page"));
+    const { url } = await requireSuccess(api.request("GET", "/mockube/page"));
     print(url);
     if (flags.open) openInBrowser(url);
   });

@@ -7,7 +7,7 @@ import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { UserCredential } from "../cluster/identity/users.js";
-import { quote } from "../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { print, printFile, printStderr } from "./print.js";
 import { addTargetFlags, kubeconfigFiles, resolveKubeconfig, type TargetFlags } from "./target.js";
 
@@ -65,7 +65,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   if (flags.role !== undefined) await bindRole(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
   for (const group of flags.group ?? []) query.append("group", group);
-  const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as UserCredential;
+  const user = (await requireSuccess(api.request("POST", `/mockube/users?${query}`))) as UserCredential;
   const usageHint = flags.merge
     ? await mergeIntoKubeconfig(files, user, namespace)
     : await writeUserKubeconfig(output, api, user, namespace);
@@ -82,13 +82,13 @@ const bindingName = (text: string): string => text.replace(/[/%]/g, "-");
 
 /** Binds the role, unless the user has it already. */
 async function bindRole(api: ClusterApi, name: string, role: string, namespace: string): Promise<void> {
-  await requireSuccess(api.ask("GET", objectPath(`${RBAC}/clusterroles`, role)));
+  await requireSuccess(api.request("GET", objectPath(`${RBAC}/clusterroles`, role)));
   const binding = {
     metadata: { name: bindingName(`${name}-${role}`) },
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role },
     subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name }],
   };
-  const response = await api.ask("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
+  const response = await api.request("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
   const alreadyExists = response.code === 409;
   if (!alreadyExists) await requireSuccess(Promise.resolve(response));
 }
@@ -123,20 +123,20 @@ async function writeUserKubeconfig(
     return "the kubeconfig is above";
   }
   await writeFile(file, text, { mode: 0o600 });
-  return `kubectl --kubeconfig ${quote(path.normalize(file))}`;
+  return `kubectl --kubeconfig ${quoteForHostShell(path.normalize(file))}`;
 }
 
 /** Adds the user to the first file that has a current context, because kubectl uses that context. */
 async function mergeIntoKubeconfig(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
   const { addUser } = await import("../client/kubeconfig/index.js");
-  const context = quote(await addUser(files, user, namespace));
+  const context = quoteForHostShell(await addUser(files, user, namespace));
   // Suggest `--kubeconfig` unless kubectl already reads these files by default.
   const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
   const kubectlFiles =
     envFiles.length > 0 ? envFiles.map((file) => path.resolve(file)) : [path.join(homedir(), ".kube/config")];
   const kubeconfigFlag = files.every((candidate) => kubectlFiles.includes(candidate))
     ? ""
-    : ` --kubeconfig ${quote(files[0])}`;
+    : ` --kubeconfig ${quoteForHostShell(files[0])}`;
   return `kubectl${kubeconfigFlag} --context ${context}`;
 }
 
@@ -147,11 +147,13 @@ async function describePermissions(api: ClusterApi, { name, groups }: UserCreden
     groups: [...groups, "system:authenticated"],
     resourceAttributes: { verb: "*", group: "*", resource: "*" },
   };
-  const review = await requireSuccess(api.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }));
+  const review = await requireSuccess(
+    api.request("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }),
+  );
   if (review.status.allowed) return `${name} has full access`;
 
   const lists = await Promise.all(
-    ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
+    ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.request("GET", `${RBAC}/${list}`))),
   );
   const bindings: RoleBinding[] = lists.flatMap(({ items }) => items);
   const matchesUser = ({ kind, name: subject }: { kind: string; name: string }): boolean =>
@@ -163,5 +165,5 @@ async function describePermissions(api: ClusterApi, { name, groups }: UserCreden
 
   const subjectName = groups[0] ?? name;
   const kind = groups.length > 0 ? "group" : "user";
-  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quote(bindingName(subjectName))} --clusterrole=edit --${kind}=${quote(subjectName)}`;
+  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quoteForHostShell(bindingName(subjectName))} --clusterrole=edit --${kind}=${quoteForHostShell(subjectName)}`;
 }

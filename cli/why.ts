@@ -51,7 +51,7 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
-    explanations.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
+    explanations.push((await requireSuccess(api.request("GET", `/mockube/why?${query}`))) as Explanation);
   }
 
   if (flags.output === "text") {

@@ -42,7 +42,7 @@ export const ignoreErrors =
  * Combines errors like Go's aggregate error, with distinct messages in brackets. Returns a single error unchanged, and
  * undefined for an empty list.
  */
-export function aggregate(errors: readonly unknown[]): Error | undefined {
+export function aggregateErrors(errors: readonly unknown[]): Error | undefined {
   if (errors.length === 0) return undefined;
   if (errors.length === 1) return errors[0] instanceof Error ? errors[0] : new Error(errorMessage(errors[0]));
   const texts = [...new Set(errors.map(errorMessage))];

@@ -31,15 +31,15 @@ class InformerIndex {
 export interface InformerChange {
   readonly key: string;
   /** The previously cached object. Undefined if the object is new. */
-  readonly before: ApiObject | undefined;
+  readonly oldObject: ApiObject | undefined;
   /** The new object, or the last state of a deleted one. */
   readonly object: ApiObject;
   readonly isDeleted: boolean;
 }
 
-function notify(handler: InformerHandler<ApiObject>, { before, object, isDeleted }: InformerChange): void {
+function notify(handler: InformerHandler<ApiObject>, { oldObject, object, isDeleted }: InformerChange): void {
   if (isDeleted) handler.delete?.(object);
-  else if (before) handler.update?.(object, before);
+  else if (oldObject) handler.update?.(object, oldObject);
   else handler.add?.(object);
 }
 
@@ -81,8 +81,8 @@ export abstract class IndexedInformer implements Informer {
    * index.
    */
   protected dispatch(changes: readonly InformerChange[]): void {
-    for (const { key, before, object, isDeleted } of changes) {
-      for (const index of this.#indexes.values()) index.update(key, before, isDeleted ? undefined : object);
+    for (const { key, oldObject, object, isDeleted } of changes) {
+      for (const index of this.#indexes.values()) index.update(key, oldObject, isDeleted ? undefined : object);
     }
     for (const change of changes) {
       for (const handler of this.handlers) notify(handler, change);

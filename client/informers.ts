@@ -1,7 +1,7 @@
 import { type Kind, storageKey, storagePrefix, usesConversionWebhook } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import { KINDS } from "../api/kinds/registry.js";
-import { serves } from "../api/kinds/releases/index.js";
+import { servesResource } from "../api/kinds/releases/index.js";
 import { decodeEntry, isReadable, readWrittenObject } from "../server/pipeline/objects.js";
 import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
@@ -54,7 +54,7 @@ function findKindToWatch({ kinds }: Services, ref: ResourceRef): Kind {
 
   // A controller may watch a kind that this Kubernetes version does not serve yet. Its informer stays empty.
   const id = gvrKey(ref);
-  const kind = KINDS.find((candidate) => gvrKey(candidate) === id && !serves(kinds.release, candidate));
+  const kind = KINDS.find((candidate) => gvrKey(candidate) === id && !servesResource(kinds.release, candidate));
   if (!kind) throw new Error(`no informer for ${id}: not served`);
   return kind;
 }
@@ -93,7 +93,7 @@ class StoreInformer extends IndexedInformer {
     super();
     this.watcher = services.store.watch({
       prefix: storagePrefix(kind),
-      after: services.store.revision,
+      afterRevision: services.store.revision,
       onEvents: (events) => this.handleEvents(events),
     });
   }
@@ -150,7 +150,7 @@ class StoreInformer extends IndexedInformer {
     this.dispatch(
       events.map(({ key, type, previous, entry }) => ({
         key,
-        before: previous && decodeForInformer(previous, this.kind),
+        oldObject: previous && decodeForInformer(previous, this.kind),
         object: decodeForInformer(entry, this.kind),
         isDeleted: type === "delete",
       })),

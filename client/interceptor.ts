@@ -5,7 +5,7 @@ import type { Client, ResourceClient, ResourceRef, ScaleObject, WriteOptions } f
 export interface ClientScope {
   readonly ref: ResourceRef;
   readonly user: string;
-  readonly agent: string;
+  readonly userAgent: string;
 }
 
 /** A call, described as the equivalent HTTP request. */
@@ -16,7 +16,7 @@ export interface ClientCall {
   readonly subresource?: string;
   readonly body?: unknown;
   /** Returns the object that `modify` wrote, or undefined if nothing changed. Valid once `run` has resolved. */
-  written?(): unknown;
+  writtenObject?(): unknown;
 }
 
 /** Runs the call, with additional options if it is a write. */
@@ -29,11 +29,16 @@ export interface ClientInterceptor {
 }
 
 /** Wraps an in-process client so that every call goes through an interceptor. */
-export function interceptClient(inner: Client, interceptor: ClientInterceptor, user: string, agent: string): Client {
+export function interceptClient(
+  inner: Client,
+  interceptor: ClientInterceptor,
+  user: string,
+  userAgent: string,
+): Client {
   return {
     as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), interceptor, nextUser, nextAgent),
     resource: <T extends ApiObject>(ref: ResourceRef) =>
-      new InterceptedResourceClient<T>(inner.resource<T>(ref), interceptor, { ref, user, agent }),
+      new InterceptedResourceClient<T>(inner.resource<T>(ref), interceptor, { ref, user, userAgent }),
   };
 }
 
@@ -97,7 +102,7 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
       written = next === current ? undefined : next;
       return next;
     };
-    const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
+    const call = { verb: "update", namespace, name, subresource: options?.subresource, writtenObject: () => written };
     return this.interceptor.intercept(this.scope, call, (extraOptions) =>
       this.inner.modify(namespace, name, changeAndRecord, { ...options, ...extraOptions }),
     );

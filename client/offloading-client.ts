@@ -10,7 +10,7 @@ import type { ResourceClient, WriteOptions } from "./client.js";
 import { resourcePath } from "./paths.js";
 
 type WriteDocument = Readonly<Record<string, unknown>>;
-type OffloadedRequest = Pick<OffloadedWrite, "method" | "type" | "isWhole"> & {
+type OffloadedRequest = Pick<OffloadedWrite, "method" | "contentType" | "needsFullResponse"> & {
   readonly body: unknown;
   readonly name?: string;
   readonly subresource?: string;
@@ -51,7 +51,11 @@ export class OffloadingResourceClient implements ResourceClient {
   async create(namespace: string, object: ApiObject, options: WriteOptions = {}): Promise<ApiObject> {
     if (options.dryRun || !this.context.replicas.isLargeObject(object))
       return this.inner.create(namespace, object, options);
-    const created = await this.writeOnReplica(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
+    const created = await this.writeOnReplica(
+      namespace,
+      { method: "POST", contentType: JSON_TYPE, body: object },
+      options,
+    );
     return this.storedOrResponse(namespace, created);
   }
 
@@ -103,7 +107,7 @@ export class OffloadingResourceClient implements ResourceClient {
     if (!isLarge) return this.inner.patch(namespace, name, type, body, options);
 
     const { subresource, force } = options;
-    const request: OffloadedRequest = { method: "PATCH", name, subresource, type, body, force };
+    const request: OffloadedRequest = { method: "PATCH", name, subresource, contentType: type, body, force };
     const response = await this.writeOnReplica(namespace, request, options);
     return this.storedOrResponse(namespace, response);
   }
@@ -112,7 +116,7 @@ export class OffloadingResourceClient implements ResourceClient {
     if (!this.findLargeEntry(namespace, name, options)) return this.inner.delete(namespace, name, options);
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
-    await this.writeOnReplica(namespace, { method: "DELETE", name, type: JSON_TYPE, body }, options);
+    await this.writeOnReplica(namespace, { method: "DELETE", name, contentType: JSON_TYPE, body }, options);
   }
 
   async createSubresource(
@@ -120,10 +124,10 @@ export class OffloadingResourceClient implements ResourceClient {
   ): Promise<ApiObject> {
     if (!this.findLargeEntry(namespace, name, options))
       return this.inner.createSubresource(namespace, name, subresource, body, options);
-    // `isWhole` asks the replica for the full response, because it cannot be read from the store.
+    // `needsFullResponse` asks the replica for the full response, because it cannot be read from the store.
     return this.writeOnReplica(
       namespace,
-      { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true },
+      { method: "POST", name, subresource, contentType: JSON_TYPE, body, needsFullResponse: true },
       options,
     );
   }
@@ -163,7 +167,7 @@ export class OffloadingResourceClient implements ResourceClient {
     };
 
     const { subresource } = options;
-    const request: OffloadedRequest = { method: "PATCH", name, subresource, type: MERGE_PATCH_TYPE, body };
+    const request: OffloadedRequest = { method: "PATCH", name, subresource, contentType: MERGE_PATCH_TYPE, body };
     const response = await this.writeOnReplica(namespace, request, options);
     return this.storedOrResponse(namespace, response);
   }

@@ -10,7 +10,7 @@ import { list } from "../server/pipeline/list.js";
 import { decodeEntry } from "../server/pipeline/objects.js";
 import { patch } from "../server/pipeline/patch.js";
 import { modify, put } from "../server/pipeline/put.js";
-import { read } from "../server/pipeline/read.js";
+import { runRead } from "../server/pipeline/read.js";
 import { getScale, writeScale } from "../server/pipeline/scale.js";
 import { parseSelection } from "../server/pipeline/selection.js";
 import type { RequestContext, RequestTarget, Services, UserInfo } from "../server/pipeline/types.js";
@@ -40,7 +40,7 @@ export function createClient(
 }
 
 /** `starting` is set for the client that creates the server's bootstrap objects. */
-type StartPhase = Pick<RequestContext, "starting">;
+type StartPhase = Pick<RequestContext, "isBootstrap">;
 
 interface ClientContext {
   readonly services: Services;
@@ -55,7 +55,7 @@ function createResourceClient(
 ): ResourceClient {
   const resource = new PipelineResourceClient({ services, user, fieldManager, phase }, ref);
   const { replicas } = services;
-  if (!replicas || phase.starting) return resource;
+  if (!replicas || phase.isBootstrap) return resource;
   return new OffloadingResourceClient(resource, {
     services,
     replicas,
@@ -112,14 +112,14 @@ class PipelineResourceClient implements ResourceClient {
   async get(namespace: string, name: string): Promise<ApiObject> {
     const { services } = this.caller;
     const target = this.target(namespace, name);
-    const result = await read(services, target.kind, (state) => get(state, target), namespace);
+    const result = await runRead(services, target.kind, (state) => get(state, target), namespace);
     return result.object;
   }
 
   async list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
     const { kind } = this;
     const selection = parseSelection(kind, options.labelSelector ?? "", options.fieldSelector ?? "");
-    const page = await read(
+    const page = await runRead(
       this.caller.services,
       kind,
       (state) => list(state, kind, namespace, undefined, selection),
@@ -178,7 +178,7 @@ class PipelineResourceClient implements ResourceClient {
 
   async getScale(namespace: string, name: string): Promise<Scale> {
     const target = requireScale(this.target(namespace, name, "scale"));
-    const result = await read(this.caller.services, target.kind, (state) => getScale(state, target));
+    const result = await runRead(this.caller.services, target.kind, (state) => getScale(state, target));
     return result.object;
   }
 
@@ -186,7 +186,7 @@ class PipelineResourceClient implements ResourceClient {
     const target = requireScale(this.target(namespace, scale.metadata.name, "scale"));
     const result = await writeScale(this.caller.services, this.context(options), target, {
       isApply: false,
-      next: () => cloneJson(scale),
+      transform: () => cloneJson(scale),
     });
     return result.object;
   }
@@ -196,7 +196,7 @@ class PipelineResourceClient implements ResourceClient {
   ): Promise<ApiObject> {
     const { services } = this.caller;
     const target = this.target(namespace, name, subresource);
-    const resourceHandlers = services.resources.get(`${target.kind.group}/${target.kind.resource}`);
+    const resourceHandlers = services.resourceHooks.get(`${target.kind.group}/${target.kind.resource}`);
     const handleSubresource = resourceHandlers?.connect?.[subresource];
     if (!handleSubresource) throw noSuchSubresource(target.kind, subresource);
     const result = await handleSubresource(body, target, this.context(options), services);

@@ -1,7 +1,7 @@
-import { LinesError } from "../api/kinds/text.js";
+import { MultilineError } from "../api/kinds/text.js";
 
 /** An error that the user can fix, shown without a stack trace. `code` is the process's exit code. */
-export class UserError extends LinesError {
+export class UserError extends MultilineError {
   constructor(
     message: string | readonly string[],
     readonly code = 1,
@@ -12,7 +12,7 @@ export class UserError extends LinesError {
 
 /** Puts context, such as a file name, before the first line of an error. */
 export function prefixError(context: string, error: Error): UserError {
-  const [first, ...laterLines] = error instanceof LinesError ? error.lines : [error.message];
+  const [first, ...laterLines] = error instanceof MultilineError ? error.lines : [error.message];
   return new UserError([`${context}: ${first}`, ...laterLines]);
 }
 

@@ -11,7 +11,7 @@ import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
 import type { PublicInformers } from "./calls/public-client.js";
 import { type ClusterClient, createPublicClient } from "./calls/public-client.js";
-import { abortedByStop, assertRunning, guardCall, whileRunning } from "./calls/stopped.js";
+import { abortedByStop, assertRunning, guardCall, guardMethods } from "./calls/stopped.js";
 import type { Why } from "./calls/why.js";
 import { clusterStoppedError } from "./copies/fork/child-forks.js";
 import { restore } from "./copies/snapshots/restore.js";
@@ -264,16 +264,19 @@ function guardSync<Args extends unknown[], Result>(
 
 /** Returns undefined if the cluster's clock cannot be advanced. */
 function createTimeHandle(plane: ControlPlane): ManualTime | undefined {
-  const { time } = plane;
-  if (!time) return undefined;
-  return { now: guardSync(plane, time.now), ...abortedByStop(plane, { advance: time.advance, settle: time.settle }) };
+  const { manualTime } = plane;
+  if (!manualTime) return undefined;
+  return {
+    now: guardSync(plane, manualTime.now),
+    ...abortedByStop(plane, { advance: manualTime.advance, settle: manualTime.settle }),
+  };
 }
 
 /** Creates `cluster.requests`, which is a function with properties. */
 const createRequestsHandle = (plane: ControlPlane): RecordedRequests =>
-  Object.defineProperties(guardSync(plane, plane.requests) as RecordedRequests, {
-    clear: { value: guardSync(plane, plane.requests.clear) },
-    dropped: { get: () => plane.requests.dropped },
+  Object.defineProperties(guardSync(plane, plane.requestRecorder) as RecordedRequests, {
+    clear: { value: guardSync(plane, plane.requestRecorder.clear) },
+    dropped: { get: () => plane.requestRecorder.dropped },
   });
 
 /**
@@ -287,7 +290,7 @@ export function createClusterHandle(
   plane: ControlPlane,
   { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions,
 ): Cluster {
-  const { config, volumesDir, client, informers, clock, why, context } = plane;
+  const { config, volumesDir, client, informers, clock, why, controllerContext } = plane;
   const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
   const getKubeconfigFile = kubeconfigFileGetter(
@@ -307,7 +310,7 @@ export function createClusterHandle(
       return dnsPort ?? plane.dns?.port;
     },
     get dnsExtra() {
-      return plane.dns?.extra ?? {};
+      return plane.dns?.extraPorts ?? {};
     },
     get grpcPort() {
       return plane.dns?.grpcPort;
@@ -328,7 +331,7 @@ export function createClusterHandle(
     time: createTimeHandle(plane) as ManualTime,
     user(userOptions) {
       assertRunning(plane);
-      const credential = plane.user(validateUserOptions(userOptions));
+      const credential = plane.issueUserCredential(validateUserOptions(userOptions));
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
@@ -342,8 +345,8 @@ export function createClusterHandle(
       assertNoOptions("fork", args);
       return forkCluster(plane);
     },
-    ...abortedByStop(plane, { settle: () => context.activity.idle() }),
-    ...whileRunning(plane, {
+    ...abortedByStop(plane, { settle: () => controllerContext.activity.whenIdle() }),
+    ...guardMethods(plane, {
       why,
       snapshot: () => snapshotCluster(plane),
       restore: (snapshot: Snapshot) => restore(plane, snapshot),

@@ -10,7 +10,7 @@ import { Heartbeats } from "../client/component/heartbeats.js";
 import { createJournal } from "../client/component/journal.js";
 import { type Client, createClient, createInformers } from "../client/index.js";
 import { createLimiter } from "../client/limiter.js";
-import { createUsage } from "../kubelet/usage.js";
+import { createUsageProvider } from "../kubelet/usage.js";
 import { type ApiServer, createApiServer } from "../server/apiserver.js";
 import { AuditBroadcaster } from "../server/audit/index.js";
 import { type Authenticator, createAuthenticator } from "../server/auth/authenticator.js";
@@ -20,7 +20,7 @@ import { createObjectFinder, createTokens, type ServiceAccountTokens } from "../
 import { ADMIN, staticTokenAuthenticator } from "../server/auth/tokens.js";
 import { badRequest } from "../server/errors.js";
 import type { ControlRoutes } from "../server/http/control.js";
-import { auditedClient } from "./audit/audited-client.js";
+import { createAuditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createLibraryClient } from "./calls/library-client.js";
 import { createWhy } from "./calls/why.js";
@@ -34,8 +34,8 @@ import { createChildForks } from "./copies/fork/child-forks.js";
 import { faultInjectingClient } from "./faults/fault-injecting-client.js";
 import { createFaults } from "./faults/index.js";
 import { adminCertificateAuthenticator } from "./identity/admin.js";
-import { certificateTime, credentialClock } from "./identity/credential-clock.js";
-import { trackTokens } from "./identity/service-accounts.js";
+import { certificateClock, credentialClock } from "./identity/credential-clock.js";
+import { createLegacyTokenTracker } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
 import { explainClosedPorts } from "./network/closed-ports.js";
 import { isHeapLow } from "./options/heap-limits.js";
@@ -43,7 +43,7 @@ import { randomUuid, seededRandom } from "./random.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { ShutdownStack } from "./shutdown-stack.js";
 import { watchRelevantChanges } from "./time/changes.js";
-import { manualTime } from "./time/settle.js";
+import { createManualTime } from "./time/settle.js";
 import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane, ControlPlaneOptions } from "./types.js";
 
@@ -87,11 +87,11 @@ function createClusterAuthenticator(
   return createAuthenticator({
     audiences,
     anonymous: options.anonymousAuth,
-    requests: [
+    requestAuthenticators: [
       ...(adminCertificate ? [adminCertificateAuthenticator(adminCertificate, clientCas)] : []),
       clientCertificateAuthenticator(clientCas, now),
     ],
-    tokens: [
+    tokenAuthenticators: [
       staticTokenAuthenticator(new Map([...(options.tokens ?? []), [credentials.token, ADMIN]]), audiences),
       authenticate,
       bootstrapTokenAuthenticator(createObjectFinder(store), audiences, () => clock.now()),
@@ -101,10 +101,10 @@ function createClusterAuthenticator(
 }
 
 interface ApiServerParts extends Pick<ControlPlane, "random" | "tokens"> {
-  readonly usage: ReturnType<typeof createUsage>;
+  readonly usage: ReturnType<typeof createUsageProvider>;
   readonly heartbeats: Heartbeats;
   /** Returns the simulated pods. They are resolved lazily because they are created after the server. */
-  pods(): SimulatedPods["serving"] | undefined;
+  pods(): SimulatedPods["streamingRuntime"] | undefined;
 }
 
 function createClusterApiServer(
@@ -112,7 +112,7 @@ function createClusterApiServer(
   planeOptions: ControlPlaneOptions,
   parts: ApiServerParts,
 ): ApiServer {
-  const { options, log, ranges, runs } = config;
+  const { options, log, serviceRanges, isComponentEnabled } = config;
   const { store, clock, deferredStart, ensureStarted } = planeOptions;
   const { random, tokens, usage, heartbeats, pods } = parts;
   return createApiServer({
@@ -123,25 +123,28 @@ function createClusterApiServer(
     expireEventsAfter: deferredStart && ensureStarted?.(),
     random,
     uid: () => randomUuid(random),
-    authenticator: createClusterAuthenticator(config, planeOptions, tokens, certificateTime(clock).now),
+    authenticator: createClusterAuthenticator(config, planeOptions, tokens, certificateClock(clock).now),
     tokens,
     kubernetesVersion: config.release.version,
     featureGates: config.release.gateOverrides,
     authorization: options.authorization,
     admission: options.admission,
     podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
-    webhooks: {
-      programs: config.programs,
-      strict: options.webhooks === "strict",
-      isClosed: options.outside === false,
-      pods,
+    serviceRouting: {
+      externalServices: config.externalServices,
+      refusesSimulatedPods: options.webhooks === "strict",
+      blocksExternalAddresses: options.outside === false,
+      streamingRuntime: pods,
     },
-    replica: replicaScript(),
-    usage: runs("kubelet") ? usage : undefined,
-    roles: runs("kubelet") && config.environment !== "none" && !config.isKubeadm ? [metricsReaderRole] : undefined,
-    frontProxy: config.frontProxy,
-    ranges,
-    controllers: runs("clusterrole-aggregation-controller"),
+    replicaScript: replicaScript(),
+    usage: isComponentEnabled("kubelet") ? usage : undefined,
+    extraRoles:
+      isComponentEnabled("kubelet") && config.environment !== "none" && !config.isKubeadm
+        ? [metricsReaderRole]
+        : undefined,
+    frontProxyCertificate: config.frontProxyCertificate,
+    ranges: serviceRanges,
+    controllers: isComponentEnabled("clusterrole-aggregation-controller"),
     onError: (error, message) => log.error({ error: String(error) }, message),
   });
 }
@@ -153,7 +156,12 @@ function createClusterTokens(
   getClient: () => Client,
 ): ServiceAccountTokens {
   const credentialTime = credentialClock(clock);
-  const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(getClient), ...config.tokens });
+  const issuer = createTokens({
+    store,
+    now: credentialTime.now,
+    trackLegacyToken: createLegacyTokenTracker(getClient),
+    ...config.tokenSettings,
+  });
   return {
     ...issuer,
     grant: (account, bound, terms) =>
@@ -164,12 +172,12 @@ function createClusterTokens(
 /** Creates the controls for moving the cluster's clock, if that clock is manual. */
 function createTimeControls(
   { clock, store, onClockMoved }: ControlPlaneOptions,
-  activity: ControlPlane["context"]["activity"],
-): ControlPlane["time"] {
+  activity: ControlPlane["controllerContext"]["activity"],
+): ControlPlane["manualTime"] {
   if (!isManual(clock)) return undefined;
-  return manualTime(clock, activity, {
+  return createManualTime(clock, activity, {
     onMoved: onClockMoved,
-    follow: (onChange) => watchRelevantChanges(store, onChange),
+    subscribeToChanges: (onChange) => watchRelevantChanges(store, onChange),
   });
 }
 
@@ -188,7 +196,7 @@ function createLoopbackClient({ services }: ApiServer, { store, seed, audit }: C
     () => client,
   );
   const rawClient = createClient(services, LOOPBACK_USER, LOOPBACK_USER_AGENT);
-  const client: Client = auditedClient(
+  const client: Client = createAuditedClient(
     faultInjectingClient(rawClient, faults.requests, LOOPBACK_USER, LOOPBACK_USER_AGENT),
     auditBroadcaster,
     LOOPBACK_USER,
@@ -200,8 +208,8 @@ function createLoopbackClient({ services }: ApiServer, { store, seed, audit }: C
 /** The parts of the control plane that the simulated pods use. */
 interface SimulatedPodsParts
   extends Pick<ControlPlane, "server" | "tokens" | "informers">,
-    Pick<ControlPlane["context"], "activity" | "journal"> {
-  readonly usage: ReturnType<typeof createUsage>;
+    Pick<ControlPlane["controllerContext"], "activity" | "journal"> {
+  readonly usage: ReturnType<typeof createUsageProvider>;
   readonly startupGates: ReturnType<typeof createStartupGates>;
   readonly skipHistory: SkipHistory;
   /** Returns the whole control plane, which is complete only after the pods are created. */
@@ -213,7 +221,7 @@ function createClusterPods(
   { store, clock, folder, seed }: ControlPlaneOptions,
   parts: SimulatedPodsParts,
 ): SimulatedPods {
-  const { options, ranges } = config;
+  const { options, serviceRanges } = config;
   const { server, tokens, informers, activity, journal, usage, skipHistory, getPlane } = parts;
   const { waitForComponents, waitForQuiet } = parts.startupGates;
   return createSimulatedPods({
@@ -224,17 +232,17 @@ function createClusterPods(
     waitForQuiet,
     folder,
     isFolderLost: () => store.findLoss?.() !== undefined,
-    clusterIPs: ranges.clusterIPs,
+    serviceCidr: serviceRanges.clusterIPs,
     dns: () => getPlane().dns,
     dnsStarted: () => getPlane().dnsStarted,
-    api: () => getPlane().apiListener,
+    apiListener: () => getPlane().apiListener,
     access: {
       authenticator: server.authenticator,
       authorizer: server.services.authorizer,
-      secure: (connection, kubelet) => config.tlsTerminator().acceptInProcess(connection, kubelet),
+      terminateTls: (connection, kubelet) => config.tlsTerminator().acceptInProcess(connection, kubelet),
     },
     informers: () => informers,
-    token: tokens.forPod,
+    issueToken: tokens.issueForPod,
     usage,
     random: seededRandom(seed ^ PROXY_SEED),
     pace: options.pace ?? "instant",
@@ -262,20 +270,20 @@ export function createControlPlane(
   planeOptions: ControlPlaneOptions,
   shutdown: ShutdownStack,
 ): ControlPlane {
-  const { options, log, runs, credentials } = config;
+  const { options, log, isComponentEnabled, credentials } = config;
   const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
   const random = seededRandom(seed);
 
   // The API server.
   const tokens = createClusterTokens(config, planeOptions, (): Client => client);
-  const usage = createUsage(options.pace ?? "instant", () => informers);
+  const usage = createUsageProvider(options.pace ?? "instant", () => informers);
   const heartbeats = new Heartbeats();
   const server = createClusterApiServer(config, planeOptions, {
     random,
     tokens,
     usage,
     heartbeats,
-    pods: () => pods?.serving,
+    pods: () => pods?.streamingRuntime,
   });
   shutdown.add(() => server.stop());
   const { services } = server;
@@ -285,9 +293,9 @@ export function createControlPlane(
   const startupGates = createStartupGates(
     planeOptions,
     activity,
-    (uid) => pods?.kubelet.inside.hasSynced(uid) !== false,
+    (uid) => pods?.kubelet.containerAccess.hasSynced(uid) !== false,
   );
-  const time = createTimeControls(planeOptions, activity);
+  const manualTime = createTimeControls(planeOptions, activity);
 
   // The clients and informers.
   const { client, rawClient, faults, auditBroadcaster, externalAudit } = createLoopbackClient(server, planeOptions);
@@ -309,13 +317,14 @@ export function createControlPlane(
     journal,
     skipHistory,
     now: () => clock.now(),
-    skipped: (uid, container) => pods?.kubelet.inside.skipped(uid, container) ?? [],
+    skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
   const explain = createWhy({
     context: checkContext,
     client,
-    still: time !== undefined && !isSkipping(clock),
-    refused: async (service) => (pods ? explainClosedPorts(informers, pods.serving.connect, service) : []),
+    hasManualClock: manualTime !== undefined && !isSkipping(clock),
+    probeEndpoints: async (service) =>
+      pods ? explainClosedPorts(informers, pods.streamingRuntime.connect, service) : [],
   });
 
   const podParts: SimulatedPodsParts = {
@@ -329,7 +338,7 @@ export function createControlPlane(
     skipHistory,
     getPlane: () => plane,
   };
-  const pods: SimulatedPods | undefined = runs("kubelet")
+  const pods: SimulatedPods | undefined = isComponentEnabled("kubelet")
     ? createClusterPods(config, planeOptions, podParts)
     : undefined;
   shutdown.add(() => pods?.stop());
@@ -343,8 +352,11 @@ export function createControlPlane(
     tokens,
     auditBroadcaster,
     externalAudit,
-    requests: recordRequests(recordingOptions, services.kinds, { all: auditBroadcaster, externalAudit }, () =>
-      clock.now(),
+    requestRecorder: recordRequests(
+      recordingOptions,
+      services.kinds,
+      { fullAudit: auditBroadcaster, externalAudit },
+      () => clock.now(),
     ),
     faults,
     client,
@@ -355,7 +367,7 @@ export function createControlPlane(
       externalAudit,
     }),
     informers,
-    context: createControllerContext({
+    controllerContext: createControllerContext({
       release: config.release,
       client,
       informers,
@@ -369,9 +381,9 @@ export function createControlPlane(
       whenReady: planeOptions.whenReady,
       hasWriteBacklog: () => store.hasWriteBacklog === true,
       isInitialSync: planeOptions.deferredStart?.initialSync.isInitialSync,
-      longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
+      maxRetryDelayMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
-    time,
+    manualTime,
     why: (...args) => startupGates.waitForComponents().then(() => explain(...args)),
     checkContext,
     volumesDir: path.join(folder, "volumes"),
@@ -380,7 +392,7 @@ export function createControlPlane(
     dns: undefined,
     pendingWaits: new Set(),
     childForks: createChildForks(),
-    forks: new Map(),
+    leasedForks: new Map(),
     controlRoutes: () => (controlRoutes ??= planeOptions.createControlRoutes(plane)),
     controlPort: undefined,
     etcd: undefined,
@@ -388,9 +400,9 @@ export function createControlPlane(
     componentShutdown: undefined,
     restoreLock: createLimiter(),
     shutdown,
-    user(userOptions) {
+    issueUserCredential(userOptions) {
       if (!config.hasOwnCa) throw badRequest("this cluster has no certificate authority of its own");
-      return issueClientCertificate(credentials.certificates.ca, userOptions, certificateTime(clock).now());
+      return issueClientCertificate(credentials.certificates.ca, userOptions, certificateClock(clock).now());
     },
   };
   return plane;

@@ -22,23 +22,29 @@ import type { ControlPlane } from "./types.js";
 /** Builds the HTTP server's options. `ready` provides the state for /readyz. */
 export function httpServerOptions(plane: ControlPlane, port: () => number, isReady: () => boolean): HttpOptions {
   const { config, tokens, pods } = plane;
-  const { options, host, log, ranges } = config;
+  const { options, host, log, serviceRanges } = config;
   const listenAddress = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
   return {
     audit: plane.externalAudit,
     faults: plane.faults.requests,
-    pods: pods?.serving ?? remoteKubeletRuntime(plane),
+    streamingRuntime: pods?.streamingRuntime ?? remoteKubeletRuntime(plane),
     clock: systemClock,
     // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
-    ready: () => isReady() && !plane.halted,
+    isReady: () => isReady() && !plane.haltError,
     flags: () => ({
-      ...apiServerFlags(listenAddress(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
+      ...apiServerFlags(
+        listenAddress(),
+        options.authorization ?? "RBAC",
+        serviceRanges,
+        tokens.issuers,
+        options.clientCaFile,
+      ),
       "anonymous-auth": String(options.anonymousAuth ?? true),
       ...(config.hasOwnCa ? FRONT_PROXY_FLAGS : {}),
       ...options.flags,
     }),
-    metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
+    extraMetrics: () => plane.controllerContext.queueMetrics.text() + (plane.dns?.metrics.text() ?? ""),
     control: plane.controlRoutes(),
     onInternalError: (error, request) =>
       log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
@@ -49,7 +55,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, isRea
  * Creates the client for external kubelets. Returns undefined if outbound connections are disabled, or the cluster has
  * no CA to issue a kubelet client certificate.
  */
-function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["pods"] {
+function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["streamingRuntime"] {
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
   // Source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient.
@@ -78,9 +84,12 @@ export async function listen(
   const { tls } = plane.config;
   // Advertise no client CAs until the cluster is ready. Setting them makes Node parse all of its own CAs, which would
   // take a tenth of the startup time.
-  const clients = (): ClientCaBundle => (isReady() ? tls.clients() : NO_CLIENT_CAS);
-  const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, isReady), tls: { ...tls, clients } });
-  if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, isReady);
+  const clientCas = (): ClientCaBundle => (isReady() ? tls.clientCas() : NO_CLIENT_CAS);
+  const httpServer = plane.server.createHttpServer({
+    ...httpServerOptions(plane, () => port, isReady),
+    tls: { ...tls, clientCas },
+  });
+  if (isSkipping(plane.clock)) plane.clock.clientTracker.observeServer(httpServer.server, isReady);
   routeForkRequests(httpServer.server, plane);
   warnFirstClient(httpServer.server, launcherSettings(plane.config.options).warnings ?? []);
 

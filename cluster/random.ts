@@ -2,7 +2,7 @@
 export interface Random {
   (): number;
   /** Returns a seed for another generator. */
-  readonly next: () => number;
+  readonly nextSeed: () => number;
 }
 
 /** Seeded random numbers: mulberry32, which is small and good enough for names and placement. */
@@ -15,7 +15,7 @@ export function seededRandom(seed: number): Random {
     mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
     return ((mixed ^ (mixed >>> 14)) >>> 0) / 4294967296;
   };
-  return Object.assign(draw, { next: () => state });
+  return Object.assign(draw, { nextSeed: () => state });
 }
 
 /** The two-digit hex string for each byte value. */

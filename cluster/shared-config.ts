@@ -8,15 +8,15 @@ import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
 import type { ClientCaBundle } from "../server/auth/client-certificates.js";
 import type { TlsOptions } from "../server/http/tls.js";
 import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-terminator.js";
-import { serviceAddress } from "../server/pipeline/resources/service-ips.js";
-import { DEFAULT_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
+import { nthAddressOf } from "../server/pipeline/resources/service-ips.js";
+import { DEFAULT_SERVICE_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
 import type { ProgramAddress } from "../server/webhooks/programs.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
 import { PortHistory } from "./copies/fork/ports.js";
 import { issueAdminCertificate } from "./identity/admin.js";
 import { normalizeHost, type ServerNames, serverNames } from "./identity/certificate-names.js";
 import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
-import { tokenSettings } from "./identity/service-accounts.js";
+import { loadTokenSettings } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
 import { launcherSettings } from "./launcher-settings.js";
 import { parseServiceOverrides } from "./network/service-overrides.js";
@@ -38,13 +38,13 @@ export interface ClusterSettings {
   /** The subject alternative names of the server certificate. */
   readonly names: ServerNames;
   /** The ranges from which Services get their cluster IPs and node ports. */
-  readonly ranges: ServiceRanges;
+  readonly serviceRanges: ServiceRanges;
   /**
    * The addresses of programs outside the cluster that handle the traffic of specific Services (the `services` option).
    */
-  readonly programs: ReadonlyMap<string, ProgramAddress>;
+  readonly externalServices: ReadonlyMap<string, ProgramAddress>;
   /** Tells whether a component, such as `kubelet`, is enabled. */
-  readonly runs: ControllerFilter;
+  readonly isComponentEnabled: ControllerFilter;
 }
 
 /** The settings together with the cluster's credentials. */
@@ -57,14 +57,14 @@ export interface SharedClusterConfig extends ClusterSettings {
   /** The certificate authorities for client certificates. */
   readonly clientCas: () => ClientCaBundle;
   /** The settings for issuing and verifying service account tokens. */
-  readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
+  readonly tokenSettings: Awaited<ReturnType<typeof loadTokenSettings>>;
   readonly tls: TlsOptions;
   /** Returns the client certificate for aggregated API servers, or undefined if the cluster has no CA. */
-  frontProxy(): KeyAndCert | undefined;
+  frontProxyCertificate(): KeyAndCert | undefined;
   /** Terminates TLS for all forks, which present the same certificate. */
   readonly tlsTerminator: () => TlsTerminator;
   /** The ports that forks have used, so that none is reused. */
-  readonly ports: PortHistory;
+  readonly portHistory: PortHistory;
 }
 
 /** Appends the CA to the server's certificate chain. Otherwise OpenSSL searches for the CA in each handshake. */
@@ -76,9 +76,9 @@ const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
 /** Resolves options to settings, applying defaults. Throws for an invalid option. */
 export function resolveSettings(options: ClusterOptions): ClusterSettings {
   const host = normalizeHost(options.host ?? "127.0.0.1");
-  const ranges = {
-    nodePorts: launcherSettings(options).nodePorts ?? DEFAULT_RANGES.nodePorts,
-    clusterIPs: options.serviceClusterIPRange ?? DEFAULT_RANGES.clusterIPs,
+  const serviceRanges = {
+    nodePorts: launcherSettings(options).nodePorts ?? DEFAULT_SERVICE_RANGES.nodePorts,
+    clusterIPs: options.serviceClusterIPRange ?? DEFAULT_SERVICE_RANGES.clusterIPs,
   };
   return {
     options,
@@ -88,10 +88,10 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
     isKubeadm: options.environment === "kind-full",
     host,
     // The first address of the range belongs to the `kubernetes` Service.
-    names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
-    ranges,
-    programs: parseServiceOverrides(options.services),
-    runs: createControllerFilter(options.controllers ?? true),
+    names: serverNames(host, [...(options.san ?? []), nthAddressOf(serviceRanges.clusterIPs, 1), API_ADDRESS]),
+    serviceRanges,
+    externalServices: parseServiceOverrides(options.services),
+    isComponentEnabled: createControllerFilter(options.controllers ?? true),
   };
 }
 
@@ -101,20 +101,20 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
 export async function withCredentials(
   settings: ClusterSettings,
   folder: string | undefined,
-): Promise<{ readonly config: SharedClusterConfig; readonly saved: Promise<void> }> {
-  const { options, log, names, runs } = settings;
-  const credentialsWithoutCa = canRunWithoutCa(options, runs)
+): Promise<{ readonly config: SharedClusterConfig; readonly whenSaved: Promise<void> }> {
+  const { options, log, names, isComponentEnabled } = settings;
+  const credentialsWithoutCa = canRunWithoutCa(options, isComponentEnabled)
     ? credentialsFromCertificate(options.certificate)
     : undefined;
-  const { credentials, saved } = credentialsWithoutCa ?? (await loadCredentials(folder, names, Date.now()));
+  const { credentials, whenSaved } = credentialsWithoutCa ?? (await loadCredentials(folder, names, Date.now()));
   const hasOwnCa = !credentialsWithoutCa;
   const { ca } = credentials.certificates;
 
   const clientCas = createClientCaProvider(hasOwnCa ? ca.cert : "", options.clientCaFile, ({ message }) =>
     log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
   );
-  const tokens = await tokenSettings(options, credentials.serviceAccountKey);
-  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients: clientCas };
+  const tokenSettings = await loadTokenSettings(options, credentials.serviceAccountKey);
+  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clientCas };
 
   // These two are created on first use.
   let tlsTerminator: TlsTerminator | undefined;
@@ -130,13 +130,13 @@ export async function withCredentials(
     adminCertificate: settings.isKubeadm && hasOwnCa ? issueAdminCertificate(ca) : undefined,
     hasOwnCa,
     clientCas,
-    tokens,
+    tokenSettings,
     tls,
-    frontProxy,
+    frontProxyCertificate: frontProxy,
     tlsTerminator: () => (tlsTerminator ??= createTlsTerminator(tls)),
-    ports: new PortHistory(),
+    portHistory: new PortHistory(),
   };
-  return { config: { ...settings, ...security }, saved };
+  return { config: { ...settings, ...security }, whenSaved };
 }
 
 /**

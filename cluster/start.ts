@@ -38,7 +38,7 @@ import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
-import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "./state/temporary/index.js";
 import { applyNewDefaults, beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
@@ -142,10 +142,10 @@ class ClusterStartup {
     const { options, shutdown } = this;
     this.onProgress("Opening the store");
     const folder = options.state === undefined ? undefined : path.resolve(options.state);
-    const dataFolder = folder ?? temporaryFolder();
+    const dataFolder = folder ?? createTemporaryFolder();
     const removeNewFiles = folder === undefined ? undefined : prepareStateCleanup(folder);
     if (folder) await mkdir(folder, { recursive: true });
-    else shutdown.add(() => removeFolder(dataFolder));
+    else shutdown.add(() => removeTemporaryFolder(dataFolder));
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
 
@@ -161,8 +161,8 @@ class ClusterStartup {
       await this.applyRelease(folder, store);
     }
     if (options.fromSnapshot !== undefined) {
-      const { restoreSnapshot } = await import("./control/etcd/restore.js");
-      await restoreSnapshot(store, options.fromSnapshot);
+      const { restoreEtcdSnapshot } = await import("./control/etcd/restore.js");
+      await restoreEtcdSnapshot(store, options.fromSnapshot);
     }
 
     const compaction = startCompaction(store, {
@@ -199,7 +199,7 @@ class ClusterStartup {
     const { options, settings, shutdown } = this;
     const { folder, dataFolder, store, clock, savedClock, isFirstStart } = state;
     this.onProgress("Starting the API server");
-    const { config, saved: credentialsSaved } = await withCredentials(settings, folder);
+    const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
     // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
@@ -215,7 +215,7 @@ class ClusterStartup {
       config,
       {
         whenReady,
-        ensureStarted: deferredStart?.started,
+        ensureStarted: deferredStart?.whenStarted,
         deferredStart,
         store,
         clock,
@@ -244,7 +244,7 @@ class ClusterStartup {
       const { openEtcd } = await import("./control/etcd/listener.js");
       plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
       // etcd clients read the store directly, so node Leases must be renewed eagerly.
-      shutdown.add(plane.context.heartbeats.watch());
+      shutdown.add(plane.controllerContext.heartbeats.registerWatch());
     }
     return port;
   }
@@ -255,16 +255,16 @@ class ClusterStartup {
     { clock, isFirstStart }: OpenedClusterState,
   ): Promise<void> {
     const { options, startObjects } = this;
-    const { environment, ranges, release } = this.settings;
-    const client = createClient(server.services, "system:apiserver", "kube-apiserver", { starting: true });
+    const { environment, serviceRanges, release } = this.settings;
+    const client = createClient(server.services, "system:apiserver", "kube-apiserver", { isBootstrap: true });
     return bootstrap(client, {
       environment,
       isOverridden: startObjects.isOverridden,
       nodes: options.nodePools ?? options.nodes ?? 3,
-      metrics: config.runs("kubelet") && !config.isKubeadm,
-      kubeadm: config.isKubeadm ? release : undefined,
+      hasMetricsApi: config.isComponentEnabled("kubelet") && !config.isKubeadm,
+      kubeadmRelease: config.isKubeadm ? release : undefined,
       apiPort: port,
-      clusterIPs: ranges.clusterIPs,
+      serviceCidr: serviceRanges.clusterIPs,
       clientCa: config.clientCas().pem,
       ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
       isFirstStart,
@@ -276,7 +276,10 @@ class ClusterStartup {
   /** Starts the controllers, kubelets and DNS, and publishes node ports and Ingresses if requested. */
   private async startComponents({ plane, deferredStart }: StartingApiServer): Promise<void> {
     const { options, shutdown, onProgress: progress } = this;
-    await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, { progress, start: deferredStart?.start });
+    await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, {
+      onProgress: progress,
+      start: deferredStart?.start,
+    });
     if (options.publishNodePorts) await openNodePorts(plane, options.publishNodePorts, shutdown);
     if (options.publishIngress) {
       const { openIngress } = await import("./network/ingress/index.js");
@@ -303,7 +306,7 @@ class ClusterStartup {
     const { revision } = store;
     const waitForControllers = async (): Promise<void> => {
       if (deferredStart) return;
-      const idle = plane.context.activity.idle();
+      const idle = plane.controllerContext.activity.whenIdle();
       await (isFirstStart || this.hasObjectsToImport ? idle : idleOrBusy(store, revision, idle));
     };
 
@@ -417,9 +420,14 @@ async function openNodePorts(
   // Without kubelets, no pod would answer.
   if (!pods) return;
   const warn = onWarning === true ? (line: string) => config.log.warn({}, line) : onWarning;
-  const published = publishNodePorts({ informers, connect: pods.serving.connect, bind: pods.bind, warn });
+  const published = publishNodePorts({
+    informers,
+    connect: pods.streamingRuntime.connect,
+    bindUdp: pods.bindUdp,
+    warn,
+  });
   shutdown.add(() => published.stop());
-  await published.settled();
+  await published.whenPortsOpen();
 }
 
 /**

@@ -42,7 +42,7 @@ export interface ControlPlaneOptions {
    */
   ensureStarted?(): Promise<void>;
   /** Only for a large cluster, whose components start after the API server. Such a cluster may never be idle. */
-  readonly deferredStart?: Pick<DeferredStart, "initialSync" | "acceptingWork"> | undefined;
+  readonly deferredStart?: Pick<DeferredStart, "initialSync" | "whenAcceptingWork"> | undefined;
   /** Resolves when the cluster is ready. Events are held back until then. */
   readonly whenReady?: Promise<void>;
   /** The destination of the audit log, if there is one. */
@@ -65,7 +65,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly auditBroadcaster: AuditBroadcaster;
   /** Receives client requests, excluding requests from built-in controllers. */
   readonly externalAudit: AuditBroadcaster;
-  readonly requests: RequestRecorder;
+  readonly requestRecorder: RequestRecorder;
   /** One function for each `wait` call in progress. Each describes its call for the report of a failed test. */
   readonly pendingWaits: Set<() => string>;
   readonly faults: ClusterFaults;
@@ -74,9 +74,9 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly libraryClient: Client;
   readonly informers: Informers;
   /** The shared dependencies that each controller receives when it starts. */
-  readonly context: ControllerContext;
+  readonly controllerContext: ControllerContext;
   /** Undefined if the clock cannot be moved by hand. */
-  readonly time: ManualTime | undefined;
+  readonly manualTime: ManualTime | undefined;
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
   /** What the rules of `mockube check` can read. */
@@ -93,7 +93,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** The running forks of this cluster. */
   readonly childForks: ChildForks;
   /** The forks that clients created over HTTP or gRPC, by id. */
-  readonly forks: Map<string, LeasedFork>;
+  readonly leasedForks: Map<string, LeasedFork>;
   /** The routes of the control API, shared by HTTP and gRPC. They are created on first use. */
   controlRoutes(): ControlRoutes;
   /** The port of the control API over gRPC, if it is on. */
@@ -109,11 +109,11 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
   pendingRestore?: Promise<void> | undefined;
   /** The error that permanently stopped the controllers and kubelets. If set, the cluster is not ready. */
-  halted?: Error;
+  haltError?: Error;
   /** Stops everything. */
   readonly shutdown: ShutdownStack;
   /** Issues a credential for a user. */
-  user(userOptions: UserOptions): UserCredential;
+  issueUserCredential(userOptions: UserOptions): UserCredential;
 }
 
 /** Starts the components of a large cluster after its API server is ready. See `components/deferred-start.ts`. */
@@ -122,9 +122,9 @@ export interface DeferredStart {
   /** Starts the components, one after the other, in later turns of the event loop. */
   start(plane: ControlPlane): void;
   /** Resolves when the components accept new work, or when the cluster stops. */
-  acceptingWork(): Promise<void>;
+  whenAcceptingWork(): Promise<void>;
   /** Resolves when all components run and have seen all existing objects, or when the cluster stops. */
-  started(): Promise<void>;
+  whenStarted(): Promise<void>;
 }
 
 /** The port of the etcd API, and the files that etcdctl needs to connect. */

@@ -101,7 +101,7 @@ export interface Limits {
   /** Microseconds of CPU time per period of 100 ms. */
   readonly cpuQuota?: number;
   /** The memory limit in bytes. */
-  readonly memory?: number;
+  readonly memoryBytes?: number;
   /** Processes with a higher value are killed first when the node runs out of memory. */
   readonly oomScoreAdj?: number;
 }
@@ -172,7 +172,7 @@ export interface ContainerConfig {
    * Set for init containers and Jobs, which are expected to exit. If mockube cannot simulate the command, such a
    * container succeeds immediately.
    */
-  readonly mustEnd?: boolean;
+  readonly isExpectedToExit?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
   /** Whether a seccomp profile filters the container's system calls. */
@@ -180,8 +180,8 @@ export interface ContainerConfig {
   readonly capabilities?: CapabilityChanges;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly noNewPrivileges?: boolean;
-  /** The PID namespace, shared by containers that use the same name. With `isPod`, the pause process is PID 1. */
-  readonly processes?: { readonly name: string; readonly isPod: boolean };
+  /** The PID namespace, shared by containers that use the same name. With `hasPauseProcess`, the pause process is PID 1. */
+  readonly pidNamespace?: { readonly name: string; readonly hasPauseProcess: boolean };
   /** Returns the current resource limits. */
   limits?(): Limits;
   /** Kernel settings by name: `net.ipv4.tcp_syncookies`. */
@@ -196,13 +196,13 @@ export interface ContainerConfig {
   /** The container's start time on the cluster's clock, in milliseconds. Its programs may start later, on demand. */
   readonly startedAt: number;
   /** Whether the command is background work, whose timers do not count as pending when the clock is advanced. */
-  readonly isRoutine?: boolean;
-  readonly skipped?: OnSkipped;
+  readonly isBackgroundWork?: boolean;
+  readonly onSkipped?: OnSkipped;
   /**
    * Called when the command's result cannot be simulated, and an idle process replaces it to keep the container
    * running.
    */
-  abandoned?(): void;
+  onAbandoned?(): void;
   /** Receives the container's output. */
   readonly stdout: ByteSink;
   readonly stderr: ByteSink;
@@ -221,17 +221,17 @@ export interface WindowSize {
 }
 
 /** A client's session with a process, from `exec` or `attach`. */
-export interface Execution {
+export interface ProcessSession {
   /** The exit code. */
   readonly exited: Promise<number>;
   /** Resizes the process's terminal. */
   resize(size: WindowSize): void;
   /** Called when the client disconnects. */
-  end(): void;
+  disconnect(): void;
 }
 
 /** A command that runs in a container. Without a terminal, it keeps running after its client disconnects. */
-export interface ContainerCommand extends Execution {
+export interface ContainerCommand extends ProcessSession {
   kill(): void;
 }
 
@@ -242,7 +242,7 @@ export interface RunningContainer {
   /** Whether the container's command skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
   /** Whether the container has created or written files outside its volumes. */
-  readonly hasWritten?: boolean;
+  readonly hasWrittenToRootFs?: boolean;
   /** Resolves once all the container's processes are blocked or have exited. */
   whenIdle(): Promise<void>;
   /**
@@ -261,13 +261,13 @@ export interface RunningContainer {
    * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited`
    * resolves to the program's exit code, or to 0 if the client detaches first.
    */
-  attach(streams: ProcessStreams): Execution;
+  attach(streams: ProcessStreams): ProcessSession;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
   markLogRead(): void;
   /** Reads the first bytes of a file. Returns undefined if the file cannot be read. */
-  read(path: string, length: number): Uint8Array | undefined;
+  readFileHead(path: string, length: number): Uint8Array | undefined;
   /** Returns how many bytes the container has written outside its volumes. */
-  used(): number;
+  rootFsUsedBytes(): number;
 }
 
 /**
@@ -284,15 +284,15 @@ export interface WriteRestriction {
   readonly uid: number | undefined;
   readonly isRootReadOnly: boolean;
   /** Paths that stay writable: the mount paths of emptyDirs. */
-  readonly open: readonly string[];
+  readonly writablePaths: readonly string[];
 }
 
 /** The container settings that affect how its command is classified. */
 export interface CommandContext {
   /** The mount paths of the container's volumes, if they are known. */
-  readonly places?: readonly { readonly mountPath: string }[] | undefined;
+  readonly volumeMounts?: readonly { readonly mountPath: string }[] | undefined;
   /** Set if the container has limited write access, which can make its server fail. */
-  readonly restriction?: WriteRestriction | undefined;
+  readonly writeRestriction?: WriteRestriction | undefined;
 }
 
 export interface Containers {
@@ -304,19 +304,19 @@ export interface Containers {
     context?: CommandContext,
   ): ProgramActivity;
   /** Whether the user has registered a program for the image. */
-  isOwn(image: string): boolean;
+  hasUserProgram(image: string): boolean;
   /** The ports that an image's simulated servers listen on. */
   portsOf(image: string): readonly number[];
   /** The type of the image's file at a path, following symlinks. Undefined if it does not exist. */
-  kindAt(image: string, path: string): "file" | "directory" | undefined;
+  imageFileKind(image: string, path: string): "file" | "directory" | undefined;
   /**
    * Starts a container. Throws MountError if a volume cannot be mounted, and SystemError if its program cannot start.
    */
   start(config: ContainerConfig): RunningContainer;
   /** The bytes used by a volume's folder on the host. */
-  used(folder: string): number;
+  usedBytes(folder: string): number;
   /** Creates a volume's folder or file if it is missing, as mounting it would. Throws SystemError. */
-  create(source: FolderSource): void;
+  ensureVolumeSource(source: FolderSource): void;
   /**
    * Maps a path within a volume's folder to a host path, escaping names that the host cannot store. Creates nothing,
    * and does not follow links.
@@ -345,7 +345,7 @@ export interface Containers {
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
-  bind(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
+  bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
   /** Whether a program is listening at the address. Does not wake a container that starts on demand. */
-  listens(address: string): boolean;
+  isListening(address: string): boolean;
 }

@@ -7,23 +7,23 @@ import { classifyCommand } from "./images/classify.js";
 import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
-import type { KernelOptions, Time } from "./kernel/kernel.js";
+import type { KernelClock, KernelOptions } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "./kernel/network.js";
 import { PidNamespaces } from "./kernel/pids.js";
-import { ProgramTurns } from "./kernel/turns.js";
+import { TimeSlicer } from "./kernel/turns.js";
 import { createUserImageLookup } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { limitBusyTime } from "./runtime/busy-limit.js";
-import { kindAt } from "./runtime/root.js";
+import { imageFileKind } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
 import { mayWrite } from "./runtime/write-access.js";
 
 export interface ContainersOptions extends VirtualNetworkOptions {
-  readonly time: Time;
+  readonly clock: KernelClock;
   /** The state folder, which contains the mounted folders. */
-  readonly state: string;
+  readonly stateFolder: string;
   /** True once the state folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
@@ -31,15 +31,15 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
   /** Called when a container becomes busy or idle. */
-  readonly work?: KernelOptions["work"];
+  readonly activity?: KernelOptions["activity"];
   /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
-  readonly memory?: number;
+  readonly memoryLimitBytes?: number;
   /** The user's own programs. */
   readonly programs?: Programs;
   /** If true, a command that mockube cannot simulate fails instead of being skipped. */
   readonly strict?: boolean | undefined;
   /** Makes every container a learner's workstation, with these extra commands. */
-  readonly laptop?: Readonly<Record<string, Program>>;
+  readonly laptopCommands?: Readonly<Record<string, Program>>;
 }
 
 /**
@@ -50,7 +50,7 @@ const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
 const ENTRY_BYTES = 512;
 
-const noopTracker: KernelOptions["work"] = { begin() {}, end() {} };
+const noopTracker: KernelOptions["activity"] = { begin() {}, end() {} };
 
 /**
  * Decides when a container's command must be started. Returns "waits" for a command that only idles, "acts" for one
@@ -59,10 +59,10 @@ const noopTracker: KernelOptions["work"] = { begin() {}, end() {} };
 function classifyStartup(
   image: Image,
   commandLine: readonly string[],
-  { places = [], restriction }: CommandContext,
+  { volumeMounts = [], writeRestriction }: CommandContext,
   isStrict: boolean,
 ): ProgramActivity {
-  const mountPaths = places.map(({ mountPath }) => mountPath);
+  const mountPaths = volumeMounts.map(({ mountPath }) => mountPath);
   const activity = classifyCommand(image, commandLine, mountPaths);
   const { settings: settingsFolder, main: userProgram } = image;
 
@@ -70,7 +70,7 @@ function classifyStartup(
     // An idle server normally starts on first access. Start it now if it may fail, because its configuration is
     // mounted or it lacks write access.
     if (settingsFolder && mountPaths.some((path) => `${path}/`.startsWith(`${settingsFolder}/`))) return "acts";
-    if (image.writes && restriction && !mayWrite(image, restriction)) return "acts";
+    if (image.writes && writeRestriction && !mayWrite(image, writeRestriction)) return "acts";
   }
   // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
   // replaces it.
@@ -79,34 +79,37 @@ function classifyStartup(
 
 /** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
-  time,
-  state,
+  clock,
+  stateFolder,
   isFolderLost,
   ask,
   serveNames,
-  work = noopTracker,
+  activity = noopTracker,
   programs,
-  laptop,
+  laptopCommands,
   strict = false,
-  memory = Number.POSITIVE_INFINITY,
+  memoryLimitBytes = Number.POSITIVE_INFINITY,
   ...network
 }: ContainersOptions): Containers {
   const podNetwork = new VirtualNetwork(network);
   const kernelOptions = {
-    time,
-    turns: new ProgramTurns(),
-    memory: new MemoryPool(memory),
+    clock,
+    turns: new TimeSlicer(),
+    memory: new MemoryPool(memoryLimitBytes),
     checkpointHandlers: new Set<() => void>(),
-    killsSingleProcess: laptop !== undefined,
+    killsSingleProcess: laptopCommands !== undefined,
   };
 
-  const openDisks = (): Disks => new Disks(state, () => time.now(), undefined, isFolderLost);
+  const openDisks = (): Disks => new Disks(stateFolder, () => clock.now(), undefined, isFolderLost);
   let disks = openDisks();
-  let pidNamespaces = new PidNamespaces(() => time.now());
-  const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
+  let pidNamespaces = new PidNamespaces(() => clock.now());
+  const quota = new FileQuota({
+    bytes: Math.max(MIN_FILE_BYTES, 4 * memoryLimitBytes),
+    entries: memoryLimitBytes / ENTRY_BYTES,
+  });
 
   const findUserImage = programs && createUserImageLookup(programs);
-  const workstationImage = laptop && laptopImage(laptop);
+  const workstationImage = laptopCommands && laptopImage(laptopCommands);
   const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
 
   return {
@@ -114,25 +117,25 @@ export function createContainers({
       const image = resolveImage(name);
       return classifyStartup(image, resolveCommand(image, command, args), context, strict);
     },
-    isOwn: (name) => findUserImage?.(name) !== undefined,
+    hasUserProgram: (name) => findUserImage?.(name) !== undefined,
     portsOf: (name) => resolveImage(name).ports ?? [],
-    kindAt: (image, path) => kindAt(resolveImage(image).layer, path),
+    imageFileKind: (image, path) => imageFileKind(resolveImage(image).layer, path),
     start(config) {
       const { address, ports } = config;
       const networkStack = {
-        ...podNetwork.at(address, (message) => ask(message, address), ports),
+        ...podNetwork.createStack(address, (message) => ask(message, address), ports),
         ...(serveNames ? { serveNames } : {}),
       };
       return startContainer(
         config,
         resolveImage,
-        { ...kernelOptions, work: limitBusyTime(work), network: networkStack, isStrict: strict },
+        { ...kernelOptions, activity: limitBusyTime(activity), network: networkStack, isStrict: strict },
         { disks, quota },
         pidNamespaces,
       );
     },
-    used: (folder) => disks.used(folder),
-    create: (source) => void folderVolume(source, disks),
+    usedBytes: (folder) => disks.usedBytes(folder),
+    ensureVolumeSource: (source) => void folderVolume(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
     checkpoint() {
       for (const save of kernelOptions.checkpointHandlers) save();
@@ -141,11 +144,11 @@ export function createContainers({
       disks = openDisks();
     },
     forgetProcesses() {
-      pidNamespaces = new PidNamespaces(() => time.now());
+      pidNamespaces = new PidNamespaces(() => clock.now());
     },
     connect: (address, port, from) => podNetwork.connect(address, port, from),
     dial: (address, port, from) => podNetwork.dial(address, port, from),
-    bind: (address, onMessage) => podNetwork.bind(address, onMessage),
-    listens: (address) => podNetwork.listens(address),
+    bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
+    isListening: (address) => podNetwork.isListening(address),
   };
 }

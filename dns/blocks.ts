@@ -1,5 +1,5 @@
 import type { DnsHandler, DnsPlugin, DnsRequest } from "./plugin.js";
-import { ORDER } from "./plugins/registry.js";
+import { PLUGIN_ORDER } from "./plugins/registry.js";
 import { emptyAnswer, RCODE, TYPE } from "./wire/records.js";
 
 /** A running server block: its zones, and its plugins in their order. */
@@ -23,16 +23,17 @@ export interface DnsRoute {
 /** The maximum nesting depth of lookups that plugins make while answering a query. */
 const MAX_DEPTH = 16;
 
-const refused = emptyAnswer(RCODE.REFUSED, { fixed: true });
+const refused = emptyAnswer(RCODE.REFUSED, { isCacheable: true });
 
 /** Whether a plugin comes later in the chain than `prometheus`, the plugin that counts queries. */
-export const followsMetricsPlugin = (name: string): boolean => ORDER.indexOf(name) > ORDER.indexOf("prometheus");
+export const followsMetricsPlugin = (name: string): boolean =>
+  PLUGIN_ORDER.indexOf(name) > PLUGIN_ORDER.indexOf("prometheus");
 
 /** Combines plugins into one handler, in which each plugin can pass a request on to the next. */
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
   // This handler runs if even the last plugin passes the request on. Source: CoreDNS plugin.NextOrFailure.
   const noNextPlugin: DnsHandler = () =>
-    emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, fixed: true });
+    emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, isCacheable: true });
   return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), noNextPlugin);
 }
 
@@ -41,17 +42,17 @@ function chain(plugins: readonly DnsPlugin[]): DnsHandler {
  * zone's block if there is one, because DS records are stored in the parent zone. Source: CoreDNS
  * core/dnsserver/server.go ServeDNS.
  */
-export class Blocks {
+export class ServerBlockRouter {
   readonly #routes = new Map<string, DnsRoute>();
   /**
    * Whether query classes other than IN (Internet) are accepted. True if any block has the `forward` plugin. Source:
    * CoreDNS core/dnsserver EnableChaos.
    */
-  readonly anyClass: boolean;
+  readonly acceptsAnyClass: boolean;
   readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, reportedPlugin: "" };
 
   constructor(blocks: readonly RunningBlock[]) {
-    this.anyClass = blocks.some(({ plugins }) => plugins.some(({ name }) => name === "forward"));
+    this.acceptsAnyClass = blocks.some(({ plugins }) => plugins.some(({ name }) => name === "forward"));
     for (const { zones, plugins } of blocks) {
       const handle = plugins.length ? chain(plugins) : () => refused;
       const reportedPlugin = plugins.find(({ name }) => followsMetricsPlugin(name))?.name ?? "";

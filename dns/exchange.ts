@@ -1,9 +1,9 @@
-import type { Blocks, DnsRoute } from "./blocks.js";
+import type { DnsRoute, ServerBlockRouter } from "./blocks.js";
 import type { ExchangeSeries, Metrics } from "./metrics.js";
 import { type DnsRequest, isBareError } from "./plugin.js";
 import { shuffleSection } from "./plugins/loadbalance/serve.js";
 import { encodeResponse, parseQuery, type QueryMessage, type Transport } from "./wire/message.js";
-import { prepare, type ReusableAnswer, reuseAnswer } from "./wire/prepared.js";
+import { type ReusableAnswer, reuseAnswer, toReusableAnswer } from "./wire/prepared.js";
 import { wantsSignatures } from "./wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, joinLabels, RCODE } from "./wire/records.js";
 
@@ -24,12 +24,12 @@ export type DnsExchange = (
 
 interface ExchangeOptions {
   /** Returns the current server blocks. Reloading the Corefile replaces them. */
-  readonly blocks: () => Blocks;
+  readonly blocks: () => ServerBlockRouter;
   /** Returns a counter that changes whenever the cluster's DNS data does, which invalidates cached answers. */
   readonly generation: () => number;
   readonly metrics: Metrics;
   /** The value of the metrics' label `server`: `dns://:53`. */
-  readonly server: string;
+  readonly serverLabel: string;
   readonly random: () => number;
 }
 
@@ -51,11 +51,11 @@ const ADDITIONAL_COUNT_OFFSET = 10;
 class EncodedAnswerCache {
   #answers = new Map<string, CachedAnswer>();
   #bytes = 0;
-  #blocks: Blocks | undefined;
+  #blocks: ServerBlockRouter | undefined;
   /** The generation of the DNS data from which the answers were computed. Undefined before the first query. */
   generation: number | undefined;
 
-  clearIfStaleOrFull(generation: number, blocks: Blocks): void {
+  clearIfStaleOrFull(generation: number, blocks: ServerBlockRouter): void {
     const isStale = this.generation !== generation || this.#blocks !== blocks;
     const isFull = this.#answers.size >= MAX_CACHED_ANSWERS || this.#bytes >= MAX_CACHED_BYTES;
     if (!isStale && !isFull) return;
@@ -71,7 +71,10 @@ class EncodedAnswerCache {
 
   /** Caches `reply`, the encoded form of `answer`, if it can be prepared for reuse. */
   store(key: string, reply: Buffer, answer: DnsAnswer, series: ExchangeSeries): void {
-    const prepared = prepare(reply, { shuffle: answer.shuffle ?? false, ages: answer.aging !== undefined });
+    const prepared = toReusableAnswer(reply, {
+      shuffle: answer.shuffle ?? false,
+      hasAgingTtl: answer.aging !== undefined,
+    });
     if (!prepared) return;
     const replaced = this.#answers.get(key);
     this.#answers.set(key, { ...prepared, series, aging: answer.aging });
@@ -84,7 +87,7 @@ class EncodedAnswerCache {
  * query need not be parsed. An answer marked `fixed` is reused until the cluster's DNS data changes. An answer from the
  * `cache` plugin is reused until it expires. All other queries go through the plugins.
  */
-export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
+export function createExchange({ blocks, generation, metrics, serverLabel, random }: ExchangeOptions): DnsExchange {
   const cache = new EncodedAnswerCache();
   /** Whether both the cache and the DNS data are still at this generation. */
   const isCurrentGeneration = (value: number | undefined): boolean =>
@@ -92,7 +95,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
 
   const seriesOf = ({ transport, question, edns }: DnsRequest, route: DnsRoute, answer: DnsAnswer): ExchangeSeries =>
     metrics.series({
-      server,
+      server: serverLabel,
       zone: route.zone,
       view: "",
       proto: transport === "tcp" ? "tcp" : "udp",
@@ -100,7 +103,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       type: question.type,
       rcode: answer.rcode,
       plugin: isBareError(answer) ? "" : route.reportedPlugin,
-      signed: wantsSignatures(edns),
+      dnssecOk: wantsSignatures(edns),
     });
 
   return (bytes, transport, peer) => {
@@ -116,7 +119,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       return reply;
     }
 
-    const incoming = parseQuery(bytes, transport, blocks().anyClass);
+    const incoming = parseQuery(bytes, transport, blocks().acceptsAnyClass);
     if (!incoming?.query) return incoming?.reply;
     const { query } = incoming;
     const request = toDnsRequest(query, bytes, transport, peer);
@@ -127,7 +130,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       const reply = encodeResponse(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
       series.observe(bytes.length, reply.length, (performance.now() - startedAt) / 1000);
-      const isReusable = (answer.fixed || answer.aging) && isCacheableQuery(bytes);
+      const isReusable = (answer.isCacheable || answer.aging) && isCacheableQuery(bytes);
       if (isReusable && isCurrentGeneration(queryGeneration)) cache.store(key, reply, answer, series);
       return reply;
     };

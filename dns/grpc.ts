@@ -1,11 +1,11 @@
 import { DnsService } from "../api/grpc/generated/dns_pb.js";
 import { type GrpcTls, listenGrpc, status } from "../api/grpc/server.js";
-import { type GrpcHandler, implement } from "../api/grpc/service.js";
+import { type GrpcHandler, implementService } from "../api/grpc/service.js";
 import type { DnsExchange, DnsPeer } from "./exchange.js";
-import type { Listening } from "./responder.js";
+import type { DnsListener } from "./responder.js";
 import { parseQuery } from "./wire/message.js";
 import { RCODE } from "./wire/records.js";
-import { MAX_MESSAGE } from "./wire/write.js";
+import { MAX_MESSAGE_BYTES } from "./wire/write.js";
 
 /** Parses a gRPC peer address, such as `ipv4:127.0.0.1:4711` or `[::1]:4711`. */
 function parsePeer(text: string): DnsPeer {
@@ -29,7 +29,7 @@ const query =
   (exchange: DnsExchange): GrpcHandler<typeof DnsService.method.query> =>
   async (call, callback) => {
     const bytes = Buffer.from(call.request.msg);
-    if (bytes.length > MAX_MESSAGE)
+    if (bytes.length > MAX_MESSAGE_BYTES)
       return callback({ code: status.UNKNOWN, details: `dns message exceeds size limit: ${bytes.length}` });
     if (isRejected(bytes)) return callback({ code: status.UNKNOWN, details: "dns request rejected" });
     const msg = await exchange(bytes, "tcp", parsePeer(call.getPeer()));
@@ -44,9 +44,9 @@ interface GrpcDnsOptions {
   readonly tls: GrpcTls | undefined;
   readonly exchange: DnsExchange;
   /** Whether the initial sync has finished. */
-  readonly serving: () => boolean;
+  readonly isServing: () => boolean;
 }
 
 /** Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Throws if the port is in use. */
-export const listenGrpcDns = ({ exchange, ...rest }: GrpcDnsOptions): Promise<Listening> =>
-  listenGrpc({ ...rest, services: [implement(DnsService, { query: query(exchange) })] });
+export const listenGrpcDns = ({ exchange, ...rest }: GrpcDnsOptions): Promise<DnsListener> =>
+  listenGrpc({ ...rest, services: [implementService(DnsService, { query: query(exchange) })] });

@@ -21,18 +21,18 @@ export interface DnsResponder {
   /** The port for UDP and TCP, or 0 if no sockets are open. */
   readonly port: number;
   /** The ports of the additional responders, by `pods` mode. */
-  readonly extra: Readonly<Partial<Record<PodsMode, number>>>;
+  readonly extraPorts: Readonly<Partial<Record<PodsMode, number>>>;
   /** The port for DNS over gRPC, if it is on. */
   readonly grpcPort: number | undefined;
   /** The cluster's DNS records. */
   readonly zone: ClusterZone;
   /** Resolves a query as if a client had sent it. */
-  readonly ask: DnsHandler;
+  readonly resolve: DnsHandler;
   /** Handles wire-format messages directly, bypassing the sockets. */
   readonly exchange: DnsExchange;
   readonly metrics: { text(): string };
   /** Creates a server for a pod that runs CoreDNS with a Corefile of its own. Throws CorefileError. */
-  inPod(options: PodDnsOptions): Promise<PodDnsServer>;
+  createPodServer(options: PodDnsOptions): Promise<PodDnsServer>;
   stop(): Promise<void>;
 }
 
@@ -56,7 +56,7 @@ interface DnsOptions {
    */
   readonly corefile?: string;
   /** Whether the Corefile of the ConfigMap may use files, ports and the network of this machine. Default true. */
-  readonly outside?: boolean;
+  readonly allowsHostAccess?: boolean;
   /** Overrides the Corefile's `pods` mode. */
   readonly pods?: PodsMode;
   /**
@@ -72,7 +72,7 @@ interface DnsOptions {
    * Defers reading Services until this promise resolves or the first query arrives, for large clusters. By default they
    * are read at startup.
    */
-  readonly readsAfter?: Promise<void> | undefined;
+  readonly deferSyncUntil?: Promise<void> | undefined;
   /** Also serves DNS over gRPC on this port (0: any free port), without encryption if `tls` is absent. */
   readonly grpc?: { readonly port: number; readonly tls?: GrpcTls };
 }
@@ -112,7 +112,7 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
   const zone = new ClusterZone(() => clock.now());
   const clusterWatch = watchCluster(zone, informers);
   cleanups.push(() => clusterWatch.stop());
-  if (options.readsAfter) void options.readsAfter.then(clusterWatch.begin);
+  if (options.deferSyncUntil) void options.deferSyncUntil.then(clusterWatch.begin);
   else clusterWatch.begin();
   /** Returns the zone, first loading the cluster's Services if that was deferred. */
   const syncedZone = (): ClusterZone => {
@@ -124,15 +124,15 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
   const metrics = createMetrics();
   const print = options.print ?? printToLogger(log);
   const serverContext = {
-    cluster: zone,
+    clusterZone: zone,
     clock,
     random,
     log,
     print,
     metrics,
-    server: SERVER_LABEL,
+    serverLabel: SERVER_LABEL,
     folder,
-    followPods: () => clusterWatch.pods(),
+    watchPods: () => clusterWatch.watchPods(),
   };
   const servers = await startServers(options, serverContext, cleanups);
 
@@ -141,7 +141,7 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
       blocks: () => instance.blocks,
       generation: () => syncedZone().generation,
       metrics,
-      server: SERVER_LABEL,
+      serverLabel: SERVER_LABEL,
       random,
     });
     return options.faults ? withFaults(exchange, options.faults) : exchange;
@@ -157,35 +157,49 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
   const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
     const { listenGrpcDns } = await import("./grpc.js");
     const exchange = createServerExchange(servers.main);
-    const sockets = await listenGrpcDns({ host, port, tls, exchange, serving: () => syncedZone().synced });
+    const sockets = await listenGrpcDns({ host, port, tls, exchange, isServing: () => syncedZone().synced });
     cleanups.push(() => sockets.stop());
     return sockets.port;
   };
 
   const port = options.port === false ? 0 : await openSockets(servers.main, options.port);
-  const extra: Partial<Record<PodsMode, number>> = {};
-  for (const [pods, instance] of servers.extra) extra[pods] = await openSockets(instance, options.extra?.[pods] ?? 0);
+  const extraPorts: Partial<Record<PodsMode, number>> = {};
+  for (const [pods, instance] of servers.extra)
+    extraPorts[pods] = await openSockets(instance, options.extra?.[pods] ?? 0);
   const grpcPort = options.grpc && (await openGrpc(options.grpc));
 
   const ask: DnsHandler = (request) => {
     clusterWatch.begin();
     return servers.main.blocks.resolve(request);
   };
-  const inPod: DnsResponder["inPod"] = async (pod) =>
-    (await import("./pod-server.js")).createPodServer(pod, { ...serverContext, cluster: syncedZone(), resolve: ask });
-  return { port, extra, grpcPort, zone, ask, exchange: createServerExchange(servers.main), metrics, inPod };
+  const createPodServer: DnsResponder["createPodServer"] = async (pod) =>
+    (await import("./pod-server.js")).createPodServer(pod, {
+      ...serverContext,
+      clusterZone: syncedZone(),
+      resolve: ask,
+    });
+  return {
+    port,
+    extraPorts,
+    grpcPort,
+    zone,
+    resolve: ask,
+    exchange: createServerExchange(servers.main),
+    metrics,
+    createPodServer,
+  };
 }
 
 /** Creates the servers, and keeps them configured with the current Corefile. */
 async function startServers(
   options: DnsOptions,
-  context: Omit<SetupContext, "block" | "resolve" | "pods">,
+  context: Omit<SetupContext, "block" | "resolve" | "podsMode">,
   cleanups: DnsCleanups,
 ): Promise<DnsServerSet> {
   const sandboxedPlugins = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
   const servers: CorefileServer[] = [];
-  const addServer = (pods: PodsMode | undefined, { isSecondary }: { isSecondary: boolean }): CorefileServer => {
-    const server = new CorefileServer({ ...context, pods }, isSecondary, sandboxedPlugins);
+  const addServer = (podsMode: PodsMode | undefined, { isSecondary }: { isSecondary: boolean }): CorefileServer => {
+    const server = new CorefileServer({ ...context, podsMode }, isSecondary, sandboxedPlugins);
     servers.push(server);
     cleanups.push(() => server.stop());
     return server;
@@ -202,7 +216,8 @@ async function startServers(
 }
 
 /** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */
-const isSandboxed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
+const isSandboxed = ({ allowsHostAccess, corefile }: DnsOptions): boolean =>
+  allowsHostAccess === false && corefile === undefined;
 
 const printToLogger =
   (log: Logger): Print =>
@@ -212,11 +227,11 @@ const printToLogger =
 /** Builds the `forward` server block for the `upstream` option. Throws if the option is invalid. */
 async function upstreamBlocks(upstream: string): Promise<readonly ServerBlock[]> {
   const blocks = parseCorefile(forwardBlock(upstream));
-  const { forwardOptions } = await import("./plugins/forward/options.js");
+  const { parseForwardOptions } = await import("./plugins/forward/options.js");
   const [directive] = blocks.flatMap(({ directives }) => directives.filter(({ name }) => name === "forward"));
   try {
     // The options are parsed only to validate them.
-    forwardOptions(directive, process.cwd());
+    parseForwardOptions(directive, process.cwd());
   } catch (error) {
     throw error instanceof CorefileError ? new Error(`no names can be asked of "${upstream}": ${error.reason}`) : error;
   }

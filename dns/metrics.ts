@@ -24,7 +24,7 @@ export interface SeriesLabels {
    */
   readonly plugin: string;
   /** Whether the query has the DNSSEC OK (DO) bit set. */
-  readonly signed: boolean;
+  readonly dnssecOk: boolean;
 }
 
 /** The counters for one set of labels. Callers can keep this object to avoid looking up the labels for every query. */
@@ -147,8 +147,8 @@ class DnsQueryMetrics {
   series(labels: SeriesLabels): ExchangeSeries {
     // All types that are labelled "other" share one cache entry, under type 0.
     const type = TYPE_LABELS.has(labels.type) ? labels.type : 0;
-    const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
-    const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
+    const { server, zone, view, proto, family, rcode, plugin, dnssecOk } = labels;
+    const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${dnssecOk} ${plugin}`;
     let series = this.#seriesCache.get(key);
     if (!series) {
       series = this.#createSeries(labels);
@@ -157,12 +157,12 @@ class DnsQueryMetrics {
     return series;
   }
 
-  #createSeries({ server, zone, view, proto, family, type, rcode, plugin, signed }: SeriesLabels): ExchangeSeries {
+  #createSeries({ server, zone, view, proto, family, type, rcode, plugin, dnssecOk }: SeriesLabels): ExchangeSeries {
     const common = { server, zone, view };
     const request = this.#requests.get({ ...common, proto, family, type: TYPE_LABELS.get(type) ?? "other" });
     const response = this.#responses.get({ ...common, rcode: RCODE_LABELS[rcode] ?? `RCODE${rcode}`, plugin });
     const duration = this.#durations.get(common);
-    const dnssecCounter = signed ? this.#dnssecRequests.get(common) : undefined;
+    const dnssecCounter = dnssecOk ? this.#dnssecRequests.get(common) : undefined;
     const requestSize = this.#requestSizes.get({ ...common, proto });
     const responseSize = this.#responseSizes.get({ ...common, proto });
     return {

@@ -39,7 +39,7 @@ export interface DnsPlugin {
   start?(): Promise<void>;
   stop?(): Promise<void>;
   /** Whether the plugin binds a port, so that a reload must stop the old instance before starting its replacement. */
-  readonly exclusive?: boolean;
+  readonly bindsPort?: boolean;
 }
 
 /** Prints a line for the user who runs the server. */
@@ -49,7 +49,7 @@ export interface SetupContext {
   /** The server block that contains the plugin's directive. */
   readonly block: ServerBlock;
   /** The cluster's DNS records, which are kept up to date even without the `kubernetes` plugin. */
-  readonly cluster: ClusterZone;
+  readonly clusterZone: ClusterZone;
   /** The cluster's clock. It determines SOA serial numbers and the age of cached answers. */
   readonly clock: Clock;
   /** Returns a random number in [0, 1). */
@@ -59,13 +59,13 @@ export interface SetupContext {
   readonly print: Print;
   readonly metrics: Metrics;
   /** The value of the metrics' label `server`. */
-  readonly server: string;
+  readonly serverLabel: string;
   /** Resolves another name, such as a CNAME target, through all server blocks. */
   readonly resolve: DnsHandler;
   /** Starts watching pods. Only the `pods verified` mode needs them. */
-  readonly followPods: () => void;
+  readonly watchPods: () => void;
   /** Overrides the `pods` mode of the `kubernetes` plugin. */
-  readonly pods: PodsMode | undefined;
+  readonly podsMode: PodsMode | undefined;
   /** The Corefile's folder, against which relative paths are resolved. */
   readonly folder: string;
 }
@@ -87,10 +87,11 @@ const ERROR_RCODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIM
  * Whether the answer is an error code that was generated locally, rather than received from an upstream server. In
  * CoreDNS, the server itself sends such answers instead of a plugin (plugin.ClientWrite).
  */
-export const isBareError = ({ rcode, received }: DnsAnswer): boolean => ERROR_RCODES.has(rcode) && !received;
+export const isBareError = ({ rcode, isFromUpstream }: DnsAnswer): boolean =>
+  ERROR_RCODES.has(rcode) && !isFromUpstream;
 
 /** Returns a copy of the answer without `fixed` and `aging`, the two fields that let the response cache reuse it. */
-export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });
+export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, isCacheable: false, aging: undefined });
 
 /** Builds the nested request with which a plugin resolves a CNAME target. */
 export const nestedRequest = (request: DnsRequest, target: string): DnsRequest => ({

@@ -2,7 +2,7 @@
  * Simulates CoreDNS running in a pod with a custom Corefile. It serves the same records as the cluster's DNS, and opens
  * no sockets or files on the host.
  */
-import { Blocks } from "./blocks.js";
+import { ServerBlockRouter } from "./blocks.js";
 import { buildBlocks } from "./corefile/build.js";
 import type { CorefileDirective } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
@@ -18,7 +18,7 @@ import {
   type SetupContext,
 } from "./plugin.js";
 import { PLUGINS } from "./plugins/registry.js";
-import { hostsWith, NOOP_PLUGINS } from "./sandboxed.js";
+import { hostsSetupFromText, NOOP_PLUGINS } from "./sandboxed.js";
 import { type DnsAnswer, RCODE } from "./wire/records.js";
 
 /** An HTTP endpoint for probes or metrics. */
@@ -43,7 +43,7 @@ export interface PodDnsOptions {
 }
 
 /** The parts of the cluster's DNS that a pod's server uses. */
-export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "pods"> & {
+export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "metrics" | "podsMode"> & {
   readonly resolve: DnsHandler;
 };
 
@@ -89,18 +89,18 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
   const registry = {
     ...PLUGINS,
     ...NOOP_PLUGINS,
-    hosts: async () => hostsWith(options.hosts),
+    hosts: async () => hostsSetupFromText(options.hosts),
     forward: async () => forwarding(context.resolve),
   };
   const setupContext = {
     ...context,
     print: options.print,
     metrics,
-    pods: undefined,
+    podsMode: undefined,
     resolve: ((request) => runningBlocks.resolve(request)) as DnsHandler,
   };
   const builtBlocks = await buildBlocks(blocks, setupContext, { registry });
-  const runningBlocks = new Blocks(builtBlocks);
+  const runningBlocks = new ServerBlockRouter(builtBlocks);
   for (const { plugins } of builtBlocks) {
     for (const plugin of plugins) await plugin.start?.();
   }
@@ -110,9 +110,9 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
     .flatMap((directive) => pageFor(directive, metrics) ?? []);
   const exchange = createExchange({
     blocks: () => runningBlocks,
-    generation: () => context.cluster.generation,
+    generation: () => context.clusterZone.generation,
     metrics,
-    server: context.server,
+    serverLabel: context.serverLabel,
     random: context.random,
   });
   return { exchange, pages };

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
 import type { DnsExchange } from "./exchange.js";
-import { addLengthPrefix, readFrames } from "./wire/frames.js";
+import { addLengthPrefix, createFrameReader } from "./wire/frames.js";
 
-export interface Listening {
+export interface DnsListener {
   readonly port: number;
   stop(): Promise<void>;
 }
@@ -93,7 +93,7 @@ class TcpServer extends dns2.TCPServer {
         })
         .catch(() => socket.destroy());
     };
-    socket.on("data", readFrames(answerQuery));
+    socket.on("data", createFrameReader(answerQuery));
   }
 
   stop(): Promise<void> {
@@ -120,7 +120,7 @@ async function waitUntilListening(server: UdpServer | TcpServer): Promise<void> 
 }
 
 /** Listens on one port for UDP and TCP; 0 picks a port that is free for both. Leaves no socket open if it throws. */
-export async function listen(host: string, port: number, exchange: DnsExchange): Promise<Listening> {
+export async function listen(host: string, port: number, exchange: DnsExchange): Promise<DnsListener> {
   for (let attemptsLeft = MAX_PORT_ATTEMPTS; ; attemptsLeft--) {
     const tcp = new TcpServer(exchange);
     tcp.listen(port, host);

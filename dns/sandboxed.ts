@@ -3,7 +3,7 @@ import type { Registry } from "./corefile/build.js";
 import { isInZone, normalizeZone } from "./corefile/zones.js";
 import type { PluginSetup } from "./plugin.js";
 import { hosts } from "./plugins/hosts/serve.js";
-import { hostsOptions } from "./plugins/hosts/setup.js";
+import { parseHostsOptions } from "./plugins/hosts/setup.js";
 import { PLUGINS } from "./plugins/registry.js";
 import { emptyAnswer, RCODE } from "./wire/records.js";
 
@@ -22,12 +22,12 @@ export const NOOP_PLUGINS: Registry = {
 const noop = (): void => {};
 
 /** A `hosts` plugin that reads `text` instead of a file. */
-export const hostsWith =
+export const hostsSetupFromText =
   (text: string): PluginSetup =>
   (directive, { block }) =>
-    hosts(hostsOptions(directive, block.zones, "/"), {
+    hosts(parseHostsOptions(directive, block.zones, "/"), {
       read: async () => text,
-      every: () => noop,
+      setInterval: () => noop,
       notifyChanged: noop,
     });
 
@@ -44,6 +44,6 @@ const forward: PluginSetup = (_directive, _context, directives) => {
 export const SANDBOXED_PLUGINS: Registry = {
   ...PLUGINS,
   ...NOOP_PLUGINS,
-  hosts: async () => hostsWith(""),
+  hosts: async () => hostsSetupFromText(""),
   forward: async () => forward,
 };

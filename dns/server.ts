@@ -1,4 +1,4 @@
-import { Blocks, followsMetricsPlugin, type RunningBlock } from "./blocks.js";
+import { followsMetricsPlugin, type RunningBlock, ServerBlockRouter } from "./blocks.js";
 import { buildBlocks, type Registry } from "./corefile/build.js";
 import type { ServerBlock } from "./corefile/directive.js";
 import type { DnsPlugin, SetupContext } from "./plugin.js";
@@ -10,7 +10,7 @@ type PluginContext = Omit<SetupContext, "block" | "resolve">;
  * flight finish with the old configuration.
  */
 export class CorefileServer {
-  #blocks = new Blocks([]);
+  #blocks = new ServerBlockRouter([]);
   #plugins: readonly DnsPlugin[] = [];
 
   /**
@@ -23,7 +23,7 @@ export class CorefileServer {
     private readonly registry?: Registry,
   ) {}
 
-  get blocks(): Blocks {
+  get blocks(): ServerBlockRouter {
     return this.#blocks;
   }
 
@@ -37,12 +37,12 @@ export class CorefileServer {
       { ...this.context, resolve: (request) => newBlocks.resolve(request) },
       { file, registry: this.registry },
     );
-    const newBlocks = new Blocks(built);
+    const newBlocks = new ServerBlockRouter(built);
     const oldPlugins = this.#plugins;
-    const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.exclusive));
+    const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.bindsPort));
 
     // Stop the old plugins that hold a port first, so that the new plugins can open the same ports.
-    const portHolders = oldPlugins.filter((plugin) => plugin.exclusive);
+    const portHolders = oldPlugins.filter((plugin) => plugin.bindsPort);
     await stopAll(portHolders);
     try {
       await startAll(plugins);
@@ -54,19 +54,19 @@ export class CorefileServer {
     this.#blocks = newBlocks;
     this.#plugins = plugins;
     if (!this.isSecondary) this.#publishPluginMetrics(built);
-    await stopAll(oldPlugins.filter((plugin) => !plugin.exclusive));
+    await stopAll(oldPlugins.filter((plugin) => !plugin.bindsPort));
   }
 
   /** Publishes which plugins each block uses. Source: CoreDNS plugin/metrics/setup.go. */
   #publishPluginMetrics(blocks: readonly RunningBlock[]): void {
-    const { metrics, server } = this.context;
+    const { metrics, serverLabel } = this.context;
     const name = "coredns_plugin_enabled";
     metrics.forget(name);
     for (const { zones, plugins } of blocks) {
       const handlers = plugins.filter((plugin) => plugin.name === "prometheus" || followsMetricsPlugin(plugin.name));
       for (const zone of zones) {
         for (const plugin of handlers) {
-          const labels = { name: plugin.name, server, view: "", zone: `${zone}.` };
+          const labels = { name: plugin.name, server: serverLabel, view: "", zone: `${zone}.` };
           const gauge = metrics.gauge(
             name,
             "A metric that indicates whether a plugin is enabled on per server and zone basis.",

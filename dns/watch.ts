@@ -12,7 +12,7 @@ interface ZoneFeed {
   /** Starts watching. Later calls have no effect. */
   begin(): void;
   /** Starts watching pods in addition to Services and their endpoints. */
-  pods(): void;
+  watchPods(): void;
   stop(): void;
 }
 
@@ -40,7 +40,7 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
       mirrorIntoZone(ENDPOINT_SLICES, zone.putEndpointSlice, zone.removeEndpointSlice);
       zone.synced = true;
     },
-    pods() {
+    watchPods() {
       if (isWatchingPods) return;
       isWatchingPods = true;
       mirrorIntoZone(PODS, zone.putPod, zone.removePod);

@@ -7,14 +7,14 @@ export interface Bundle {
   cli(): void;
   library(): typeof import("../cluster/index.js");
   /** Runs clusters in the current worker thread. */
-  thread(): void;
+  runClusterThread(): void;
   /** Runs an API server replica in the current worker thread. */
-  replica(): void;
+  runReplicaThread(): void;
 }
 
-export const { cli, library, thread, replica }: Bundle = {
+export const { cli, library, runClusterThread, runReplicaThread }: Bundle = {
   cli: () => require("../cli/main.js"),
   library: () => require("../cluster/index.js"),
-  thread: () => require("../cluster/worker/main.js"),
-  replica: () => require("../server/replica/main.js"),
+  runClusterThread: () => require("../cluster/worker/main.js"),
+  runReplicaThread: () => require("../server/replica/main.js"),
 };

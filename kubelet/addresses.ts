@@ -5,12 +5,12 @@ import { NODES, type Node, PODS, type Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import { isPodTerminal } from "../client/helpers/pod-util.js";
 
-export interface Addresses {
+export interface AddressIndex {
   /** Finds the pod with this IP address, ignoring `hostNetwork` pods. */
-  pod(address: string): Pod | undefined;
-  node(address: string): Node | undefined;
+  podByIP(address: string): Pod | undefined;
+  nodeByIP(address: string): Node | undefined;
   /** Finds the node that has this IP address, or that runs the pod with this IP address. */
-  nodeOf(address: string): Node | undefined;
+  nodeHostingIP(address: string): Node | undefined;
   nodeNamed(name: string | undefined): Node | undefined;
 }
 
@@ -19,7 +19,7 @@ export function isInCIDR(network: string, address: string): boolean {
   const range = parseCIDRSloppy(network);
   const ip = parseIPSloppy(address);
   if (range === undefined || ip === undefined) return false;
-  const isIPv4Range = range.bits === 32;
+  const isIPv4Range = range.addressBits === 32;
   return ip.is4 === isIPv4Range && cidrContains(range, ip);
 }
 
@@ -53,25 +53,30 @@ const nodeIPs = ({ status }: Node): string[] =>
  * Indexes pods and nodes by IP address. `findStartingPod` is the fallback for pods whose IP is allocated but not yet in
  * their status.
  */
-export function createAddresses(
+export function createAddressIndex(
   informers: Informers,
   findStartingPod: (address: string) => { readonly namespace: string; readonly name: string } | undefined,
-): Addresses {
+): AddressIndex {
   const pods = informers.informer<Pod>(PODS);
   const nodes = informers.informer<Node>(NODES);
   pods.addIndex(BY_ADDRESS, ownedPodIPs);
   nodes.addIndex(BY_ADDRESS, nodeIPs);
 
-  const node = (address: string): Node | undefined => nodes.byIndex(BY_ADDRESS, address)[0];
+  const nodeByIP = (address: string): Node | undefined => nodes.byIndex(BY_ADDRESS, address)[0];
   const nodeNamed = (name: string | undefined): Node | undefined =>
     name === undefined ? undefined : nodes.get("", name);
-  const pod = (address: string): Pod | undefined => {
+  const podByIP = (address: string): Pod | undefined => {
     const [indexed] = pods.byIndex(BY_ADDRESS, address);
     if (indexed) return indexed;
-    if (node(address)) return undefined;
+    if (nodeByIP(address)) return undefined;
     const starting = findStartingPod(address);
     const found = starting && pods.get(starting.namespace, starting.name);
     return found?.spec.hostNetwork ? undefined : found;
   };
-  return { pod, node, nodeNamed, nodeOf: (address) => node(address) ?? nodeNamed(pod(address)?.spec.nodeName) };
+  return {
+    podByIP,
+    nodeByIP,
+    nodeNamed,
+    nodeHostingIP: (address) => nodeByIP(address) ?? nodeNamed(podByIP(address)?.spec.nodeName),
+  };
 }

@@ -10,7 +10,7 @@ type AffinitySession = Place & { readonly expiresAt: number };
  * last to the front of the list, unless the session has timed out. Source: the `recent` rules of
  * pkg/proxy/iptables/proxier.go.
  */
-export function createAffinity(
+export function createSessionAffinity(
   now: () => number,
 ): (service: string, client: string, endpoints: readonly Place[], timeoutMs: number) => readonly Place[] {
   // Ordered from the least to the most recently used.

@@ -5,10 +5,10 @@ import {
   describeMissingRepository,
   describeMissingTag,
   type ImageChoice,
-  neverPulled,
-  type Pull,
+  type ImagePullResult,
+  imageNeverPullError,
 } from "./behaviour.js";
-import { UNITS } from "./command.js";
+import { SLEEP_UNIT_SECONDS } from "./command.js";
 import { canonicalImage } from "./identity.js";
 import type { ContainerEnding } from "./prediction.js";
 import { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
@@ -54,7 +54,7 @@ const parseSecondsOrNever = (text: string | undefined): number | undefined =>
 /** Parses `90`, `90s`, `5m` or `1h` into seconds. Returns undefined for invalid input. */
 function parseSeconds(text = ""): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text.trim()) ?? [];
-  return number === undefined ? undefined : Number(number) * UNITS[unit];
+  return number === undefined ? undefined : Number(number) * SLEEP_UNIT_SECONDS[unit];
 }
 
 /** Parses `1` or `1 after 30s`: the exit code, and how long the container runs before it exits. */
@@ -87,42 +87,46 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
   const base = createImageBehaviour(images);
   return {
     ...base,
-    pull(pod, container, isPresent): Pull {
+    predictPull(pod, container, isPresent): ImagePullResult {
       const message = readContainerAnnotation(pod, container, "pull-error");
       const { image = "", imagePullPolicy } = container;
-      if (!message && !MISSING_IMAGE.test(image)) return base.pull(pod, container, isPresent);
+      if (!message && !MISSING_IMAGE.test(image)) return base.predictPull(pod, container, isPresent);
       return imagePullPolicy === "Never"
-        ? neverPulled(image)
+        ? imageNeverPullError(image)
         : { ok: false, message: message ?? missingImageError(image) };
     },
-    run(pod, container): ContainerEnding | undefined {
+    predictExit(pod, container): ContainerEnding | undefined {
       // Pod-wide `oom` and `exit` annotations apply only to main containers. Other containers must be named in the key.
       const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
       const oomAfterSeconds = parseSeconds(readAnnotation(pod, container.spec, "oom"));
       if (oomAfterSeconds !== undefined)
         return { exitCode: SIGKILL_EXIT_CODE, seconds: oomAfterSeconds, reason: "OOMKilled" };
-      return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.run(pod, container);
+      return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.predictExit(pod, container);
     },
-    readyAfter: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
-    failing(pod, container, probe) {
+    readyAfterSeconds: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
+    probeFailureWindow(pod, container, probe) {
       // A liveness probe fails from the annotated time on. The other probes fail until the annotated time.
       if (probe === "liveness") {
-        const from = parseSeconds(readContainerAnnotation(pod, container.spec, "live"));
-        return from === undefined ? base.failing(pod, container, probe) : { from, until: Number.POSITIVE_INFINITY };
+        const fromSeconds = parseSeconds(readContainerAnnotation(pod, container.spec, "live"));
+        return fromSeconds === undefined
+          ? base.probeFailureWindow(pod, container, probe)
+          : { fromSeconds, untilSeconds: Number.POSITIVE_INFINITY };
       }
       const key = probe === "startup" ? "startup" : "ready";
-      const until = parseSecondsOrNever(readContainerAnnotation(pod, container.spec, key));
+      const untilSeconds = parseSecondsOrNever(readContainerAnnotation(pod, container.spec, key));
       // Return a failure window even if its length is zero. Without one, the container's program would decide the
       // probe's result instead of the annotation.
-      return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
+      return untilSeconds === undefined
+        ? base.probeFailureWindow(pod, container, probe)
+        : { fromSeconds: 0, untilSeconds };
     },
-    evictedAfter: ({ metadata: { annotations } }) =>
+    evictedAfterSeconds: ({ metadata: { annotations } }) =>
       annotations && parseSeconds(annotations[`${ANNOTATION_PREFIX}evict`]),
-    stopCode(pod, container): number | undefined {
+    sigtermExitCode(pod, container): number | undefined {
       const text = readContainerAnnotation(pod, container.spec, "stop");
       const ignoresStopSignal = text?.trim() === "ignored";
       if (ignoresStopSignal) return undefined;
-      return parseExit(text)?.exitCode ?? base.stopCode(pod, container);
+      return parseExit(text)?.exitCode ?? base.sigtermExitCode(pod, container);
     },
   };
 }

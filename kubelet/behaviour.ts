@@ -2,25 +2,25 @@ import type { Pod } from "../client/api.js";
 import { pullsAlways } from "./identity.js";
 import { findImageProfile, findMissingPart, type ImageProfile } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
-import { isRefused, portNameError } from "./ports.js";
-import { type ContainerEnding, type ContainerPrediction, KILLED, predictContainer } from "./prediction.js";
+import { isProbeRefused, portNameError } from "./ports.js";
+import { type ContainerEnding, type ContainerPrediction, predictContainer, SIGKILL_EXIT_CODE } from "./prediction.js";
 import {
   type ContainerRuntime,
   type ContainerSpec,
   isBatchPod,
-  PROBES,
+  PROBE_FIELDS,
   type ProbeType,
 } from "./runtime-manager/runtime.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
-export type Pull =
+export type ImagePullResult =
   | { readonly ok: true }
   | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };
 
 /** The period during which a probe fails, in seconds since the container started. */
 export interface ProbeFailureWindow {
-  readonly from: number;
-  readonly until: number;
+  readonly fromSeconds: number;
+  readonly untilSeconds: number;
   /** Set if the probe's connection is refused, because the container does not listen on the port. */
   readonly isRefused?: true;
   /** The reason why the probe cannot be sent. Such a probe neither passes nor fails. */
@@ -39,28 +39,28 @@ export type ImageChoice = "known" | "any";
  */
 export interface Behaviour {
   /** Predicts the result of an image pull. `isPresent` is true if the node already has the image. */
-  pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
+  predictPull(pod: Pod, container: ContainerSpec, isPresent: boolean): ImagePullResult;
   /** Predicts how the container will run. Called once, when it starts. */
   predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
   /**
    * Predicts the container's exit. If this returns undefined, an init container exits after a default delay and any
    * other container runs until it is stopped.
    */
-  run(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
+  predictExit(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
   /**
    * Returns the seconds until a container without a readiness probe becomes ready, or Infinity for never. If this
    * method is absent, the container is ready immediately.
    */
-  readyAfter?(pod: Pod, container: ContainerSpec): number;
+  readyAfterSeconds?(pod: Pod, container: ContainerSpec): number;
   /** Returns the period during which the probe fails, or undefined if it always passes. */
-  failing(pod: Pod, containerRuntime: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
+  probeFailureWindow(pod: Pod, containerRuntime: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
-  evictedAfter?(pod: Pod): number | undefined;
+  evictedAfterSeconds?(pod: Pod): number | undefined;
   /**
    * Returns the container's exit code after SIGTERM. Returns undefined if the container ignores the signal, and so is
    * killed after its grace period.
    */
-  stopCode(pod: Pod, containerRuntime: ContainerRuntime): number | undefined;
+  sigtermExitCode(pod: Pod, containerRuntime: ContainerRuntime): number | undefined;
 }
 
 /**
@@ -91,13 +91,13 @@ function describeMissingRegistry(reference: ImageReference): string {
  * The kubelet's error for a missing image with `imagePullPolicy: Never`. Source: image_manager.go
  * imageNotPresentOnNeverPolicyError.
  */
-export const neverPulled = (image: string): Pull => ({
+export const imageNeverPullError = (image: string): ImagePullResult => ({
   ok: false,
   reason: "ErrImageNeverPull",
   message: `Container image "${image}" is not present with pull policy of Never`,
 });
 
-function pullFromRegistry(reference: ImageReference, isPresent: boolean): Pull {
+function pullFromRegistry(reference: ImageReference, isPresent: boolean): ImagePullResult {
   const missingPart = findMissingPart(reference);
   // A missing registry is not an error if the node already has the image. The image may be a user-supplied program,
   // which can have any name.
@@ -131,14 +131,14 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
   const lookUpImage = createImageLookup();
   return {
     /** Source: image_manager.go EnsureImageExists. */
-    pull(_, { image = "", imagePullPolicy }, isPresent) {
+    predictPull(_, { image = "", imagePullPolicy }, isPresent) {
       const { reference } = lookUpImage(image);
       if (typeof reference === "string") {
         const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${reference}`;
         return { ok: false, reason: "InvalidImageName", message };
       }
       if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
-      if (imagePullPolicy === "Never") return neverPulled(image);
+      if (imagePullPolicy === "Never") return imageNeverPullError(image);
       return pullFromRegistry(reference, isPresent);
     },
     predict(pod, container, role) {
@@ -149,17 +149,17 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       const overridesCommand = container.command?.length || container.args?.length;
       return prediction.run || overridesCommand ? prediction : { ...prediction, outlivesProgram: true };
     },
-    run: (_, { prediction }) => prediction?.run,
-    failing(pod, { spec, prediction }, type) {
-      const probe = spec[PROBES[type]];
+    predictExit: (_, { prediction }) => prediction?.run,
+    probeFailureWindow(pod, { spec, prediction }, type) {
+      const probe = spec[PROBE_FIELDS[type]];
       const error = probe && portNameError(spec, probe);
-      if (error) return { from: 0, until: Number.POSITIVE_INFINITY, error };
-      return probe && isRefused(pod, spec, probe, prediction?.ports)
-        ? { from: 0, until: Number.POSITIVE_INFINITY, isRefused: true }
+      if (error) return { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY, error };
+      return probe && isProbeRefused(pod, spec, probe, prediction?.ports)
+        ? { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY, isRefused: true }
         : undefined;
     },
     // Default to the exit code of a killed process, so that a container that is stopped early does not count as
     // succeeded.
-    stopCode: (_, { prediction }) => prediction?.stopCode ?? KILLED,
+    sigtermExitCode: (_, { prediction }) => prediction?.stopCode ?? SIGKILL_EXIT_CODE,
   };
 }

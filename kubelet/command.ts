@@ -3,11 +3,11 @@
  * `echo`.
  */
 import { inlineScriptOf } from "../containers/syntax.js";
-import { DONE, type ScriptOutcome, scriptOutcome, UNKNOWN } from "./script-outcome.js";
+import { predictScript, type ScriptOutcome, SUCCESS_OUTCOME, UNKNOWN_OUTCOME } from "./script-outcome.js";
 
 const SHELLS = new Set(["sh", "bash", "ash", "dash", "zsh"]);
 /** Seconds per time unit of `sleep`. */
-export const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+export const SLEEP_UNIT_SECONDS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 const FOREVER: ScriptOutcome = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const FAILED: ScriptOutcome = { exitCode: 1, seconds: 0 };
 
@@ -42,39 +42,41 @@ function predictSleep(args: readonly string[]): ScriptOutcome {
     if (word === "infinity" || word === "inf") return FOREVER;
     const [, number, unit = ""] = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(word) ?? [];
     // A plain word is an invalid duration. Anything else, such as a variable, cannot be predicted.
-    if (number === undefined) return /^[a-z]+$/i.test(word) ? FAILED : UNKNOWN;
-    seconds += Number(number) * UNITS[unit];
+    if (number === undefined) return /^[a-z]+$/i.test(word) ? FAILED : UNKNOWN_OUTCOME;
+    seconds += Number(number) * SLEEP_UNIT_SECONDS[unit];
   }
   return args.length > 0 ? { exitCode: 0, seconds } : FAILED;
 }
 
 function predictExit([code = "0"]: readonly string[]): ScriptOutcome {
-  return /^\d+$/.test(code) ? { exitCode: Number(code) & 0xff, seconds: 0, exits: true } : { ...UNKNOWN, exits: true };
+  return /^\d+$/.test(code)
+    ? { exitCode: Number(code) & 0xff, seconds: 0, exitsScript: true }
+    : { ...UNKNOWN_OUTCOME, exitsScript: true };
 }
 
 function predictServer(name: string, args: readonly string[]): ScriptOutcome {
-  if (args.some((word) => INFO_OPTIONS.test(word))) return DONE;
+  if (args.some((word) => INFO_OPTIONS.test(word))) return SUCCESS_OUTCOME;
   const staysInForeground = SERVERS.has(name) || args.some((word) => FOREGROUND_ARGUMENTS[name].test(word));
-  return staysInForeground ? { ...FOREVER, isServer: true } : UNKNOWN;
+  return staysInForeground ? { ...FOREVER, isServer: true } : UNKNOWN_OUTCOME;
 }
 
 function predictWrapper(name: "env" | "exec", args: readonly string[]): ScriptOutcome {
-  if (args.some(isWrapper)) return UNKNOWN;
-  if (args.length === 0) return DONE;
+  if (args.some(isWrapper)) return UNKNOWN_OUTCOME;
+  if (args.length === 0) return SUCCESS_OUTCOME;
   const outcome = predict(args);
-  return name === "exec" ? { ...outcome, exits: true } : outcome;
+  return name === "exec" ? { ...outcome, exitsScript: true } : outcome;
 }
 
 /** Predicts a single command without a shell around it. */
 function predict(argv: readonly string[]): ScriptOutcome {
   // Skip leading variable assignments, such as `FOO=bar`.
   const start = argv.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
-  if (start < 0) return DONE;
+  if (start < 0) return SUCCESS_OUTCOME;
   const [program = "", ...args] = argv.slice(start);
   const name = basename(program);
 
   if (SHELLS.has(name)) return predictShell(args, name === "bash");
-  if (INSTANT_COMMANDS.has(name)) return DONE;
+  if (INSTANT_COMMANDS.has(name)) return SUCCESS_OUTCOME;
   if (SERVERS.has(name) || Object.hasOwn(FOREGROUND_ARGUMENTS, name)) return predictServer(name, args);
   switch (name) {
     case "env":
@@ -88,9 +90,9 @@ function predict(argv: readonly string[]): ScriptOutcome {
       return predictSleep(args);
     case "tail":
       // With -f, -F or --follow, tail never exits.
-      return args.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
+      return args.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : SUCCESS_OUTCOME;
     default:
-      return UNKNOWN;
+      return UNKNOWN_OUTCOME;
   }
 }
 
@@ -100,18 +102,18 @@ function predict(argv: readonly string[]): ScriptOutcome {
  */
 function predictShell(args: readonly string[], isBash: boolean): ScriptOutcome {
   const script = inlineScriptOf(args);
-  if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
+  if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN_OUTCOME : SUCCESS_OUTCOME;
   const exitsOnError = script.options.includes("e");
-  return scriptOutcome(script.text, isBash, predict, exitsOnError);
+  return predictScript(script.text, isBash, predict, exitsOnError);
 }
 
 /** Whether the command is a shell without a script, which only reads its standard input. */
-export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
+export const isBareShell = ([name = "", ...args]: readonly string[]): boolean =>
   SHELLS.has(basename(name)) && args.every((arg) => /^-[il]+$/.test(arg));
 
 /** Predicts the outcome of a container's command and arguments. */
-export function readCommand(argv: readonly string[]): ScriptOutcome {
-  const { exits: _, ...ending } = predict(argv);
+export function analyzeCommand(argv: readonly string[]): ScriptOutcome {
+  const { exitsScript: _, ...ending } = predict(argv);
   return ending;
 }
 

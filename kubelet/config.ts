@@ -5,13 +5,13 @@ import type { Pod } from "../client/api.js";
 import type { CertificateProjections } from "./certificates/index.js";
 import { projectionId } from "./certificates/sources.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
-import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volume-manager/volumes.js";
+import { findFallibleVolumes, ROOT_CA_CONFIG_MAP, type VolumeFailure } from "./volume-manager/volumes.js";
 
 /** A ConfigMap or a Secret. Only ConfigMaps have `binaryData`. */
 export type ConfigObject = core.ConfigMap;
 export type ConfigKind = "ConfigMap" | "Secret";
 /** Finds an object in the pod's namespace. */
-export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
+export type ConfigLookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
 
 const RESOURCE_NAME = { ConfigMap: "configmap", Secret: "secret" } as const;
 const notFoundMessage = (kind: ConfigKind, name: string | undefined): string =>
@@ -29,7 +29,7 @@ const validateContainerName = ({ spec }: Pod, name: string | undefined): string 
 };
 
 function validateEnvSource(
-  lookup: Lookup,
+  lookup: ConfigLookup,
   kind: ConfigKind,
   ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined,
 ): string | undefined {
@@ -39,7 +39,7 @@ function validateEnvSource(
 
 function validateKeySelector(
   pod: Pod,
-  lookup: Lookup,
+  lookup: ConfigLookup,
   kind: ConfigKind,
   ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined,
 ): string | undefined {
@@ -55,7 +55,7 @@ function validateKeySelector(
  * Returns an error message if a container's environment needs an object or key that does not exist. Source:
  * kubelet_pods.go GenerateRunContainerOptions, makeEnvironmentVariables.
  */
-export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
+export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: ConfigLookup): string | undefined {
   const { env = [], envFrom = [] } = container;
   for (const { configMapRef, secretRef } of envFrom) {
     const error =
@@ -73,12 +73,12 @@ export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: 
 }
 
 function validateVolumeSource(
-  lookup: Lookup,
+  lookup: ConfigLookup,
   kind: ConfigKind,
   source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
 ): string | undefined {
   // The ConfigMap with the root CA is always treated as present.
-  if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
+  if (!source || (kind === "ConfigMap" && source.name === ROOT_CA_CONFIG_MAP)) return undefined;
   const name = source.name ?? source.secretName;
   const object = lookup(kind, name ?? "");
   if (source.optional) return undefined;
@@ -94,7 +94,7 @@ function validateVolumeSource(
 /** Returns the errors of a volume, or of one source of a projected volume. */
 function validateProjection(
   pod: Pod,
-  lookup: Lookup,
+  lookup: ConfigLookup,
   { configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume,
 ): string[] {
   return [
@@ -108,7 +108,11 @@ function validateProjection(
  * Volumes that cannot be set up, in the pod's order. Sources: pkg/volume/{configmap,secret,downwardapi,projected}
  * SetUpAt, MakePayload, CollectData.
  */
-export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: CertificateProjections): VolumeFailure[] {
+export function findVolumeFailures(
+  pod: Pod,
+  lookup: ConfigLookup,
+  certificates?: CertificateProjections,
+): VolumeFailure[] {
   return findFallibleVolumes(pod).flatMap((volume) => {
     const sourceErrors = (volume.projected?.sources ?? []).flatMap((source, i) => {
       const certificateError = certificates?.resolve(pod, [projectionId(volume.name, i), source])?.error;
@@ -123,6 +127,6 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: Cert
 }
 
 /** Image pull secrets that do not exist; empty names are skipped. Source: kubelet_pods.go getPullSecretsForPod. */
-export function missingPullSecrets(pod: Pod, lookup: Lookup): string[] {
+export function missingPullSecrets(pod: Pod, lookup: ConfigLookup): string[] {
   return (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => (name && !lookup("Secret", name) ? [name] : []));
 }

@@ -5,7 +5,7 @@
 import type { Features } from "../api/kinds/releases/types.js";
 import type { Pod } from "../client/api.js";
 import type { Behaviour } from "./behaviour.js";
-import { type Lookup, missingPullSecrets } from "./config.js";
+import { type ConfigLookup, missingPullSecrets } from "./config.js";
 import {
   missingSecretEvents,
   type NeededImage,
@@ -28,14 +28,14 @@ interface ImageManagerOptions {
    */
   isLoaded(node: string, image: string): boolean;
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
-  lookup(namespace: string): Lookup;
+  configLookup(namespace: string): ConfigLookup;
 }
 
 export interface ImageRequest {
   readonly pod: Pod;
   readonly container: ContainerRuntime;
   readonly needed: NeededImage;
-  readonly behaviour: Pick<Behaviour, "pull">;
+  readonly behaviour: Pick<Behaviour, "predictPull">;
   /** The cluster's time, in milliseconds. */
   readonly now: number;
 }
@@ -44,7 +44,7 @@ export interface ImageRequest {
 interface ImagePullFailure {
   /** The reason in the container's waiting state. */
   readonly reason: string;
-  readonly pull: NonNullable<ContainerRuntime["pull"]>;
+  readonly pullBackoff: NonNullable<ContainerRuntime["pullBackoff"]>;
 }
 
 export interface ImageManager {
@@ -53,7 +53,7 @@ export interface ImageManager {
   /**
    * Marks an image as present on a node. Used for containers that were already running before the cluster restarted.
    */
-  adopt(node: string, image: string): void;
+  markPresent(node: string, image: string): void;
   /** Image pull secrets of the pod that do not exist. */
   missingSecrets(pod: Pod): readonly string[];
   /** Returns the Events about pull secrets that the kubelet repeats at every sync of the pod. */
@@ -71,21 +71,27 @@ const MAX_BACKOFF_MS = 300_000;
 /** Returns the image pull backoff, which starts at 10 s and doubles with each failure. */
 const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), MAX_BACKOFF_MS);
 
-export function createImageManager({ features, areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {
+export function createImageManager({
+  features,
+  areAllPresent,
+  isLoaded,
+  configLookup,
+}: ImageManagerOptions): ImageManager {
   /** The images that pods have used on each node, by their full names. */
   const imagesByNode = new PerNode(() => new Set<string>());
-  const missingSecrets = (pod: Pod): readonly string[] => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? ""));
+  const missingSecrets = (pod: Pod): readonly string[] =>
+    missingPullSecrets(pod, configLookup(pod.metadata.namespace ?? ""));
   return {
     ensureImageExists({ pod, container, needed, behaviour, now }) {
       const { image } = needed;
       const { nodeName = "" } = pod.spec;
-      const { full } = resolveImage(image);
+      const { canonicalName } = resolveImage(image);
       const images = imagesByNode.getOrCreate(nodeName);
-      const isPresent = images.has(full) || isLoaded(nodeName, full);
+      const isPresent = images.has(canonicalName) || isLoaded(nodeName, canonicalName);
       const spec = needed.isMounted ? { name: container.spec.name, ...needed } : container.spec;
-      const outcome = behaviour.pull(pod, spec, isPresent);
+      const outcome = behaviour.predictPull(pod, spec, isPresent);
       if (outcome.ok) {
-        images.add(full);
+        images.add(canonicalName);
         return { events: pulledEvents(container, needed, isPresent || areAllPresent) };
       }
 
@@ -94,17 +100,20 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
       if (reason)
         return {
           events: unusableImageEvents(container, needed, reason, message),
-          fault: { reason, pull: { failures: 1, retryAt: now + UNUSABLE_IMAGE_RETRY_MS, message, needed } },
+          fault: { reason, pullBackoff: { failures: 1, retryAt: now + UNUSABLE_IMAGE_RETRY_MS, message, needed } },
         };
 
-      const failures = (container.pull?.failures ?? 0) + 1;
+      const failures = (container.pullBackoff?.failures ?? 0) + 1;
       const warnings = features.PullSecretWarningOnlyOnFailure ? missingSecretEvents(missingSecrets(pod)) : [];
       return {
         events: [...pullFailedEvents(container, needed, message), ...warnings],
-        fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
+        fault: {
+          reason: "ErrImagePull",
+          pullBackoff: { failures, retryAt: now + backOffMs(failures), message, needed },
+        },
       };
     },
-    adopt: (node, image) => void imagesByNode.getOrCreate(node).add(resolveImage(image).full),
+    markPresent: (node, image) => void imagesByNode.getOrCreate(node).add(resolveImage(image).canonicalName),
     missingSecrets,
     syncWarnings: (pod) => (features.PullSecretWarningOnlyOnFailure ? [] : missingSecretEvents(missingSecrets(pod))),
     forgetNode: (node) => imagesByNode.forget(node),

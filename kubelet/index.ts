@@ -4,7 +4,7 @@ import { createAnnotatedBehaviour } from "./annotations.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import { runGPUDriver } from "./devices/driver.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
-import { createNetwork } from "./network.js";
+import { createAddressAllocator } from "./network.js";
 import { restoreConditions } from "./node/conditions.js";
 import { runNodes } from "./node/index.js";
 import { runPressure } from "./node/pressure.js";
@@ -20,7 +20,7 @@ export type { ContainerMode } from "./programs/types.js";
 export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;
   /** The Service CIDR, which is excluded from pod IP allocation. */
-  readonly clusterIPs?: string;
+  readonly serviceCidr?: string;
   readonly behaviour?: Behaviour;
   /** Which images exist; `known` by default. */
   readonly images?: ImageChoice;
@@ -35,9 +35,9 @@ export interface KubeletOptions extends SimulationOptions {
    * The runtime for programs in containers. Without it, nothing is run, and a container's exit is predicted from its
    * command.
    */
-  readonly inside?: NodePodsOptions["inside"];
+  readonly programRuntime?: NodePodsOptions["programRuntime"];
   /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
-  readonly reach?: (node: string) => KubeletEndpoint;
+  readonly endpointOf?: (node: string) => KubeletEndpoint;
   /** Counters that are incremented when containers terminate. */
   readonly terminations?: NodePodsOptions["terminations"];
 }
@@ -45,7 +45,7 @@ export interface KubeletOptions extends SimulationOptions {
 /** The controller that runs all kubelets. Until it starts, `inside` finds no containers. */
 export interface Kubelet extends Controller {
   /** Access to the running containers. */
-  readonly inside: ContainerAccess;
+  readonly containerAccess: ContainerAccess;
 }
 
 /** The annotation with which KWOK marks its fake nodes. As in KWOK, every image exists and runs on such a node. */
@@ -64,20 +64,20 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
   let inside: ContainerAccess | undefined;
   return {
     name: "kubelet",
-    inside: {
+    containerAccess: {
       container: async (uid, name) => inside?.container(uid, name),
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
-      skipped: (uid, name) => inside?.skipped(uid, name) ?? [],
+      skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],
       writtenBytes: (uid, name) => inside?.writtenBytes(uid, name) ?? 0,
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,
     },
     start(ctx) {
-      const { behaviour, containerMode, onSkip, isSecretUnknown, leaseRenewMs = 10_000, reach } = options;
+      const { behaviour, containerMode, onSkip, isSecretUnknown, leaseRenewMs = 10_000, endpointOf } = options;
       const { release } = ctx;
 
-      const network = createNetwork(options.clusterIPs);
-      const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
+      const network = createAddressAllocator(options.serviceCidr);
+      const nodes = runNodes(ctx, { network, release, leaseRenewMs, endpointOf });
       const pressure = runPressure(ctx);
       const conditions = restoreConditions(ctx, pressure.hasMemoryPressure);
       const gpus = release.features.DynamicResourceAllocation ? runGPUDriver(ctx) : undefined;
@@ -87,9 +87,11 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         pace: options.pace ?? "brisk",
         behaviourOn: behaviour ? () => behaviour : createBehaviourSelector(options.images ?? "known"),
         shortestStopMs: options.shortestStopMs ?? 0,
-        isRemote: reach !== undefined,
+        isRemote: endpointOf !== undefined,
         terminations: options.terminations,
-        ...(options.inside ? { inside: { containerMode, onSkip, isSecretUnknown, ...options.inside } } : {}),
+        ...(options.programRuntime
+          ? { programRuntime: { containerMode, onSkip, isSecretUnknown, ...options.programRuntime } }
+          : {}),
       });
       inside = pods.runner;
 

@@ -4,17 +4,25 @@
  * folders; without it, no programs run in containers. Source: pkg/kubelet/kubelet.go.
  */
 
-import { CLAIMS, keyOf, NODES, type Node, type PersistentVolumeClaim, PODS, type Pod } from "../client/api.js";
+import {
+  keyOf,
+  NODES,
+  type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+} from "../client/api.js";
 import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
 import type { ControllerContext, RunningController } from "../client/component/types.js";
 import { indexByNode, isPodTerminal } from "../client/helpers/pod-util.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../client/helpers/resource-claims.js";
-import { stoppable } from "../client/workqueue/work-queue.js";
+import { toRunningController } from "../client/workqueue/work-queue.js";
 import { createAllocations } from "./allocation/index.js";
 import { createResizing } from "./allocation/resizing.js";
 import type { Behaviour } from "./behaviour.js";
 import { runCertificateProjections } from "./certificates/index.js";
-import type { ConfigKind, ConfigObject, Lookup } from "./config.js";
+import type { ConfigKind, ConfigLookup, ConfigObject } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
 import { createImageManager } from "./image-manager.js";
@@ -24,10 +32,10 @@ import { createNodeClients } from "./node-clients.js";
 import type { Pace } from "./pace.js";
 import { createPodWorkers } from "./pod-workers/index.js";
 import { isMarkedUnready, needsSync, readinessGatesChanged } from "./pod-workers/pod-changes.js";
-import { whyNode, whyPod } from "./pod-workers/why.js";
+import { explainNode, explainPod } from "./pod-workers/why.js";
 import { ConfigHistory } from "./programs/config-history.js";
 import { nodeFolder } from "./programs/launch-config/folders.js";
-import { nodeDisk } from "./programs/launch-config/node-disk.js";
+import { nodeDiskFiles } from "./programs/launch-config/node-disk.js";
 import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
 import { allContainers } from "./runtime-manager/runtime.js";
@@ -35,7 +43,7 @@ import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
 import { createVolumeManager } from "./volume-manager/index.js";
 
-export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
+export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRuntime"> {
   readonly pace: Pace;
   behaviourOn(node: Node | undefined): Behaviour;
   readonly network: AddressAllocator;
@@ -60,14 +68,14 @@ function createCaches({ informers }: ControllerContext) {
     informers.informer<ConfigObject>({ group: "", version: "v1", resource }),
   );
   const lookup =
-    (namespace: string): Lookup =>
+    (namespace: string): ConfigLookup =>
     (kind, name) =>
       (kind === "Secret" ? secrets : configMaps).get(namespace, name);
   return {
     pods,
     podsOn: indexByNode(pods),
     nodes: informers.informer<Node>(NODES),
-    claims: informers.informer<PersistentVolumeClaim>(CLAIMS),
+    claims: informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS),
     configMaps,
     secrets,
     lookup,
@@ -78,18 +86,18 @@ type KubeletCaches = ReturnType<typeof createCaches>;
 /** Returns the functions through which the volume manager inspects and changes the disks of nodes. */
 function createDiskAccess(
   { nodes }: KubeletCaches,
-  { inside, network }: NodePodsOptions,
-): Pick<Parameters<typeof createVolumeManager>[1], "onDisk" | "isProvisionedPath" | "createOnDisk"> {
+  { programRuntime, network }: NodePodsOptions,
+): Pick<Parameters<typeof createVolumeManager>[1], "fileKindOnNode" | "isProvisionedPath" | "createOnDisk"> {
   return {
-    onDisk: (node, path) => inside?.place.folders.onNode(node, path),
-    isProvisionedPath: (volume, node) => inside?.place.folders.ofVolume(volume, node) !== undefined,
+    fileKindOnNode: (node, path) => programRuntime?.environment.folders.fileKindOnNode(node, path),
+    isProvisionedPath: (volume, node) => programRuntime?.environment.folders.ofVolume(volume, node) !== undefined,
     createOnDisk(node, path, kind) {
-      if (!inside) return;
-      const initialNodeFiles = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
+      if (!programRuntime) return;
+      const initialNodeFiles = () => nodeDiskFiles(node, network.nodeIP(node), nodes.get("", node));
       try {
-        inside.containers.create({
+        programRuntime.containers.ensureVolumeSource({
           kind: "folder",
-          folder: nodeFolder(inside.place, node, path),
+          folder: nodeFolder(programRuntime.environment, node, path),
           isFile: kind === "file",
           first: initialNodeFiles,
         });
@@ -106,7 +114,7 @@ function createDiskAccess(
  */
 function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: NodePodsOptions) {
   const { pods, podsOn, nodes, lookup } = caches;
-  const { network, pace, shortestStopMs, onEviction, inside } = options;
+  const { network, pace, shortestStopMs, onEviction, programRuntime } = options;
   const now = (): number => ctx.clock.now();
   const history = pace === "real" ? new ConfigHistory(now) : undefined;
   const clients = createNodeClients(ctx);
@@ -122,16 +130,16 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
 
   /** Whether an image needs no pull, because the user supplied its program or the node's status lists it. */
   const isLoaded = (node: string, image: string): boolean =>
-    inside?.containers.isOwn(image) === true ||
+    programRuntime?.containers.hasUserProgram(image) === true ||
     (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
   const images = createImageManager({
     features: ctx.release.features,
     areAllPresent: pace === "instant",
     isLoaded,
-    lookup,
+    configLookup: lookup,
   });
 
-  const certificates = runCertificateProjections(ctx, inside?.place.folders, {
+  const certificates = runCertificateProjections(ctx, programRuntime?.environment.folders, {
     recordEvents,
     retryMounts: (namespace) => workers.retry("config", namespace),
   });
@@ -139,15 +147,15 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
   const runtimes = createRuntimeManager(ctx, {
     certificates,
     network,
-    ...(inside ? { inside } : {}),
+    ...(programRuntime ? { programRuntime } : {}),
     behaviourOn,
-    lookup,
+    configLookup: lookup,
     history,
     onRecovered(pod, runtime) {
       for (const container of allContainers(runtime)) {
-        if (container.id) images.adopt(runtime.node, container.spec.image ?? "");
+        if (container.id) images.markPresent(runtime.node, container.spec.image ?? "");
       }
-      if (runtime.mounted) volumes.setUp(pod);
+      if (runtime.areVolumesMounted) volumes.setUp(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
     onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
@@ -161,13 +169,13 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     pace,
     client: (node) => clients.getOrCreate(node).client,
     recorder: (node) => clients.getOrCreate(node).recorder,
-    lookup,
+    configLookup: lookup,
     certificates,
     ...createDiskAccess(caches, options),
     isRemote: options.isRemote,
-    isPrepared: (pod) => inside?.place.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
+    isPrepared: (pod) => programRuntime?.environment.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
     runtimeOf: runtimes.getOrCreate,
-    find: runtimes.find,
+    findRuntime: runtimes.find,
     wake,
   });
 
@@ -231,13 +239,13 @@ function watchPods(
   const forget = (pod: Pod): void => {
     workers.forget(pod);
     runtimes.forget(pod);
-    volumes.changed(pod);
+    volumes.onMountsChanged(pod);
     allocations.release(pod);
     resizing.forget(pod);
   };
   const rewriteStatus = (pod: Pod): void => {
     const runtime = runtimes.find(pod.metadata.uid ?? "");
-    if (runtime) runtime.dirty = true;
+    if (runtime) runtime.needsStatusWrite = true;
     workers.update(keyOf(pod));
   };
 
@@ -263,7 +271,7 @@ function watchPods(
     },
     delete: forget,
   });
-  return stoppable(stopReservingIPs, stopSyncing).stop;
+  return toRunningController(stopReservingIPs, stopSyncing).stop;
 }
 
 function watchNodes(
@@ -281,7 +289,7 @@ function watchNodes(
         if (!hasRecovered(node, old)) return;
         // While the kubelet did not report, other clients may have changed the status of its pods.
         for (const pod of podsOn(name)) {
-          if (!isPodTerminal(pod)) runtimes.getOrCreate(pod).dirty = true;
+          if (!isPodTerminal(pod)) runtimes.getOrCreate(pod).needsStatusWrite = true;
           workers.update(keyOf(pod));
         }
       },
@@ -338,21 +346,21 @@ function registerExplanations(
   caches: KubeletCaches,
   { images, runtimes, volumes, workers }: KubeletManagers,
 ): () => void {
-  return ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
+  return ctx.journal.registerSource("kubelet", ({ kind, namespace = "", name }) => {
     const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
-    if (explainedNode) return whyNode(explainedNode);
+    if (explainedNode) return explainNode(explainedNode);
 
     const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
     if (!pod?.spec?.nodeName) return [];
     const node = caches.nodes.get("", pod.spec.nodeName);
     const runtime = runtimes.find(pod.metadata.uid ?? "");
-    return whyPod({
+    return explainPod({
       pod,
       runtime,
       node,
       ...volumes.blockersOf(pod),
-      pullSecrets: images.missingSecrets(pod),
-      due: workers.due(pod),
+      missingPullSecrets: images.missingSecrets(pod),
+      stageEndsAt: workers.stageEndsAt(pod),
     });
   });
 }

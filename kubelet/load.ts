@@ -15,7 +15,7 @@ function readinessByPodUID(slices: readonly EndpointSlice[]): Map<string | undef
 }
 
 /** Creates a function that returns a pod's share of its Services' load, or undefined if none of them sets a load. */
-export function createLoad(
+export function createPodLoadReader(
   informers: Informers,
   readServiceLoad: (service: StoredService) => number | undefined,
 ): (pod: Pod) => number | undefined {

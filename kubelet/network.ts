@@ -201,7 +201,7 @@ class PodAddressTable {
 }
 
 /** Creates the address allocator. `services` is the Service CIDR. */
-export function createNetwork(services?: string): AddressAllocator {
+export function createAddressAllocator(services?: string): AddressAllocator {
   const nodes = new NodeAddressTable();
   const subnets = new NodeSubnetTable(createSubnets(services));
   const pods = new PodAddressTable(subnets);

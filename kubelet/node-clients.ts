@@ -17,10 +17,10 @@ interface NodeClient {
 }
 
 /** Returns a client with the node's kubelet identity, which node authorization and managedFields depend on. */
-export const clientAs = (client: Client, node: string): Client => client.as(`system:node:${node}`, "kubelet");
+export const kubeletClientFor = (client: Client, node: string): Client => client.as(`system:node:${node}`, "kubelet");
 
 export const createNodeClients = (ctx: Pick<ControllerContext, "client" | "recorder">): PerNode<NodeClient> =>
   new PerNode((node) => {
-    const client = clientAs(ctx.client, node);
+    const client = kubeletClientFor(ctx.client, node);
     return { client, pods: client.resource<Pod>(PODS), recorder: ctx.recorder("kubelet", node) };
   });

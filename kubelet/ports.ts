@@ -38,7 +38,7 @@ export function portNameError({ ports = [] }: ContainerSpec, { httpGet, tcpSocke
  * Whether the probe's connection is refused. `listeningPorts` lists all the container's open ports, or is undefined if
  * they are unknown.
  */
-export function isRefused(
+export function isProbeRefused(
   { spec }: Pod,
   container: ContainerSpec,
   probe: Probe,

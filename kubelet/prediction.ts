@@ -2,7 +2,7 @@
  * Predicts how long a container runs and how it ends, from its command and its image. `isBatch` marks a pod that is
  * expected to run to completion, such as a Job's.
  */
-import { isQuiet, isShell, readCommand } from "./command.js";
+import { analyzeCommand, isBareShell, isQuiet } from "./command.js";
 import type { ImageProfile } from "./images/index.js";
 import { hasDefaultConfig } from "./ports.js";
 import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
@@ -37,14 +37,14 @@ export interface ContainerPrediction {
 }
 
 /** Exit code after SIGKILL. */
-export const KILLED = 137;
+export const SIGKILL_EXIT_CODE = 137;
 export const FOREVER: ContainerEnding = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const SUCCESS: ContainerEnding = { exitCode: 0, seconds: 0 };
 /**
  * The prediction for a shell, `sleep` or `tail` as process 1. The kernel delivers SIGTERM to process 1 only if it has a
  * handler. These programs have none, so they end up being killed.
  */
-const IGNORES_SIGTERM = { stopCode: KILLED, ignoresSigterm: true } as const;
+const IGNORES_SIGTERM = { stopCode: SIGKILL_EXIT_CODE, ignoresSigterm: true } as const;
 const NO_PORTS: readonly number[] = [];
 
 /** Program names such as `does-not-exist`, which simulate a missing executable. */
@@ -98,14 +98,15 @@ function predictEntrypoint(
   isBatch: boolean,
 ): ContainerPrediction {
   // In a batch pod, an unknown image succeeds immediately.
-  if (!profile) return isBatch ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
+  if (!profile) return isBatch ? { run: SUCCESS, stopCode: SIGKILL_EXIT_CODE } : { stopCode: 0 };
   if (profile.requiredEnv && !hasAnyEnvVar(container, profile.requiredEnv))
-    return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
+    return { run: { exitCode: 1, seconds: 0 }, stopCode: SIGKILL_EXIT_CODE };
   if (profile.exitCode === "shell") {
     const isInteractive = container.stdin || container.tty;
     return { run: isInteractive ? FOREVER : SUCCESS, ...IGNORES_SIGTERM };
   }
-  if (profile.exitCode !== undefined) return { run: { exitCode: profile.exitCode, seconds: 0 }, stopCode: KILLED };
+  if (profile.exitCode !== undefined)
+    return { run: { exitCode: profile.exitCode, seconds: 0 }, stopCode: SIGKILL_EXIT_CODE };
   return { run: FOREVER, stopCode: profile.stopCode ?? 0 };
 }
 
@@ -114,12 +115,13 @@ function predictEntrypoint(
  * pod, and to keep running in any other pod.
  */
 function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPrediction {
-  if (MISSING_PROGRAM_PATTERN.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
+  if (MISSING_PROGRAM_PATTERN.test(argv[0] ?? ""))
+    return { stopCode: SIGKILL_EXIT_CODE, fault: startErrorMessage(argv[0] ?? "") };
 
-  const { exitCode, seconds, unknown: hasUnknownProgram, isServer } = readCommand(argv);
+  const { exitCode, seconds, unknown: hasUnknownProgram, isServer } = analyzeCommand(argv);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };
-  if (hasUnknownProgram) return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
+  if (hasUnknownProgram) return isBatch ? { run, stopCode: SIGKILL_EXIT_CODE } : { stopCode: 0 };
   return isQuiet(argv) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
 }
 
@@ -136,7 +138,7 @@ export function predictContainer(
     command.length === 0 && (args.length === 0 || profile?.hasEntrypoint === true || args[0].startsWith("-"));
   const isBatchMain = role === "main" && isBatch;
   const argv = [...command, ...args];
-  const isInteractiveShell = (container.stdin || container.tty) && isShell(argv);
+  const isInteractiveShell = (container.stdin || container.tty) && isBareShell(argv);
 
   let prediction: ContainerPrediction;
   if (usesEntrypoint) prediction = predictEntrypoint(container, profile, isBatchMain);
@@ -165,5 +167,5 @@ export const predictPlaceholder = (
   user: prediction?.user,
   ports: prediction?.ports,
   run: isBatch ? SUCCESS : undefined,
-  stopCode: isBatch ? KILLED : 0,
+  stopCode: isBatch ? SIGKILL_EXIT_CODE : 0,
 });

@@ -3,7 +3,7 @@
  * without running. A "round" is one periodic run of a probe: round n is due n periods after the initial delay. Round -1
  * is an extra early attempt, which speeds up starts at paces other than `real`.
  */
-import { milliseconds } from "../api/machinery/int64.js";
+import { secondsToMs } from "../api/machinery/int64.js";
 import type { ProbeFailureWindow } from "./behaviour.js";
 import { createProbeWarningEvent, killingEvent, type PodEvent, unhealthyEvent } from "./events.js";
 import { atPace } from "./pace.js";
@@ -13,7 +13,7 @@ import { connectionRefusedMessage } from "./ports.js";
 import type { ProbeResult } from "./programs/run-probe.js";
 import {
   type ContainerRuntime,
-  PROBES,
+  PROBE_FIELDS,
   type Probe,
   type ProbeState,
   type ProbeType,
@@ -26,7 +26,7 @@ type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" 
 type ProbeEffects = ReturnType<Interrupt["apply"]>;
 
 const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
-const TYPES = Object.keys(PROBES) as ProbeType[];
+const TYPES = Object.keys(PROBE_FIELDS) as ProbeType[];
 const EARLY_ROUND = -1;
 
 /** The time span in which an annotation or the image makes the probe fail, in seconds after the container's start. */
@@ -35,14 +35,14 @@ function failureWindowOf(
   container: ContainerRuntime,
   type: ProbeType,
 ): ProbeFailureWindow | undefined {
-  return container.spec[PROBES[type]] && container.role !== "init"
-    ? behaviour.failing(pod, container, type)
+  return container.spec[PROBE_FIELDS[type]] && container.role !== "init"
+    ? behaviour.probeFailureWindow(pod, container, type)
     : undefined;
 }
 
 /** Whether the container's program handles the probe. Simulation annotations take precedence. */
 const isHandledByProgram = ({ runtime, runner }: ProbedPod, container: ContainerRuntime, type: ProbeType): boolean => {
-  const probe = container.spec[PROBES[type]];
+  const probe = container.spec[PROBE_FIELDS[type]];
   return probe !== undefined && container.role !== "init" && runner?.canProbe(runtime, container, probe) === true;
 };
 
@@ -90,7 +90,7 @@ export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined
       const round = isProbeActive(container, type) ? scheduleProbe(view, container, type) : undefined;
       if (!round) continue;
       if (!round.isRoutine) isRoutine = false;
-      if (!next || round.at < next.at) next = round;
+      if (!next || round.dueAt < next.dueAt) next = round;
     }
   }
   return next && { ...next, isRoutine };
@@ -117,7 +117,7 @@ interface ProbeSchedule {
 }
 
 function probeSchedule(container: ContainerRuntime, type: ProbeType): ProbeSchedule {
-  const probe = container.spec[PROBES[type]] as Probe;
+  const probe = container.spec[PROBE_FIELDS[type]] as Probe;
   const start = Date.parse((container.state as { startedAt: string }).startedAt);
   return {
     probe,
@@ -146,19 +146,19 @@ function scheduleSimulatedProbe(
   const { probe, start, firstRoundAt, period } = schedule;
   container.probes ??= {};
   container.probes[type] ??= {
-    round: nextRound(schedule, Math.max(wholeSeconds(view.now), start + failureWindow.from * 1000)),
+    nextRunIndex: nextRound(schedule, Math.max(wholeSeconds(view.now), start + failureWindow.fromSeconds * 1000)),
     successes: 0,
     failures: 0,
   };
   const probeState = container.probes[type];
-  const dueAt = firstRoundAt + probeState.round * period;
-  const fails = dueAt >= start + failureWindow.from * 1000 && dueAt < start + failureWindow.until * 1000;
+  const dueAt = firstRoundAt + probeState.nextRunIndex * period;
+  const fails = dueAt >= start + failureWindow.fromSeconds * 1000 && dueAt < start + failureWindow.untilSeconds * 1000;
   return {
-    at: dueAt,
+    dueAt,
     // A probe that always errors only repeats its Event, so `settle()` need not wait for it after the first round.
-    ...(failureWindow.error && probeState.round > 0 ? { isRoutine: true } : {}),
+    ...(failureWindow.error && probeState.nextRunIndex > 0 ? { isRoutine: true } : {}),
     apply() {
-      probeState.round++;
+      probeState.nextRunIndex++;
       if (failureWindow.error)
         return applyResult(view, container, type, { result: "errored", output: failureWindow.error });
       const answer: ProbeResult = fails
@@ -195,19 +195,19 @@ function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type
     type !== "liveness" && pace !== "real" && view.now < firstRoundAt && !hasLongInitialDelay(probe);
   // Start with the early attempt, or else with the latest round that is already due.
   container.probes[type] ??= {
-    round: needsEarlyAttempt ? EARLY_ROUND : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
+    nextRunIndex: needsEarlyAttempt ? EARLY_ROUND : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
     successes: 0,
     failures: 0,
   };
 
   const probeState = container.probes[type];
-  const { answer, round } = probeState;
-  const isEarlyAttempt = round < 0;
+  const { answer, nextRunIndex } = probeState;
+  const isEarlyAttempt = nextRunIndex < 0;
   // "open" means that the probe was sent and its result is pending.
   if (answer === "open") return undefined;
   if (!answer) {
     return {
-      at: isEarlyAttempt ? start + atPace(EARLY_PROBE_DELAY, pace) : firstRoundAt + round * period,
+      dueAt: isEarlyAttempt ? start + atPace(EARLY_PROBE_DELAY, pace) : firstRoundAt + nextRunIndex * period,
       isRoutine: type === "liveness" || container.ready,
       apply() {
         probeState.answer = "open";
@@ -220,17 +220,17 @@ function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type
           },
           type,
         );
-        return { events: [], silent: true };
+        return { events: [], keepsStatus: true };
       },
     };
   }
   return {
-    at: view.now,
+    dueAt: view.now,
     apply() {
       delete probeState.answer;
-      probeState.round = Math.max(round + 1, nextRound(schedule, wholeSeconds(view.now)));
+      probeState.nextRunIndex = Math.max(nextRunIndex + 1, nextRound(schedule, wholeSeconds(view.now)));
       return isEarlyAttempt && answer.result !== "passed"
-        ? { events: [], silent: true }
+        ? { events: [], keepsStatus: true }
         : applyResult(view, container, type, answer);
     },
   };
@@ -243,28 +243,28 @@ function applyResult(
   type: ProbeType,
   { result, output }: ProbeResult,
 ): ProbeEffects {
-  const probe = container.spec[PROBES[type]] as Probe;
+  const probe = container.spec[PROBE_FIELDS[type]] as Probe;
   const probeState = container.probes?.[type] as ProbeState;
   if (result === "errored")
     return {
       events: [unhealthyEvent(container, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
-      silent: true,
+      keepsStatus: true,
     };
 
   if (result !== "failed") {
     const events = result === "warned" ? [createProbeWarningEvent(container, PROBE_NAME[type], output)] : [];
     probeState.failures = 0;
     probeState.successes++;
-    if (probeState.successes < (probe.successThreshold ?? 1)) return { events, silent: true };
+    if (probeState.successes < (probe.successThreshold ?? 1)) return { events, keepsStatus: true };
     return applySuccess(container, type, events);
   }
 
   probeState.successes = 0;
   const events: PodEvent[] = [unhealthyEvent(container, `${PROBE_NAME[type]} probe failed`, output)];
   probeState.failures++;
-  if (probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
+  if (probeState.failures < (probe.failureThreshold ?? 3)) return { events, keepsStatus: true };
   if (type === "readiness") {
-    if (!container.ready) return { events, silent: true };
+    if (!container.ready) return { events, keepsStatus: true };
     container.ready = false;
     return { events };
   }
@@ -274,7 +274,7 @@ function applyResult(
 /** Updates a container whose probe has reached its success threshold. */
 function applySuccess(container: ContainerRuntime, type: ProbeType, events: PodEvent[]): ProbeEffects {
   const changesState = type === "startup" || (type === "readiness" && !container.ready);
-  if (!changesState) return { events, silent: true };
+  if (!changesState) return { events, keepsStatus: true };
   if (type === "startup") container.started = true;
   else container.ready = true;
   return { events };
@@ -293,8 +293,8 @@ function killUnhealthyContainer(
   if (willRestart) container.forceRestart = true;
   if (container.program?.runsCommand && container.program.isRunning) {
     const seconds = probe.terminationGracePeriodSeconds ?? view.pod.spec?.terminationGracePeriodSeconds ?? 30;
-    view.runner?.stop(view.runtime, [container], milliseconds(seconds));
-    return { events, silent: true };
+    view.runner?.stop(view.runtime, [container], secondsToMs(seconds));
+    return { events, keepsStatus: true };
   }
   endContainer(view, container);
   return { events };

@@ -5,7 +5,7 @@
 
 import type { Node } from "../client/api.js";
 import type { Informers } from "../client/client.js";
-import type { Addresses } from "./addresses.js";
+import type { AddressIndex } from "./addresses.js";
 import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { isStopped } from "./node/status.js";
 
@@ -23,7 +23,7 @@ export type ProxyPorts = (address: string, port: number, from: string) => ProxyH
 
 interface ProxyServerOptions {
   readonly informers: Informers;
-  readonly addresses: Pick<Addresses, "node">;
+  readonly addresses: Pick<AddressIndex, "nodeByIP">;
   now(): number;
 }
 
@@ -101,7 +101,7 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
   };
 
   return (address, port, from) => {
-    const node = addresses.node(address);
+    const node = addresses.nodeByIP(address);
     if (!node || isStopped(node)) return undefined;
     if (port === HEALTH_PORT) return (path) => proxyHealth(node, now(), path);
     // The status server listens only on the node's loopback address.

@@ -3,12 +3,12 @@
  * mode.
  */
 
-import { ZONE } from "../api/kinds/core/node/labels.js";
+import { ZONE_LABEL } from "../api/kinds/core/node/labels.js";
 import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
 import type { Informers } from "../client/client.js";
 import type { Place, Protocol, Route } from "../containers/container.js";
-import { type Addresses, internalAddress, isInCIDR } from "./addresses.js";
-import { createAffinity } from "./affinity.js";
+import { type AddressIndex, internalAddress, isInCIDR } from "./addresses.js";
+import { createSessionAffinity } from "./affinity.js";
 import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { createHostPorts } from "./host-ports.js";
 import { type ServiceEndpoint, selectEndpoints, type TrafficOrigin } from "./topology.js";
@@ -19,7 +19,7 @@ const BY_NODE_PORT = "proxy/nodeport";
 
 interface ProxyOptions {
   readonly informers: Informers;
-  readonly addresses: Addresses;
+  readonly addresses: AddressIndex;
   readonly random: () => number;
   now(): number;
 }
@@ -49,11 +49,11 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
   return mixed;
 }
 
-type ProxyNode = ReturnType<Addresses["nodeOf"]>;
+type ProxyNode = ReturnType<AddressIndex["nodeHostingIP"]>;
 
 const locationOf = (node: ProxyNode): Omit<TrafficOrigin, "isLocal"> => ({
   node: node?.metadata.name,
-  zone: node?.metadata.labels?.[ZONE],
+  zone: node?.metadata.labels?.[ZONE_LABEL],
 });
 
 function nodePortKeys(service: StoredService): string[] {
@@ -71,7 +71,7 @@ function isSourceBlocked(service: StoredService, to: Place, from: string): boole
 class KubeProxyRouter {
   private readonly services: ReturnType<typeof serviceInformer>;
   private readonly slicesOf: ReturnType<typeof slicesByService>;
-  private readonly applySessionAffinity: ReturnType<typeof createAffinity>;
+  private readonly applySessionAffinity: ReturnType<typeof createSessionAffinity>;
   private readonly findHostPortTarget: ReturnType<typeof createHostPorts>;
 
   constructor(private readonly options: ProxyOptions) {
@@ -83,13 +83,13 @@ class KubeProxyRouter {
       ...externalAddresses(service),
     ]);
     this.services.addIndex(BY_NODE_PORT, nodePortKeys);
-    this.applySessionAffinity = createAffinity(now);
+    this.applySessionAffinity = createSessionAffinity(now);
     this.findHostPortTarget = createHostPorts(informers);
   }
 
   route(to: Place, from: string, protocol: Protocol): Route | "lost" | undefined {
     const { addresses } = this.options;
-    const clientNode = addresses.nodeOf(from);
+    const clientNode = addresses.nodeHostingIP(from);
     for (const service of this.services.byIndex(BY_ADDRESS, to.address)) {
       if (!isProxied(service)) return "lost";
       const port = service.spec.ports?.find(
@@ -98,7 +98,7 @@ class KubeProxyRouter {
       if (port) return this.routeServiceAddress(service, port, to, from, clientNode);
       // The Service has no such port. The packets are lost, unless the address also belongs to a node.
       const isClusterIP = service.spec.clusterIPs?.includes(to.address);
-      if (isClusterIP || !addresses.node(to.address)) return "lost";
+      if (isClusterIP || !addresses.nodeByIP(to.address)) return "lost";
     }
     return this.routeNodeAddress(to, from, protocol, clientNode);
   }
@@ -134,7 +134,7 @@ class KubeProxyRouter {
   ): Route | "lost" | undefined {
     // For a `hostNetwork` pod, loopback means its own node.
     const address = to.address.startsWith("127.") ? from : to.address;
-    const node = this.options.addresses.node(address);
+    const node = this.options.addresses.nodeByIP(address);
     if (!node) return undefined;
 
     const [service] = this.services.byIndex(BY_NODE_PORT, `${protocol} ${to.port}`);
@@ -143,7 +143,7 @@ class KubeProxyRouter {
     );
     if (!service || !port) {
       const podEndpoint = this.findHostPortTarget(node.metadata.name ?? "", to.address, to.port, protocol);
-      return podEndpoint && { places: [podEndpoint] };
+      return podEndpoint && { endpoints: [podEndpoint] };
     }
 
     const isLocal = service.spec.externalTrafficPolicy === "Local";
@@ -164,16 +164,16 @@ class KubeProxyRouter {
     const selected = selectEndpoints(this.listEndpoints(service, port, isIPv6), origin);
     // A Local traffic policy drops the packets if all endpoints are on other nodes.
     if (selected === "elsewhere") return "lost";
-    const places = shuffled(
+    const endpoints = shuffled(
       selected.map(({ place }) => place),
       this.options.random,
     );
 
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
-    if (sessionAffinity !== "ClientIP") return { places, as: snatAddress };
+    if (sessionAffinity !== "ClientIP") return { endpoints, as: snatAddress };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS;
     const portKey = `${service.metadata.uid} ${protocolOf(port)} ${port.port}`;
-    return { places: this.applySessionAffinity(portKey, from, places, seconds * 1000), as: snatAddress };
+    return { endpoints: this.applySessionAffinity(portKey, from, endpoints, seconds * 1000), as: snatAddress };
   }
 
   private listEndpoints(

@@ -12,13 +12,13 @@ export interface ScriptOutcome {
   /** Part of the script could not be analysed, and is assumed to succeed immediately. */
   readonly unknown?: boolean;
   /** The command exits the script. */
-  readonly exits?: boolean;
+  readonly exitsScript?: boolean;
   /** The command runs until SIGTERM, then exits successfully. */
   readonly isServer?: true;
 }
 
-export const DONE: ScriptOutcome = { exitCode: 0, seconds: 0 };
-export const UNKNOWN: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true };
+export const SUCCESS_OUTCOME: ScriptOutcome = { exitCode: 0, seconds: 0 };
+export const UNKNOWN_OUTCOME: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true };
 
 /** Predicts one simple command. */
 type CommandPredictor = (words: readonly string[]) => ScriptOutcome;
@@ -32,41 +32,41 @@ const wordsOf = (command: ShellCommand): string[] =>
   command.kind === "simple" ? command.words.map(({ plain }) => plain ?? "$") : [];
 
 function commandOutcome(command: ShellCommand, predictCommand: CommandPredictor): ScriptOutcome {
-  if (command.redirections.some(({ operator }) => operator.startsWith("<<"))) return UNKNOWN;
+  if (command.redirections.some(({ operator }) => operator.startsWith("<<"))) return UNKNOWN_OUTCOME;
   switch (command.kind) {
     case "simple":
       return predictCommand(wordsOf(command));
     case "group":
       return listOutcome(command.body, predictCommand);
     case "subshell":
-      return { ...listOutcome(command.body, predictCommand), exits: false };
+      return { ...listOutcome(command.body, predictCommand), exitsScript: false };
     case "while": {
       const { isUntil, test, body } = command;
       const isEndless =
         !isUntil &&
         test.every(({ text }) => ALWAYS_TRUE.test(text.trim())) &&
         !body.some(({ text }) => LOOP_EXIT.test(text));
-      return isEndless ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY } : UNKNOWN;
+      return isEndless ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY } : UNKNOWN_OUTCOME;
     }
     case "for": {
       const { words, body } = command;
-      if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN;
+      if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN_OUTCOME;
       const iteration = listOutcome(body, predictCommand);
-      if (words.length === 0) return DONE;
-      const iterations = iteration.exits ? 1 : words.length;
+      if (words.length === 0) return SUCCESS_OUTCOME;
+      const iterations = iteration.exitsScript ? 1 : words.length;
       return { ...iteration, seconds: iteration.seconds * iterations };
     }
     default:
-      return UNKNOWN;
+      return UNKNOWN_OUTCOME;
   }
 }
 
 /** A pipeline takes as long as its slowest command, and has the exit code of the last one. */
 function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: CommandPredictor): ScriptOutcome {
   const outcomes = commands.map((command) => commandOutcome(command, predictCommand));
-  const last = outcomes.at(-1) ?? DONE;
+  const last = outcomes.at(-1) ?? SUCCESS_OUTCOME;
   const seconds = Math.max(0, ...outcomes.map((outcome) => outcome.seconds));
-  if (isNegated) return { ...UNKNOWN, seconds };
+  if (isNegated) return { ...UNKNOWN_OUTCOME, seconds };
   return outcomes.length < 2
     ? last
     : { exitCode: last.exitCode, seconds, unknown: outcomes.some(({ unknown }) => unknown) };
@@ -75,7 +75,7 @@ function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: Comm
 /** Adds up the outcomes of a list's commands in order. */
 class ListOutcomeBuilder {
   /** The outcome of the commands so far. Once `exits` is set, no further command runs. */
-  total = DONE;
+  total = SUCCESS_OUTCOME;
   /** The time at which the last background command ends, in seconds from the start of the list. */
   private backgroundEndSeconds = 0;
 
@@ -88,7 +88,7 @@ class ListOutcomeBuilder {
   addChain({ first, rest, isBackground }: CommandList[number]): void {
     this.addPipeline(first, { isBackground, isLast: rest.length === 0 });
     for (const [i, { pipeline, isAnd }] of rest.entries()) {
-      if (this.total.exits) return;
+      if (this.total.exitsScript) return;
       // Skip the right side of `&&` after a failure, and that of `||` after a success.
       const isSkipped = isAnd ? this.total.exitCode !== 0 : this.total.exitCode === 0;
       if (!isSkipped) this.addPipeline(pipeline, { isBackground, isLast: i === rest.length - 1 });
@@ -103,7 +103,7 @@ class ListOutcomeBuilder {
 
     const outcome =
       name === "wait"
-        ? { ...DONE, seconds: Math.max(0, backgroundEndSeconds - total.seconds) }
+        ? { ...SUCCESS_OUTCOME, seconds: Math.max(0, backgroundEndSeconds - total.seconds) }
         : pipelineOutcome(pipeline, predictCommand);
     const seconds = total.seconds + outcome.seconds;
     const unknown = total.unknown || outcome.unknown;
@@ -116,7 +116,7 @@ class ListOutcomeBuilder {
     this.total = { ...outcome, seconds, unknown };
     // `set -e` applies only to the last pipeline of an `&&` or `||` chain.
     const hasFailed = this.stopsAtFailure && outcome.exitCode !== 0 && isLast;
-    if (hasFailed || seconds === Number.POSITIVE_INFINITY) this.total = { ...this.total, exits: true };
+    if (hasFailed || seconds === Number.POSITIVE_INFINITY) this.total = { ...this.total, exitsScript: true };
   }
 }
 
@@ -124,18 +124,18 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
   const builder = new ListOutcomeBuilder(predictCommand, hasErrexit);
   for (const chain of list) {
     builder.addChain(chain);
-    if (builder.total.exits) break;
+    if (builder.total.exitsScript) break;
   }
   return builder.total;
 }
 
 /** Predicts a script's outcome. With `hasErrexit` (`sh -e`), the first failure ends the script. */
-export function scriptOutcome(
+export function predictScript(
   text: string,
   isBash: boolean,
   predictCommand: CommandPredictor,
   hasErrexit: boolean,
 ): ScriptOutcome {
   const script = parseScript(text, isBash);
-  return script ? listOutcome(script, predictCommand, hasErrexit) : UNKNOWN;
+  return script ? listOutcome(script, predictCommand, hasErrexit) : UNKNOWN_OUTCOME;
 }

@@ -5,8 +5,8 @@
 import type { Duplex } from "node:stream";
 import type { PodLogOptions } from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
-import type { Containers, Execution, ProcessStreams, WindowSize } from "../containers/container.js";
-import { execID, networkPath, sandboxID } from "./identity.js";
+import type { Containers, ProcessSession, ProcessStreams, WindowSize } from "../containers/container.js";
+import { execID, networkNamespacePath, sandboxID } from "./identity.js";
 import type { ContainerLogs, LogChunks } from "./logs/index.js";
 import { execErrorMessage } from "./prediction.js";
 import type { ContainerAccess } from "./programs/types.js";
@@ -21,7 +21,7 @@ export interface ContainerKey {
 
 export interface ServingOptions {
   /** Gives access to running containers. */
-  readonly inside: ContainerAccess;
+  readonly containerAccess: ContainerAccess;
   readonly logs: ContainerLogs;
   readonly containers: Containers;
   pod(namespace: string, name: string): Pod | undefined;
@@ -39,21 +39,21 @@ const portForwardError = (uid: string, port: number, cause: string): Error =>
 function describeRefusedConnection(uid: string, port: number, usesHostNetwork: boolean): string {
   const v4 = `dial tcp4 127.0.0.1:${port}: connect: connection refused`;
   const v6 = `dial tcp6 [::1]:${port}: connect: connection refused`;
-  const networkNamespace = usesHostNetwork ? "host" : networkPath(uid);
+  const networkNamespace = usesHostNetwork ? "host" : networkNamespacePath(uid);
   return `failed to execute portforward in network namespace "${networkNamespace}": failed to connect to localhost:${port} inside namespace "${sandboxID(uid)}", IPv4: ${v4} IPv6 ${v6} `;
 }
 
 /** Builds the result of an exec whose command could not be started. `refusal` is the error message for the client. */
-const failedExecution = (code: number, refusal: string): Execution & { readonly refusal: string } => ({
+const failedExecution = (code: number, refusal: string): ProcessSession & { readonly refusal: string } => ({
   exited: Promise.resolve(code),
   resize: () => {},
-  end: () => {},
+  disconnect: () => {},
   refusal,
 });
 
-export function createServing({ inside, logs, containers, pod: getPod, now }: ServingOptions) {
+export function createStreamingRuntime({ containerAccess, logs, containers, pod: getPod, now }: ServingOptions) {
   const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
-    const container = await inside.container(uid, name);
+    const container = await containerAccess.container(uid, name);
     if (!container) throw new Error(`container not found ("${name}")`);
     return container;
   };
@@ -62,7 +62,7 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
       // Containers start their programs lazily. Start this one now, so that its log includes the startup output.
       const runningContainer = options.previous
         ? undefined
-        : await inside.container(uid, container).catch(() => undefined);
+        : await containerAccess.container(uid, container).catch(() => undefined);
       runningContainer?.markLogRead();
 
       const currentPod = getPod(namespace, pod);
@@ -70,14 +70,14 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
       const { restartCount = 0, state } = status ?? {};
       // While a container waits to restart, its restart count still identifies the run that ended.
       const readsPreviousRun = options.previous && !state?.waiting;
-      return logs.read({ uid, container, restarts: readsPreviousRun ? restartCount - 1 : restartCount }, options);
+      return logs.read({ uid, container, restartCount: readsPreviousRun ? restartCount - 1 : restartCount }, options);
     },
     async exec(
       target: ContainerKey,
       command: readonly string[],
       streams: ProcessStreams,
       terminal: WindowSize | undefined,
-    ): Promise<Execution & { readonly refusal?: string }> {
+    ): Promise<ProcessSession & { readonly refusal?: string }> {
       const container = await requireRunningContainer(target);
       try {
         return container.exec(command, streams, terminal);
@@ -91,9 +91,9 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
         );
       }
     },
-    attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> =>
+    attach: async (target: ContainerKey, streams: ProcessStreams): Promise<ProcessSession> =>
       (await requireRunningContainer(target)).attach(streams),
-    async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
+    async portForward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
       const currentPod = getPod(namespace, pod);
       // The pod may have been replaced by another with the same name.
       if (currentPod?.metadata.uid !== uid)

@@ -1,10 +1,10 @@
 /** Simulates the CPU and memory usage of containers, based on annotations, Service load or resource requests. */
 
-import { inUnits, isQuantity } from "../api/machinery/quantity.js";
+import { isQuantity, scaledBigInt } from "../api/machinery/quantity.js";
 import type { Node, Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import { readContainerAnnotation } from "./annotations.js";
-import { createLoad } from "./load.js";
+import { createPodLoadReader } from "./load.js";
 import { atPace, type Pace, type PacedDuration } from "./pace.js";
 import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
 
@@ -27,7 +27,7 @@ const IDLE_USAGE = { cpu: "1m", memory: "8Mi" } as const;
 /** The unit of each resource as a power of ten: nanocores and bytes. */
 const UNIT_EXPONENT = { cpu: -9, memory: 0 } as const;
 const parseUsageQuantity = (resource: keyof ComputeUsage, amount: unknown): number =>
-  Number(inUnits(String(amount), UNIT_EXPONENT[resource]));
+  Number(scaledBigInt(String(amount), UNIT_EXPONENT[resource]));
 
 /** Reads the usage set by a simulation annotation. Returns undefined if the annotation is absent or invalid. */
 function readUsageAnnotation(
@@ -97,7 +97,7 @@ const SYSTEM_USAGE: ComputeUsage = { cpu: 50_000_000, memory: 512 * 1024 * 1024 
 const SCRAPE_INTERVAL: PacedDuration = { brisk: 1000, real: 15_000 };
 
 /** Provides simulated resource usage to the metrics endpoints. */
-export interface Usages {
+export interface UsageProvider {
   /** The scrape interval in milliseconds. If it is 0, every request gets current values. */
   readonly every: number;
   /** Usage of the running containers by name. */
@@ -107,13 +107,13 @@ export interface Usages {
 }
 
 /** Creates the usage provider. It starts watching Services lazily, when container usage is first requested. */
-export function createUsage(pace: Pace, informers: () => Informers): Usages {
-  let loadOf: ReturnType<typeof createLoad> | undefined;
+export function createUsageProvider(pace: Pace, informers: () => Informers): UsageProvider {
+  let loadOf: ReturnType<typeof createPodLoadReader> | undefined;
   return {
     every: atPace(SCRAPE_INTERVAL, pace),
     containers(pod) {
       // A Service has no containers, so its annotation is read with an empty container name.
-      loadOf ??= createLoad(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
+      loadOf ??= createPodLoadReader(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
       return usageOfContainers(pod, loadOf(pod));
     },
     node: (_, pods) => sumOfUsage([SYSTEM_USAGE, pods]),

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { KindCatalogue } from "../api/kinds/catalogue.js";
-import { METRICS_API } from "../api/kinds/metrics/index.js";
+import { METRICS_API_SERVICE_NAME } from "../api/kinds/metrics/index.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import { getRelease, type KubernetesVersion } from "../api/kinds/releases/index.js";
 import type { GateOverrides } from "../api/kinds/releases/types.js";
@@ -9,13 +9,13 @@ import type { Identity } from "./aggregation/backends.js";
 import { Aggregator } from "./aggregation/index.js";
 import type { Authenticator } from "./auth/authenticator.js";
 import { ALWAYS_ALLOW, withNamedReasons, withPrivileged } from "./auth/authorizer.js";
-import { ensurePolicy } from "./auth/rbac/bootstrap.js";
+import { ensureRbacPolicy } from "./auth/rbac/bootstrap.js";
 import { rbacAuthorizer } from "./auth/rbac/index.js";
 import type { ServiceAccountTokens, TokenIssuer } from "./auth/serviceaccounts/index.js";
 import { ensureAPIServices, registerCustomKinds } from "./bootstrap/apiservices.js";
 import { ensureFlowControl } from "./bootstrap/flowcontrol.js";
 import { ensureLegacyTokenTracking } from "./bootstrap/legacy-tokens.js";
-import { serveDefinitions } from "./definitions.js";
+import { syncCatalogueWithCrds } from "./definitions.js";
 import { FlowControl } from "./flowcontrol/index.js";
 import { type AppOptions, createApp } from "./http/app.js";
 import { type NonResourceOptions, nonResourceHandler } from "./http/non-resource.js";
@@ -69,30 +69,33 @@ interface ApiServerOptions {
   /** Whether controllers run with this server; default: yes. */
   readonly controllers?: boolean;
   /** Extra ClusterRoles to bootstrap, so that aggregated roles include their rules from the start. */
-  readonly roles?: readonly ApiObject[];
+  readonly extraRoles?: readonly ApiObject[];
   /** The CPU and memory usage of pods and nodes. Without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
   /** Objects that are refreshed only when a client reads or watches them. */
   readonly lazyObjects?: Services["lazyObjects"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
-  readonly webhooks?: ServiceRouting;
+  readonly serviceRouting?: ServiceRouting;
   /** Overrides the client that calls webhooks. */
   readonly webhookClient?: WebhookClient;
   /** Overrides the admission metrics, which by default are served at /metrics. */
   readonly admissionMetrics?: Pick<AdmissionMetrics, "beginStep" | "endStep" | "webhook">;
   /** The worker script for offloading expensive requests (server/replica). If absent, nothing is offloaded. */
-  readonly replica?: string;
+  readonly replicaScript?: string;
   /**
    * Returns the front-proxy client certificate, which lets this server send requests to aggregated servers on behalf of
    * users.
    */
-  frontProxy?(): Identity | undefined;
+  frontProxyCertificate?(): Identity | undefined;
   /** Called for errors in background work. */
   onError?(error: unknown, message: string): void;
 }
 
-export type HttpOptions = Pick<AppOptions, "clock" | "pods" | "audit" | "faults" | "tls" | "onInternalError"> &
-  Pick<NonResourceOptions, "address" | "ready" | "flags" | "recorder" | "control" | "metrics">;
+export type HttpOptions = Pick<
+  AppOptions,
+  "clock" | "streamingRuntime" | "audit" | "faults" | "tls" | "onInternalError"
+> &
+  Pick<NonResourceOptions, "address" | "isReady" | "flags" | "recorder" | "control" | "extraMetrics">;
 
 /**
  * An API server over a store: its kinds, its admission, and its own background work. It does not know the controllers.
@@ -105,9 +108,9 @@ export interface ApiServer {
   /** Finds the APIs of aggregated servers. */
   readonly aggregator: Aggregator;
   /** Creates the HTTP server, which can listen on a port or be called directly. */
-  http(options: HttpOptions): ReturnType<typeof createApp>;
+  createHttpServer(options: HttpOptions): ReturnType<typeof createApp>;
   /** Creates an HTTP server that does not listen on a port itself. Forked clusters use this. */
-  attachedHttp(options: HttpOptions): ReturnType<typeof createAttachedServer>;
+  createAttachedHttpServer(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
    * Creates the default objects and starts the background work: the expiry of Events and the registration of custom
    * kinds. A fork already has the objects, and passes `bootstrap: false`.
@@ -139,18 +142,18 @@ function buildAdmissionChain(
 function createReplicaPool(
   options: ApiServerOptions,
   services: Services,
-  webhooks: WebhookClient,
+  webhookClient: WebhookClient,
   serverMetrics: ServerMetrics,
 ): ReplicaPool | undefined {
-  if (!options.replica) return undefined;
+  if (!options.replicaScript) return undefined;
   const { kubernetesVersion, featureGates, authorization, ranges, admission, controllers = true, tokens } = options;
   const tokenSettings = tokens && { audiences: tokens.audiences };
   return new ReplicaPool({
     services,
-    webhooks,
+    webhookClient,
     tokens,
-    admission: serverMetrics.admission,
-    script: options.replica,
+    admissionMetrics: serverMetrics.admission,
+    script: options.replicaScript,
     settings: {
       kubernetesVersion,
       featureGates,
@@ -178,18 +181,28 @@ function createAppOptions(
   httpOptions: HttpOptions,
 ): AppOptions {
   const { services, aggregator, serverMetrics } = parts;
-  const { clock, pods, audit, faults, tls, onInternalError, ...nonResourceOptions } = httpOptions;
-  const flows = new FlowControl(store, clock);
-  const openId = (socket?: Socket) => tokens?.documents?.(nonResourceOptions.address(socket));
-  const nonResource = nonResourceHandler({ services, aggregator, flows, openId, serverMetrics, ...nonResourceOptions });
-  return { ...parts, flows, clock, pods, audit, faults, tls, onInternalError, nonResource };
+  const { clock, streamingRuntime, audit, faults, tls, onInternalError, ...nonResourceOptions } = httpOptions;
+  const flowControl = new FlowControl(store, clock);
+  const openIdDocuments = (socket?: Socket) => tokens?.openIdDocuments?.(nonResourceOptions.address(socket));
+  const nonResource = nonResourceHandler({
+    services,
+    aggregator,
+    flowControl,
+    openIdDocuments,
+    serverMetrics,
+    ...nonResourceOptions,
+  });
+  return { ...parts, flowControl, clock, streamingRuntime, audit, faults, tls, onInternalError, nonResource };
 }
 
 export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
   const webhooks =
     options.webhookClient ??
-    createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
+    createWebhookClient(
+      createServiceResolver(store, options.serviceRouting),
+      options.serviceRouting?.blocksExternalAddresses,
+    );
   const kinds = new KindCatalogue(undefined, getRelease(options.kubernetesVersion, options.featureGates));
   const serverMetrics = new ServerMetrics(kinds, store);
   const admission = buildAdmissionChain(options, kinds, webhooks, options.admissionMetrics ?? serverMetrics.admission);
@@ -200,9 +213,9 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
     admission,
-    resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
+    resourceHooks: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
     authorizer: kinds.release.features.NamedAuthorizerReasons ? withNamedReasons("rbac", authorizer) : authorizer,
-    authenticateToken: (token, audiences) => authenticator.token(token, audiences),
+    authenticateToken: (token, audiences) => authenticator.authenticateToken(token, audiences),
     now: () => clock.now(),
     uid: options.uid,
     random: options.random,
@@ -215,11 +228,11 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
 
   const aggregator = new Aggregator({
     store,
-    routing: options.webhooks,
-    identity: options.frontProxy,
-    own: options.usage && METRICS_API,
+    routing: options.serviceRouting,
+    frontProxyCertificate: options.frontProxyCertificate,
+    localApiServiceName: options.usage && METRICS_API_SERVICE_NAME,
   });
-  const crdServing = serveDefinitions(store, services.kinds, (webhook) =>
+  const crdServing = syncCatalogueWithCrds(store, services.kinds, (webhook) =>
     createWebhookConverter(webhooks, webhook, options.uid),
   );
   const resourceMetricsServing = options.usage && serveMetrics(store, services.kinds, aggregator);
@@ -237,8 +250,8 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     services,
     authenticator,
     aggregator,
-    http: (http) => createApp(createAppOptions(options, httpParts, http)),
-    attachedHttp: (http) => createAttachedServer(createAppOptions(options, httpParts, http)),
+    createHttpServer: (http) => createApp(createAppOptions(options, httpParts, http)),
+    createAttachedHttpServer: (http) => createAttachedServer(createAppOptions(options, httpParts, http)),
     async start({ bootstrap = true } = {}) {
       eventExpiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
@@ -247,7 +260,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       });
       if (bootstrap)
         await Promise.all([
-          ensurePolicy(services, controllers, options.roles),
+          ensureRbacPolicy(services, controllers, options.extraRoles),
           ensureAPIServices(services),
           ensureFlowControl(services),
           ensureLegacyTokenTracking(services),

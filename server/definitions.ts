@@ -28,7 +28,7 @@ const definesSameKinds = (a: CustomResourceDefinition, b: CustomResourceDefiniti
  * Keeps the kind catalogue in sync with the stored CRDs. Updates are synchronous with the commit, so an established CRD
  * is immediately usable.
  */
-export function serveDefinitions(
+export function syncCatalogueWithCrds(
   store: Store,
   catalogue: KindCatalogue,
   createWebhookConversion: (webhook: WebhookConversion) => Conversion,
@@ -66,7 +66,7 @@ export function serveDefinitions(
   for (const entry of entries) sync(entry.key, entry);
   return store.watch({
     prefix,
-    after: revision,
+    afterRevision: revision,
     onEvents: (events) => {
       for (const { type, key, entry } of events) sync(key, type === "put" ? entry : undefined);
     },

@@ -111,7 +111,7 @@ export const conflict = (resource: GroupResource, name: string, reason: string):
   );
 
 /** The message of a conflict between two writes. */
-export const OPTIMISTIC_LOCK =
+export const OPTIMISTIC_LOCK_MESSAGE =
   "the object has been modified; please apply your changes to the latest version and try again";
 
 export function forbidden(resource: GroupResource, name: string, reason: string): ApiError {
@@ -161,7 +161,7 @@ export const internalError = (reason: string): ApiError =>
   statusError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
 
 /** Creates a 500 that has no `reason` field and adds no prefix to the message. */
-export const bareError = (message: string): ApiError => statusError(500, "", message);
+export const bareInternalError = (message: string): ApiError => statusError(500, "", message);
 
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
   statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});

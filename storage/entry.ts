@@ -29,7 +29,7 @@ export class StoredEntry implements KeyValue {
   /** The entry's position in its pack. */
   #index = 0;
   /** Functions that serialize `memo` and deduplicate its subtrees. */
-  readonly #memoFormat: EncodedValue["form"];
+  readonly #memoFormat: EncodedValue["memoFormat"];
 
   constructor(
     readonly key: string,
@@ -44,12 +44,12 @@ export class StoredEntry implements KeyValue {
       return;
     }
 
-    const { bytes, memo, seldomRead = false, form } = content;
+    const { bytes, memo, seldomRead = false, memoFormat } = content;
     this.#size = Buffer.byteLength(bytes);
     // Store non-ASCII values as a Buffer, because V8 may use two bytes per character for such strings.
     const isBufferOrAscii = this.#size === bytes.length;
     this.#bytes = isBufferOrAscii ? bytes : Buffer.from(bytes as string);
-    this.#memoFormat = form;
+    this.#memoFormat = memoFormat;
     this.memo = memo;
     this.seldomRead = seldomRead;
   }
@@ -82,7 +82,7 @@ export class StoredEntry implements KeyValue {
   }
 
   /** The location of the bytes, if they are in a pack. */
-  get packed(): PackLocation | undefined {
+  get packLocation(): PackLocation | undefined {
     const pack = this.#pack;
     return pack && { pack, index: this.#index };
   }
@@ -104,10 +104,10 @@ export class StoredEntry implements KeyValue {
   }
 
   /** Drops the bytes and keeps only the parsed object, which shares identical subtrees with other entries. */
-  shrink(neighbour: unknown): void {
+  dropBytes(neighbour: unknown): void {
     if (!this.isShrinkable) return;
     this.#bytes = undefined;
-    this.#memoFormat?.share?.(this.memo, neighbour);
+    this.#memoFormat?.shareEqualSubtrees?.(this.memo, neighbour);
   }
 
   /** Drops the cached parsed object, unless it is the only copy of the value. */
@@ -128,7 +128,7 @@ export class StoredEntry implements KeyValue {
   }
 
   #serialize(): string {
-    return this.#memoFormat?.text(this.memo) ?? "";
+    return this.#memoFormat?.serialize(this.memo) ?? "";
   }
 
   /** Replaces the entry's own bytes with a reference to their location in a pack. */

@@ -18,7 +18,7 @@ export class ChangeEvent implements StoreEvent {
     return this.entry.revision;
   }
 
-  get encoded(): Map<string, Buffer> {
+  get encodingCache(): Map<string, Buffer> {
     this.#encoded ??= new Map();
     return this.#encoded;
   }

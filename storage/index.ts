@@ -2,9 +2,9 @@ import { hasStorageCode } from "./errors.js";
 import { LogStore, type LogStoreOptions } from "./log-store.js";
 import { MemoryLog } from "./memory/log.js";
 import type { RingLimits } from "./ring-buffer.js";
-import { driver, type SqliteDriver } from "./sqlite/driver.js";
+import { defaultSqliteDriver, type SqliteDriver } from "./sqlite/driver.js";
 import type { LiveOptions } from "./sqlite/live-entries.js";
-import { claimFile } from "./sqlite/lock.js";
+import { lockDatabaseFile } from "./sqlite/lock.js";
 import { SqliteLog } from "./sqlite/log.js";
 import { type OpenOptions, openDatabase, toStorageError } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";
@@ -16,9 +16,9 @@ export { isDiskFullError } from "./sqlite/reserve.js";
 export * from "./store.js";
 
 /** The name of the SQLite driver that this process uses. Throws StorageError: no-sqlite. */
-export const sqliteName = (): SqliteDriver["name"] => driver().name;
+export const sqliteDriverName = (): SqliteDriver["name"] => defaultSqliteDriver().name;
 
-export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | "isClaimed"> {
+export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | "isLockedByCaller"> {
   /**
    * The path of the database file, or ":memory:" for a store that is not saved. A missing file or folder is created.
    */
@@ -48,12 +48,12 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
  * The default size of the recent history. It holds far more changes than occur between a client's list and its
  * following watch.
  */
-const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
+const RECENT: RingLimits = { maxEvents: 2048, maxBytes: 2 * 1024 * 1024 };
 /**
  * The size of the recent history for in-memory stores. Their log already holds all events, so this history only serves
  * to cache encodings.
  */
-const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
+const RECENT_IN_MEMORY: RingLimits = { maxEvents: 128, maxBytes: 1024 * 1024 };
 
 /**
  * Opens a store, and locks its file for this process until `close` or the end of the process. Throws StorageError:
@@ -66,17 +66,17 @@ export function openStore({
   recent,
   onNotice,
   onLost,
-  isClaimed,
+  isLockedByCaller,
   onWatcherError = throwLater,
   ...live
 }: StoreOptions): OpenedStore {
   const options = (name: string, limits: RingLimits): LogStoreOptions => ({
     name,
-    ring: { ...limits, ...recent },
+    ringLimits: { ...limits, ...recent },
     onWatcherError,
   });
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
-  const database = openDatabase(file, schema, { fsync, sqlite, onNotice, onLost, isClaimed });
+  const database = openDatabase(file, schema, { fsync, sqlite, onNotice, onLost, isLockedByCaller });
   try {
     return new LogStore(new SqliteLog(database, live), options(file, RECENT));
   } catch (error) {
@@ -89,12 +89,13 @@ export function openStore({
  * Locks a store against other processes, and returns a function that unlocks it. Works even if the store is damaged,
  * and changes no file. Throws StorageError: locked.
  */
-export const claimStore = (file: string, sqlite: SqliteDriver = driver()): (() => void) => claimFile(file, sqlite);
+export const lockStore = (file: string, sqlite: SqliteDriver = defaultSqliteDriver()): (() => void) =>
+  lockDatabaseFile(file, sqlite);
 
 /** Whether a process has the store open. Changes no file. */
 export function isStoreLocked(file: string, sqlite?: SqliteDriver): boolean {
   try {
-    const release = claimStore(file, sqlite);
+    const release = lockStore(file, sqlite);
     release();
     return false;
   } catch (error) {

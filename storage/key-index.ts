@@ -50,7 +50,7 @@ export class KeyIndex {
         this.#append(loadedEntries);
         loadedEntries = [];
         this.#leaves.append(entry);
-        this.#adjustCount(entry.last, entry.length);
+        this.#adjustCount(entry.lastKey, entry.length);
       } else {
         loadedEntries.push(entry);
       }
@@ -106,8 +106,8 @@ export class KeyIndex {
       slot.entry = entry;
       return;
     }
-    const { isNew, unpacked } = this.#leaves.put(entry);
-    this.#changesSinceScan += unpacked;
+    const { isNew, unpackedCount } = this.#leaves.put(entry);
+    this.#changesSinceScan += unpackedCount;
     if (isNew) this.#adjustCount(entry.key, 1);
   }
 

@@ -132,7 +132,7 @@ export class SortedLeaves {
    * Inserts or replaces an entry, using a new slot. A packed leaf is first converted to slots; `unpacked` is the number
    * of converted entries.
    */
-  put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
+  put(entry: KeyValue): { readonly isNew: boolean; readonly unpackedCount: number } {
     const index = this.#leafIndexForInsert(entry.key);
     const existingLeaf = this.#leafAt(index) ?? [];
     const leaf = hasSlots(existingLeaf)
@@ -144,7 +144,7 @@ export class SortedLeaves {
     const newLeaf = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
     if (newLeaf.length <= LEAF_LIMIT) this.#leaves[index] = newLeaf;
     else this.#leaves.splice(index, 1, newLeaf.slice(0, LEAF_LIMIT / 2), newLeaf.slice(LEAF_LIMIT / 2));
-    return { isNew, unpacked: hasSlots(existingLeaf) ? 0 : existingLeaf.length };
+    return { isNew, unpackedCount: hasSlots(existingLeaf) ? 0 : existingLeaf.length };
   }
 
   /** Deletes a key, which must exist. */
@@ -225,7 +225,7 @@ export class SortedLeaves {
     while (low < high) {
       const middle = (low + high) >> 1;
       const leaf = this.#leaves[middle];
-      const lastKey = hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.last;
+      const lastKey = hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.lastKey;
       if (compareKeys(lastKey, key) < 0) low = middle + 1;
       else high = middle;
     }

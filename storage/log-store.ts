@@ -29,7 +29,7 @@ export interface LogStoreOptions {
   /** The name of the store in messages. */
   readonly name: string;
   /** Limits the buffer of recent events, from which watches are served without reading the log. */
-  readonly ring: RingLimits;
+  readonly ringLimits: RingLimits;
   /** Called if a watcher's callback throws, which is a bug. */
   onWatcherError(error: unknown): void;
 }
@@ -74,7 +74,7 @@ export class LogStore implements OpenedStore {
     this.#options = options;
     this.#revision = revision;
     this.#keys = keys ?? new KeyIndex(entries);
-    this.#ring = new EventRingBuffer(options.ring, revision);
+    this.#ring = new EventRingBuffer(options.ringLimits, revision);
     this.#watchers = new Watchers(options.onWatcherError);
   }
 
@@ -119,20 +119,20 @@ export class LogStore implements OpenedStore {
     });
   }
 
-  watch({ prefix, after, onEvents }: WatchOptions): Watcher {
+  watch({ prefix, afterRevision, onEvents }: WatchOptions): Watcher {
     this.#checkOpen();
-    if (after < this.compacted) throw new CompactedError(after, this.compacted);
+    if (afterRevision < this.compacted) throw new CompactedError(afterRevision, this.compacted);
     // Replaying past events and subscribing happen synchronously, so no commit can come between them.
-    let deliveredRevision = after;
+    let deliveredRevision = afterRevision;
     // Events that are too old for the ring buffer are read from the log, in batches.
-    while (deliveredRevision < this.#ring.floor) {
-      const batch = this.#log.events(prefix, deliveredRevision, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
+    while (deliveredRevision < this.#ring.floorRevision) {
+      const batch = this.#log.events(prefix, deliveredRevision, this.#ring.floorRevision, CATCH_UP_LIMIT, this.#keys);
       if (batch.length > 0) onEvents(batch);
-      deliveredRevision = batch.length < CATCH_UP_LIMIT ? this.#ring.floor : batch[batch.length - 1].revision;
+      deliveredRevision = batch.length < CATCH_UP_LIMIT ? this.#ring.floorRevision : batch[batch.length - 1].revision;
     }
-    const recentEvents = this.#ring.since(deliveredRevision, prefix);
+    const recentEvents = this.#ring.eventsAfter(deliveredRevision, prefix);
     if (recentEvents.length > 0) onEvents(recentEvents);
-    return this.#watchers.add(prefix, Math.max(after, this.#revision), onEvents);
+    return this.#watchers.add(prefix, Math.max(afterRevision, this.#revision), onEvents);
   }
 
   async compact(revision: number): Promise<void> {
@@ -140,7 +140,7 @@ export class LogStore implements OpenedStore {
     if (revision > this.#revision) throw new FutureRevisionError(revision, this.#revision);
     if (revision > this.compacted) {
       this.#log.compact(revision);
-      this.#ring.drop(revision);
+      this.#ring.dropUpTo(revision);
     }
     this.#sweeping ??= this.#sweep().finally(() => {
       this.#sweeping = undefined;
@@ -198,7 +198,7 @@ export class LogStore implements OpenedStore {
 
   /** Synchronously evaluates the queued writes, commits them, notifies watchers and settles the callers' promises. */
   #commit(): void {
-    const writes = this.#queue.take();
+    const writes = this.#queue.takeBatch();
     // The disk counts as full until there is room to restore the reserved space.
     if (this.#isDiskFull && !this.#isRetry) this.#isDiskFull = !this.#log.reserve?.refill();
     this.#isRetry = false;

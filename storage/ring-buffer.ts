@@ -3,9 +3,9 @@ import type { StoreEvent } from "./store.js";
 
 export interface RingLimits {
   /** The maximum number of events. */
-  readonly events: number;
+  readonly maxEvents: number;
   /** The maximum number of bytes of new and replaced entries; encodings are not counted. */
-  readonly bytes: number;
+  readonly maxBytes: number;
 }
 
 /**
@@ -20,43 +20,43 @@ export class EventRingBuffer {
   #bytes = 0;
 
   constructor(limits: RingLimits, revision: number) {
-    this.#limits = { events: Math.max(1, limits.events), bytes: limits.bytes };
-    this.#slots = new Array<StoreEvent | undefined>(this.#limits.events).fill(undefined);
+    this.#limits = { maxEvents: Math.max(1, limits.maxEvents), maxBytes: limits.maxBytes };
+    this.#slots = new Array<StoreEvent | undefined>(this.#limits.maxEvents).fill(undefined);
     this.#floor = revision;
     this.#newest = revision;
   }
 
   /** The buffer holds every event after this revision. */
-  get floor(): number {
+  get floorRevision(): number {
     return this.#floor;
   }
 
   push(event: StoreEvent): void {
-    if (this.#newest - this.#floor === this.#limits.events) this.#evict();
+    if (this.#newest - this.#floor === this.#limits.maxEvents) this.#evict();
     this.#newest = event.revision;
-    this.#slots[event.revision % this.#limits.events] = event;
+    this.#slots[event.revision % this.#limits.maxEvents] = event;
     this.#bytes += eventBytes(event);
-    while (this.#bytes > this.#limits.bytes && this.#floor < this.#newest) this.#evict();
+    while (this.#bytes > this.#limits.maxBytes && this.#floor < this.#newest) this.#evict();
   }
 
   /** Events after revision `after`, in order; `after` must not be below the floor. */
-  since(after: number, prefix: string): StoreEvent[] {
+  eventsAfter(after: number, prefix: string): StoreEvent[] {
     const events: StoreEvent[] = [];
     for (let revision = after + 1; revision <= this.#newest; revision++) {
-      const event = this.#slots[revision % this.#limits.events]!;
+      const event = this.#slots[revision % this.#limits.maxEvents]!;
       if (event.key.startsWith(prefix)) events.push(event);
     }
     return events;
   }
 
   /** Drops events up to this revision. */
-  drop(revision: number): void {
+  dropUpTo(revision: number): void {
     while (this.#floor < revision && this.#floor < this.#newest) this.#evict();
   }
 
   #evict(): void {
     this.#floor++;
-    const slot = this.#floor % this.#limits.events;
+    const slot = this.#floor % this.#limits.maxEvents;
     this.#bytes -= eventBytes(this.#slots[slot]!);
     this.#slots[slot] = undefined;
   }

@@ -36,12 +36,12 @@ export interface KeyValue {
 /** Operations on parsed objects, which are opaque to the store. */
 export interface MemoFormat {
   /** Serializes the parsed object to the stored text. */
-  text(memo: unknown): string;
+  serialize(memo: unknown): string;
   /**
    * Saves memory by replacing parts of `memo` with equal parts of `neighbour`, the parsed object of the preceding
    * entry. The content of `memo` must not change. Called once the entry is no longer in active use.
    */
-  share?(memo: unknown, neighbour: unknown): void;
+  shareEqualSubtrees?(memo: unknown, neighbour: unknown): void;
 }
 
 /** The new content of a write. The encoder is called once, with the revision of the write. */
@@ -51,7 +51,7 @@ export interface EncodedValue {
   /** The parsed form of `bytes`, if the writer has it. */
   readonly memo?: unknown;
   /** Serializes `memo`, which lets the store drop the bytes. */
-  readonly form?: MemoFormat;
+  readonly memoFormat?: MemoFormat;
   /**
    * Marks an object that is rarely read after watchers have seen it. The store drops the parsed object early, and may
    * compress the bytes.
@@ -122,7 +122,7 @@ export interface StoreEvent {
   /**
    * Caches the encoded event for each wire format, so that all watchers of that format share one encoding.
    */
-  readonly encoded: Map<string, Buffer>;
+  readonly encodingCache: Map<string, Buffer>;
 }
 
 /** Thrown if a read or watch asks for a revision that compaction has already discarded. */
@@ -175,7 +175,7 @@ export interface WatchOptions {
    * The revision after which events are delivered. Past events are replayed in order before `watch` returns. A
    * compacted revision throws CompactedError. A future revision delivers nothing until it is reached.
    */
-  readonly after: number;
+  readonly afterRevision: number;
   /** Called with one or more events in revision order, in the turn of their commit. It must not throw or block. */
   onEvents(events: readonly StoreEvent[]): void;
 }

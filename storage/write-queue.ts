@@ -32,7 +32,7 @@ export class WriteQueue {
   }
 
   /** Removes and returns the writes for the next commit, in the order of their arrival. */
-  take(): readonly PendingWrite[] {
+  takeBatch(): readonly PendingWrite[] {
     const retries = this.#retries;
     if (retries.length > 0) {
       this.#retries = [];

@@ -7,7 +7,7 @@ export interface Actions {
   showNamespace(namespace: string): void;
 
   /** Shows the cluster at a past time, or live if `moment` is undefined. */
-  goTo(moment: number | undefined): void;
+  goToMoment(moment: number | undefined): void;
   play(): void;
   pause(): void;
   setSpeed(speed: number): void;
@@ -17,19 +17,19 @@ export interface Actions {
   queryDns(name: string, from: string, type: string): void;
 
   /** Runs the checks of the lab's current step. */
-  check(): void;
+  checkStep(): void;
   /** Shows the step's next hint. */
-  hint(): void;
+  showHint(): void;
   /** Shows the step's solution. */
-  solution(): void;
+  showSolution(): void;
   /** Goes to the next step. */
-  next(): void;
+  nextStep(): void;
   /** Goes to a task of an exam, counted from 1. */
   goToTask(number: number): void;
   /** Restarts the current step. */
-  reset(): void;
+  resetStep(): void;
   /** Ends an exam. */
-  finish(): void;
+  finishExam(): void;
   setLanguage(language: string): void;
 
   /** Renders the terminal of tab `id` inside `container`. Returns a function that closes the terminal. */

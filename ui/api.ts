@@ -8,10 +8,10 @@ export interface PageApi {
    */
   request<T>(path: string, body?: object): Promise<T>;
   /** Fetches a response as text. `accept` is the media type to ask for. */
-  text(path: string, accept: string): Promise<string>;
+  fetchText(path: string, accept: string): Promise<string>;
   /** Streams a response line by line, until it ends or the signal is aborted. */
-  lines(path: string, signal?: AbortSignal): AsyncIterable<string>;
-  socket(path: string): WebSocket;
+  streamLines(path: string, signal?: AbortSignal): AsyncIterable<string>;
+  openSocket(path: string): WebSocket;
 }
 
 export class PageRequestError extends Error {
@@ -69,13 +69,13 @@ export function createPageApi(token: string, base: string): PageApi {
       const response = await fetchOrThrow(path, body ? { method: "POST", body: JSON.stringify(body) } : {});
       return response.json() as Promise<T>;
     },
-    text: async (path, accept) => (await fetchOrThrow(path, { headers: { accept } })).text(),
-    async *lines(path, signal) {
+    fetchText: async (path, accept) => (await fetchOrThrow(path, { headers: { accept } })).text(),
+    async *streamLines(path, signal) {
       yield* readLines(await fetchOrThrow(path, { signal }));
     },
     // Browsers cannot set WebSocket headers, so the token is sent as a subprotocol. It is encoded because a teacher's
     // token can contain a slash.
-    socket: (path) =>
+    openSocket: (path) =>
       new WebSocket(`${base.replace(/^http/, "ws")}${path}`, [SOCKET_PROTOCOL, encodeURIComponent(token)]),
   };
 }

@@ -11,11 +11,11 @@ import { hasKit } from "./class/tokens.js";
 import { type HistoryListener, subscribe, whileVisible } from "./follow.js";
 import { ClusterHistory } from "./history/history.js";
 import { createPlayer } from "./history/player.js";
-import { appendReasons, recordedAt } from "./history/wait-reasons.js";
+import { appendReasons, recordedReasonsAt } from "./history/wait-reasons.js";
 import { loadDetails } from "./inspect.js";
 import { createLabActions } from "./lab/actions.js";
-import { FIRST_TAB, terminalTabs } from "./lab/terminals.js";
-import { initialLanguage, presetOf, saveLanguage } from "./language.js";
+import { createTerminalActions, FIRST_TAB } from "./lab/terminals.js";
+import { initialLanguage, presetLanguageOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
 import { loadView, saveView } from "./saved-view.js";
 import { type DnsLookup, namespaceFilter, type PageState } from "./state.js";
@@ -36,7 +36,7 @@ function initialState(token: string): PageState {
   return {
     ...applyLanguage(initialLanguage()),
     history: new ClusterHistory({ at: Date.now(), scene: [], changes: [] }),
-    isLive: true,
+    isConnected: true,
     moment: undefined,
     namespace,
     details: selected ? { key: selected } : undefined,
@@ -115,7 +115,7 @@ function startRefresher(store: PageStateStore, server: PageApi, signal: AbortSig
 
   function refreshReasons(): void {
     const { state } = store;
-    if (state.moment === undefined) pollWaitReasons(state.history.now, namespaceFilter(state), state.texts);
+    if (state.moment === undefined) pollWaitReasons(state.history.currentSnapshot, namespaceFilter(state), state.texts);
   }
 
   async function updateDetails(key: string): Promise<void> {
@@ -135,7 +135,7 @@ function startRefresher(store: PageStateStore, server: PageApi, signal: AbortSig
   // Refresh periodically, because explanations contain countdowns.
   const timer = setInterval(() => {
     const { state } = store;
-    if (!document.hidden && (recordedAt(state.reasonLog).size > 0 || state.details)) refresh();
+    if (!document.hidden && (recordedReasonsAt(state.reasonLog).size > 0 || state.details)) refresh();
   }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
   return { refresh, refreshReasons, updateDetails };
@@ -177,19 +177,19 @@ function addSelectionListeners(root: HTMLElement, store: PageStateStore, actions
 
 function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher): HistoryListener {
   return {
-    begin(history) {
+    onConnect(history) {
       store.isTokenRejected = false;
       const { moment } = store.state;
       const isMomentInHistory = moment !== undefined && moment >= history.startTime;
-      store.setState({ history, isLive: true, moment: isMomentInHistory ? moment : undefined });
+      store.setState({ history, isConnected: true, moment: isMomentInHistory ? moment : undefined });
       refresh();
     },
-    changed() {
+    onChange() {
       store.scheduleRender();
       refresh();
     },
-    lost: () => store.setState({ isLive: false }),
-    refused() {
+    onDisconnect: () => store.setState({ isConnected: false }),
+    onUnauthorized() {
       store.isTokenRejected = true;
       store.scheduleRender();
     },
@@ -213,11 +213,11 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   const actions: Actions = {
     ...labActions,
     ...player,
-    ...terminalTabs(server, getState, setState),
+    ...createTerminalActions(server, getState, setState),
     setLanguage(language) {
       saveLanguage({ language, overrides: presetLanguage });
       setState(applyLanguage(language));
-      labActions.translate();
+      labActions.reloadTexts();
       refresher.refresh();
     },
     select: createSelectAction(store, refresher),
@@ -225,7 +225,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       setState({ namespace });
       refresher.refreshReasons();
     },
-    goTo(moment) {
+    goToMoment(moment) {
       player.pause();
       setState({ moment });
     },
@@ -242,8 +242,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   const listener = createHistoryListener(store, refresher);
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
   labActions
-    .begin((course) => {
-      presetLanguage = presetOf(course);
+    .loadLab((course) => {
+      presetLanguage = presetLanguageOf(course);
       setState(applyLanguage(initialLanguage(course)));
     })
     .catch(ignore);

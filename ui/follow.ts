@@ -5,13 +5,13 @@ import { ClusterHistory, type HistoryChange, type HistoryStart } from "./history
 
 export interface HistoryListener {
   /** Called with a new history each time the stream connects or reconnects. */
-  begin(history: ClusterHistory): void;
+  onConnect(history: ClusterHistory): void;
   /** Called after new changes were added to the history. */
-  changed(): void;
+  onChange(): void;
   /** Called when the connection is lost, before each attempt to reconnect. */
-  lost(): void;
+  onDisconnect(): void;
   /** Called when the server rejects the token. */
-  refused(message: string): void;
+  onUnauthorized(message: string): void;
 }
 
 const RECONNECT_MS = 1000;
@@ -38,20 +38,20 @@ export async function subscribe(server: PageApi, signal: AbortSignal, listener: 
     try {
       // The stream's first line is the history so far. Each later line is a batch of changes.
       let history: ClusterHistory | undefined;
-      for await (const line of server.lines("/film", signal)) {
+      for await (const line of server.streamLines("/film", signal)) {
         if (history) {
           history.add(JSON.parse(line) as HistoryChange[]);
-          listener.changed();
+          listener.onChange();
         } else {
           history = new ClusterHistory(JSON.parse(line) as HistoryStart);
-          listener.begin(history);
+          listener.onConnect(history);
         }
       }
     } catch (error) {
-      if (error instanceof PageRequestError && error.code === 401) return listener.refused(error.message);
+      if (error instanceof PageRequestError && error.code === 401) return listener.onUnauthorized(error.message);
     }
     if (signal.aborted) return;
-    listener.lost();
+    listener.onDisconnect();
     await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
   }
 }

@@ -1,8 +1,8 @@
 /** Loads the details of an object from the server. */
 
 import { type PageApi, PageRequestError } from "./api.js";
-import { type Explained, summarizeFindings, summarizeReasons } from "./model/reasons.js";
-import { pathOf, whyPath } from "./paths.js";
+import { type ObjectExplanation, summarizeFindings, summarizeReasons } from "./model/reasons.js";
+import { apiPathOf, whyPath } from "./paths.js";
 import type { Details, PodContainer } from "./state.js";
 import type { Texts } from "./texts/index.js";
 
@@ -34,11 +34,11 @@ const containersOf = ({ spec }: PodResponse): readonly PodContainer[] =>
   }));
 
 export async function loadDetails(server: PageApi, key: string, texts: Texts): Promise<Details> {
-  const path = pathOf(key);
+  const path = apiPathOf(key);
   // Always request the explanation, because even an object that does not exist yet can have one.
   const [explanation, yaml, pod] = await Promise.all([
-    unlessRejected(server.request<Explained>(whyPath(key, texts.language))),
-    path && unlessRejected(server.text(path, "application/yaml")),
+    unlessRejected(server.request<ObjectExplanation>(whyPath(key, texts.language))),
+    path && unlessRejected(server.fetchText(path, "application/yaml")),
     path && key.startsWith("Pod/") ? unlessRejected(server.request<PodResponse>(path)) : undefined,
   ]);
   return {

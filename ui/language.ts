@@ -1,6 +1,6 @@
 /** Chooses the language of the page and of the lab's texts. */
 import type { LabCourse } from "./lab/state.js";
-import { loadChoice, saveChoice } from "./storage.js";
+import { loadPreference, savePreference } from "./storage.js";
 
 const PAGE_LANGUAGES = ["en", "ko"];
 
@@ -20,13 +20,14 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
  * Returns the language set by `--language`, if any. `lab` must come from a request without a language parameter, so
  * that it shows the server's default.
  */
-export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
+export const presetLanguageOf = (lab?: LabLanguages): string | undefined =>
+  lab?.isLanguageSet ? lab.language : undefined;
 
 /**
  * Picks the language from the user's choice, `--language`, the browser and the server's locale, in that order.
  */
 export function pickLanguage(choice: LanguageChoice, browser: readonly string[], lab?: LabLanguages): string {
-  const preset = presetOf(lab);
+  const preset = presetLanguageOf(lab);
   // Ignore a choice that was made under another `--language` value. Otherwise the flag would never take effect again.
   const isChoiceCurrent = preset === undefined || preset === choice.overrides;
   const chosen = isChoiceCurrent ? choice.language : undefined;
@@ -36,6 +37,6 @@ export function pickLanguage(choice: LanguageChoice, browser: readonly string[],
 }
 
 export const initialLanguage = (lab?: LabLanguages): string =>
-  pickLanguage(Object(loadChoice("localStorage", "language")), navigator.languages, lab);
+  pickLanguage(Object(loadPreference("localStorage", "language")), navigator.languages, lab);
 
-export const saveLanguage = (choice: LanguageChoice): void => saveChoice("localStorage", "language", choice);
+export const saveLanguage = (choice: LanguageChoice): void => savePreference("localStorage", "language", choice);

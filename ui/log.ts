@@ -2,7 +2,7 @@
 
 import type { PageApi } from "./api.js";
 import { whileVisible } from "./follow.js";
-import { pathOf } from "./paths.js";
+import { apiPathOf } from "./paths.js";
 
 /** When the log grows to twice this many lines, only this many of the newest are kept. */
 const MAX_LINES = 500;
@@ -12,7 +12,7 @@ const FLUSH_DELAY_MS = 100;
 
 export interface LogRequest {
   /** The key of the pod. */
-  readonly pod: string;
+  readonly podKey: string;
   /** The container's name. Undefined if the pod has only one container. */
   readonly container: string | undefined;
   /** Called with the last lines, or with the reason why there are none. */
@@ -20,7 +20,7 @@ export interface LogRequest {
 }
 
 /** Streams a container's log until the container exits. Returns a function that cancels the stream. */
-export function followLog(server: PageApi, { pod, container, onLines }: LogRequest): () => void {
+export function followLog(server: PageApi, { podKey, container, onLines }: LogRequest): () => void {
   const controller = new AbortController();
   const query = new URLSearchParams({
     follow: "true",
@@ -36,7 +36,7 @@ export function followLog(server: PageApi, { pod, container, onLines }: LogReque
       if (!controller.signal.aborted) onLines(lines);
     };
     try {
-      for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, visible)) {
+      for await (const line of server.streamLines(`${apiPathOf(podKey)}/log?${query}`, visible)) {
         lines.push(line);
         if (lines.length > MAX_LINES * 2) lines = lines.slice(-MAX_LINES);
         // Batch updates, because a container can write faster than the page can render.

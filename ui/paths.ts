@@ -16,7 +16,7 @@ function pluralOf(kind: string): string {
 }
 
 /** Returns an object's API path, or undefined for a kind that the page does not load. */
-export function pathOf(key: string): string | undefined {
+export function apiPathOf(key: string): string | undefined {
   const { kind, namespace, name } = parseSummaryKey(key);
   const apiPrefix = API_PREFIXES.get(kind);
   if (!apiPrefix) return undefined;

@@ -1,5 +1,5 @@
 /** The namespace and the selected object, which survive a reload of the tab. */
-import { loadChoice, saveChoice } from "./storage.js";
+import { loadPreference, savePreference } from "./storage.js";
 
 export interface SavedView {
   readonly namespace: string;
@@ -11,9 +11,9 @@ export interface SavedView {
  * cluster before.
  */
 export function loadView(token: string): SavedView {
-  const saved = Object(loadChoice("sessionStorage", "selection"));
+  const saved = Object(loadPreference("sessionStorage", "selection"));
   return saved.token === token && typeof saved.namespace === "string" ? saved : { namespace: "" };
 }
 
 export const saveView = (token: string, view: SavedView): void =>
-  saveChoice("sessionStorage", "selection", { ...view, token });
+  savePreference("sessionStorage", "selection", { ...view, token });

@@ -52,7 +52,7 @@ export interface PageState {
   readonly texts: Texts;
   readonly history: ClusterHistory;
   /** Whether the page is connected to the server. */
-  readonly isLive: boolean;
+  readonly isConnected: boolean;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
   /** The selected namespace, or "" for all namespaces except those that start with `kube-`. */
@@ -72,14 +72,14 @@ export interface PageState {
 }
 
 /** Returns the objects at the moment that is shown. */
-export const snapshotOf = ({ history, moment }: PageState): ClusterSnapshot =>
-  moment === undefined ? history.now : history.at(moment);
+export const shownSnapshot = ({ history, moment }: PageState): ClusterSnapshot =>
+  moment === undefined ? history.currentSnapshot : history.snapshotAt(moment);
 
 /**
  * Returns the namespace to display next to an object's name. Returns undefined if a single namespace is selected, or if
  * the object is cluster-scoped or in `default`.
  */
-export function namespaceShown(state: Pick<PageState, "namespace">, namespace: string): string | undefined {
+export function namespaceToDisplay(state: Pick<PageState, "namespace">, namespace: string): string | undefined {
   const showsAllNamespaces = state.namespace === "";
   if (!showsAllNamespaces || namespace === "" || namespace === "default") return undefined;
   return namespace;

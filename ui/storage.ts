@@ -4,7 +4,7 @@
 type StorageArea = "localStorage" | "sessionStorage";
 
 /** Loads a saved preference. Callers must validate it, because another release may have written it. */
-export function loadChoice(area: StorageArea, name: string): unknown {
+export function loadPreference(area: StorageArea, name: string): unknown {
   try {
     return JSON.parse(globalThis[area].getItem(`mockube-${name}`) ?? "");
   } catch {
@@ -12,7 +12,7 @@ export function loadChoice(area: StorageArea, name: string): unknown {
   }
 }
 
-export function saveChoice(area: StorageArea, name: string, value: unknown): void {
+export function savePreference(area: StorageArea, name: string, value: unknown): void {
   try {
     globalThis[area].setItem(`mockube-${name}`, JSON.stringify(value));
   } catch {

@@ -1,7 +1,7 @@
 /** Selects the light or dark theme. It follows the system until the user chooses one. */
 const STORAGE_KEY = "mockube-theme";
 
-export function useTheme(): void {
+export function applySavedTheme(): void {
   try {
     const chosen = localStorage.getItem(STORAGE_KEY);
     if (chosen) document.documentElement.dataset.theme = chosen;

@@ -1,4 +1,4 @@
-import { opensLearner } from "./class/tokens.js";
+import { isLearnerToken } from "./class/tokens.js";
 
 const STORAGE_KEY = "mockube-token";
 
@@ -8,7 +8,7 @@ const STORAGE_KEY = "mockube-token";
  */
 export function takeToken(): string {
   const fragment = location.hash.slice(1);
-  if (opensLearner(fragment)) return fragment;
+  if (isLearnerToken(fragment)) return fragment;
   try {
     if (fragment) {
       sessionStorage.setItem(STORAGE_KEY, fragment);

@@ -3,7 +3,7 @@
 import type { PageApi } from "./api.js";
 import type { ClusterSnapshot } from "./history/history.js";
 import type { WaitReasons } from "./history/wait-reasons.js";
-import { type Explained, type WaitReason, waitReason } from "./model/reasons.js";
+import { type ObjectExplanation, type WaitReason, waitReason } from "./model/reasons.js";
 import { buildWorkloadModels, findWaitingKeys } from "./model/workloads.js";
 import { whyPath } from "./paths.js";
 import type { Texts } from "./texts/index.js";
@@ -36,7 +36,7 @@ export function createWaitPoller(server: PageApi, onReasons: (reasons: WaitReaso
 
     const waitingKeys = findWaitingKeys(buildWorkloadModels(snapshot, isShown));
     for (const key of waitingKeys.slice(0, MAX_QUERIES)) {
-      const explanation = await server.request<Explained>(whyPath(key, texts.language)).catch(() => undefined);
+      const explanation = await server.request<ObjectExplanation>(whyPath(key, texts.language)).catch(() => undefined);
       if (!explanation || explanation.reasons.length === 0) continue;
       const reason = waitReason(explanation, { snapshot, texts });
 

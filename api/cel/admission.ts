@@ -76,10 +76,10 @@ function patchType(name: string): { field: (field: string) => CelType | undefine
 
 /** Selects the variables that expressions may use, besides `object`, `oldObject`, `request` and `namespaceObject`. */
 export interface AdmissionVariables {
-  readonly params?: boolean;
-  readonly authorizer?: boolean;
+  readonly hasParams?: boolean;
+  readonly hasAuthorizer?: boolean;
   /** Whether the types and functions for building patches are available. */
-  readonly patches?: boolean;
+  readonly hasPatches?: boolean;
   /**
    * The types of the policy's variables that have been declared so far, by name. Expressions refer to them as
    * `variables.NAME`.
@@ -88,21 +88,21 @@ export interface AdmissionVariables {
   /**
    * The type names of `object` and `params`, if known. Upstream omits `authorizer.requestResource` when they are set.
    */
-  readonly types?: { readonly object: string; readonly params: string; readonly provider: TypeProvider };
+  readonly typeNames?: { readonly object: string; readonly params: string; readonly provider: TypeProvider };
 }
 
 export function admissionEnvironment(available: AdmissionVariables): CelEnvironment {
-  const { variables, types } = available;
+  const { variables, typeNames } = available;
   const declarations: Record<string, string> = {
-    object: types?.object ?? "dyn",
-    oldObject: types?.object ?? "dyn",
+    object: typeNames?.object ?? "dyn",
+    oldObject: typeNames?.object ?? "dyn",
     namespaceObject: "kubernetes.Namespace",
     request: "kubernetes.AdmissionRequest",
   };
-  if (available.params) declarations.params = types?.params ?? "dyn";
-  if (available.authorizer) {
+  if (available.hasParams) declarations.params = typeNames?.params ?? "dyn";
+  if (available.hasAuthorizer) {
     declarations.authorizer = "kubernetes.authorization.Authorizer";
-    if (!types) declarations["authorizer.requestResource"] = "kubernetes.authorization.ResourceCheck";
+    if (!typeNames) declarations["authorizer.requestResource"] = "kubernetes.authorization.ResourceCheck";
   }
   if (variables) declarations.variables = "kubernetes.variables";
 
@@ -111,8 +111,8 @@ export function admissionEnvironment(available: AdmissionVariables): CelEnvironm
     types: REQUEST_TYPES,
     dynamicTypes: (name) => {
       if (name === "kubernetes.variables" && variables) return { field: (f) => variables.get(f) };
-      return available.patches ? patchType(name) : types?.provider(name);
+      return available.hasPatches ? patchType(name) : typeNames?.provider(name);
     },
-    patches: available.patches ?? false,
+    hasPatches: available.hasPatches ?? false,
   });
 }

@@ -35,7 +35,7 @@ export type Expr =
       /** Whether this is the presence test `has(a.b)`. */
       readonly testOnly: boolean;
       /** The field's spelling in the source text, if the name is escaped there. */
-      readonly written?: string;
+      readonly sourceName?: string;
     }
   | {
       readonly kind: "call";
@@ -49,7 +49,7 @@ export type Expr =
       readonly offset: number;
       readonly elements: readonly Expr[];
       /** The indexes of the elements that are written as `?x`. */
-      readonly optional: ReadonlySet<number>;
+      readonly optionalIndices: ReadonlySet<number>;
     }
   | { readonly kind: "map"; readonly offset: number; readonly entries: readonly MapEntry[] }
   | { readonly kind: "struct"; readonly offset: number; readonly name: string; readonly fields: readonly FieldEntry[] }
@@ -67,7 +67,7 @@ export interface Comprehension {
   readonly range: Expr;
   readonly iterVar: string;
   /** The second loop variable. If present, it holds the value, and `iterVar` holds the index or key. */
-  readonly iter2?: string;
+  readonly iterVar2?: string;
   readonly accumulator: string;
   readonly init: Expr;
   readonly condition: Expr;

@@ -5,7 +5,7 @@
  */
 import type { Comprehension, Expr } from "./ast.js";
 import { type Overload, overloadsOf, PATCH_FUNCTIONS, TYPE_NAMES } from "./declarations.js";
-import { type CelSource, MAX_REPORTED } from "./source.js";
+import { type CelSource, MAX_REPORTED_ERRORS } from "./source.js";
 import {
   BOOL,
   type CelType,
@@ -15,7 +15,7 @@ import {
   INT,
   isDyn,
   isDynOrError,
-  isExact,
+  isSameType,
   listType,
   mapType,
   mostGeneral,
@@ -36,7 +36,7 @@ export interface Declarations {
   readonly variables: ReadonlyMap<string, CelType>;
   readonly types: TypeProvider;
   /** Whether expressions may call the functions in `PATCH_FUNCTIONS`, such as `jsonpatch.escapeKey`. */
-  readonly patches: boolean;
+  readonly hasPatches: boolean;
 }
 
 /** Returns the dotted name of a field selection chain, such as `a.b.c`. */
@@ -57,14 +57,14 @@ export interface Callee {
   /**
    * Whether this is a method call, as in `text.size()`. False for a namespaced function, as in `sets.contains(a, b)`.
    */
-  readonly member: boolean;
+  readonly isMethod: boolean;
 }
 
 export class Checker {
   /** The type of each checked node. It may contain type variables, which `typeOf` resolves. */
   readonly types = new Map<Expr, CelType>();
   /** The full name of the variable or type that each identifier or field selection refers to, if it refers to one. */
-  readonly names = new Map<Expr, string>();
+  readonly resolvedNames = new Map<Expr, string>();
   readonly calls = new Map<Expr, Callee>();
   /** Nodes that have errors. */
   private readonly failed = new Set<Expr>();
@@ -112,22 +112,22 @@ export class Checker {
 
   /** Unifies the types pairwise, which binds their type variables. Returns false if they are incompatible. */
   private unify(a: readonly CelType[], b: readonly CelType[]): boolean {
-    return this.unifier.assign(a, b);
+    return this.unifier.unify(a, b);
   }
 
   private reportMismatch(offset: number, expected: CelType, actual: CelType): void {
-    this.source.report(offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+    this.source.reportError(offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   }
 
   private reportUndeclared(offset: number, name: string): CelType {
-    this.source.report(offset, `undeclared reference to '${name}' (in container '')`);
+    this.source.reportError(offset, `undeclared reference to '${name}' (in container '')`);
     return ERROR;
   }
 
   /** Returns the type of the variable that a name resolves to. Records the name in `names`, without a leading dot. */
   private resolveVariable(expr: Expr, name: string): CelType | undefined {
     const found = this.findDeclaredType(name);
-    if (found) this.names.set(expr, withoutLeadingDot(name));
+    if (found) this.resolvedNames.set(expr, withoutLeadingDot(name));
     return found;
   }
 
@@ -144,14 +144,14 @@ export class Checker {
 
   private overloads(name: string): readonly Overload[] | undefined {
     const bareName = withoutLeadingDot(name);
-    return PATCH_FUNCTIONS.has(bareName) && !this.env.patches ? undefined : overloadsOf(bareName);
+    return PATCH_FUNCTIONS.has(bareName) && !this.env.hasPatches ? undefined : overloadsOf(bareName);
   }
 
   private check(expr: Expr): void {
     // A macro can put the same node in the tree twice. Such a node is normally checked only once. If it has errors, it
     // is checked again so that each use reports them, unless the error limit has been exceeded.
     const errorsBefore = this.source.errorCount;
-    const needsRecheck = this.failed.has(expr) && errorsBefore <= MAX_REPORTED;
+    const needsRecheck = this.failed.has(expr) && errorsBefore <= MAX_REPORTED_ERRORS;
     if (this.types.has(expr) && !needsRecheck) return;
     this.types.set(expr, this.inferType(expr));
     if (this.source.errorCount > errorsBefore) this.failed.add(expr);
@@ -189,8 +189,8 @@ export class Checker {
   private resolveFieldType(offset: number, struct: string, field: string): CelType {
     const type = this.env.types(struct);
     const found = type?.field(field);
-    if (!type) this.source.report(offset, `unexpected failed resolution of '${struct}'`);
-    else if (!found) this.source.report(offset, `undefined field '${field}'`);
+    if (!type) this.source.reportError(offset, `unexpected failed resolution of '${struct}'`);
+    else if (!found) this.source.reportError(offset, `undefined field '${field}'`);
     return found ?? ERROR;
   }
 
@@ -202,7 +202,7 @@ export class Checker {
     else if (target.kind === "struct") result = this.resolveFieldType(expr.offset, target.name, field);
     else if (target.kind === "param") this.unify([DYN], [target]);
     else if (!isDynOrError(target))
-      this.source.report(expr.offset, `type '${formatType(target)}' does not support field selection`);
+      this.source.reportError(expr.offset, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
   }
 
@@ -247,7 +247,7 @@ export class Checker {
 
   /** Unifies the argument types with those of an overload. Returns its result type, or undefined on a mismatch. */
   private applyOverload(overload: Overload, types: readonly CelType[]): CelType | undefined {
-    const typeVariables = new Map(overload.params.map((p) => [p, this.newTypeVariable()]));
+    const typeVariables = new Map(overload.typeParams.map((p) => [p, this.newTypeVariable()]));
     const instantiate = (type: CelType): CelType => substitute(typeVariables, type, false);
     if (!this.unify(types, overload.args.map(instantiate))) return undefined;
     return this.withBindings(instantiate(overload.result));
@@ -276,19 +276,22 @@ export class Checker {
     const types = nodes.map((node) => this.rawType(node));
     let result: CelType | undefined;
     const matching: Overload[] = [];
-    this.calls.set(expr, { name: withoutLeadingDot(name), overloads: matching, member: isMethodCall });
+    this.calls.set(expr, { name: withoutLeadingDot(name), overloads: matching, isMethod: isMethodCall });
     for (const overload of overloads) {
-      if (overload.member !== isMethodCall) continue;
+      if (overload.isMethod !== isMethodCall) continue;
       const type = this.applyOverload(overload, types);
       if (!type) continue;
       matching.push(overload);
       if (!result) result = type;
-      else if (!isDyn(result) && !isExact(type, result)) result = DYN;
+      else if (!isDyn(result) && !isSameType(type, result)) result = DYN;
     }
     if (result) return result;
 
     const signature = this.formatSignature(types, isMethodCall);
-    this.source.report(offset, `found no matching overload for '${withoutLeadingDot(name)}' applied to '${signature}'`);
+    this.source.reportError(
+      offset,
+      `found no matching overload for '${withoutLeadingDot(name)}' applied to '${signature}'`,
+    );
     return ERROR;
   }
 
@@ -318,7 +321,7 @@ export class Checker {
       const elementType = this.rawType(element);
       type = this.commonType(
         type,
-        expr.optional.has(i) ? this.checkOptionalElement(element, elementType) : elementType,
+        expr.optionalIndices.has(i) ? this.checkOptionalElement(element, elementType) : elementType,
       );
     });
     return listType(type ?? this.newTypeVariable());
@@ -343,12 +346,12 @@ export class Checker {
   private requireMessageType(offset: number, declared: CelType): CelType {
     if (declared.kind === "error") return ERROR;
     if (declared.kind !== "type") {
-      this.source.report(offset, `'${declared.name}' is not a type`);
+      this.source.reportError(offset, `'${declared.name}' is not a type`);
       return ERROR;
     }
     const [namedType] = declared.params;
     if (namedType?.kind === "struct") return namedType;
-    this.source.report(offset, `'${namedType?.name ?? "type"}' is not a message type`);
+    this.source.reportError(offset, `'${namedType?.name ?? "type"}' is not a message type`);
     return ERROR;
   }
 
@@ -362,7 +365,7 @@ export class Checker {
       const valueType = this.rawType(field.value);
       const actual = field.optional ? this.checkOptionalElement(field.value, valueType) : valueType;
       if (!this.unify([expected], [actual]))
-        this.source.report(
+        this.source.reportError(
           field.offset,
           `expected type of field '${field.name}' is '${formatType(expected)}' but provided type is '${formatType(actual)}'`,
         );
@@ -385,7 +388,7 @@ export class Checker {
         this.unify([DYN], [type]);
         return hasTwoVariables ? [DYN, DYN] : [DYN];
       default:
-        this.source.report(
+        this.source.reportError(
           range.offset,
           `expression of type '${formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
         );
@@ -401,7 +404,7 @@ export class Checker {
     this.check(comprehension.range);
     this.check(comprehension.init);
     const accumulatorType = this.rawType(comprehension.init);
-    const [first, second] = this.loopTypes(comprehension.range, comprehension.iter2 !== undefined) as [
+    const [first, second] = this.loopTypes(comprehension.range, comprehension.iterVar2 !== undefined) as [
       CelType,
       CelType | undefined,
     ];
@@ -409,7 +412,7 @@ export class Checker {
     const outerScopes = this.scopes;
     const scopesWithAccumulator = [new Map([[comprehension.accumulator, accumulatorType]]), ...outerScopes];
     const loopScope = new Map([[comprehension.iterVar, first]]);
-    if (comprehension.iter2 !== undefined && second) loopScope.set(comprehension.iter2, second);
+    if (comprehension.iterVar2 !== undefined && second) loopScope.set(comprehension.iterVar2, second);
     this.scopes = [loopScope, ...scopesWithAccumulator];
     this.check(comprehension.condition);
     this.assertType(comprehension.condition, BOOL);

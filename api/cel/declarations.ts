@@ -8,11 +8,11 @@ import { type CelType, listType, mapType, optionalType, paramType, simpleType, t
 /** One signature of a function. */
 export interface Overload {
   /** Whether the function is called as a method of its first argument. */
-  readonly member: boolean;
+  readonly isMethod: boolean;
   readonly args: readonly CelType[];
   readonly result: CelType;
   /** The names of the type parameters, such as `A`. */
-  readonly params: readonly string[];
+  readonly typeParams: readonly string[];
 }
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
@@ -261,12 +261,12 @@ function splitTypes(text: string): string[] {
 
 /** Parses a signature such as `.(string, int) -> string`. */
 function parseOverload(text: string): Overload {
-  const member = text.startsWith(".");
+  const isMethod = text.startsWith(".");
   const [head, resultText] = text.split(" -> ");
   const argumentsText = head.slice(head.indexOf("(") + 1, head.lastIndexOf(")"));
   const args = splitTypes(argumentsText).map(parseType);
-  const params = [...new Set(text.match(/\b[A-Z]\b/g) ?? [])];
-  return { member, args, result: parseType(resultText), params };
+  const typeParams = [...new Set(text.match(/\b[A-Z]\b/g) ?? [])];
+  return { isMethod, args, result: parseType(resultText), typeParams };
 }
 
 const SIGNATURES = new Map(

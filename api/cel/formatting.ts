@@ -23,7 +23,7 @@ const STRINGABLE_KINDS: readonly TypeKind[] = [
   "null",
 ];
 /** The types that each clause accepts, and the error for other types. */
-export const CLAUSES: Readonly<Record<string, readonly [text: string, kinds: readonly TypeKind[]]>> = {
+export const FORMAT_CLAUSES: Readonly<Record<string, readonly [text: string, kinds: readonly TypeKind[]]>> = {
   s: [
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
     STRINGABLE_KINDS,
@@ -87,7 +87,7 @@ function checkPrecision(text: string): number {
 function checkClause(text: string, arg: Expr, checker: Checker): number {
   const precisionLength = checkPrecision(text);
   const letter = text[precisionLength];
-  const clause = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
+  const clause = Object.hasOwn(FORMAT_CLAUSES, letter) ? FORMAT_CLAUSES[letter] : undefined;
   if (!clause) throw parseError(`unrecognized formatting clause "${letter}"`);
   const [typeErrorText, allowedKinds] = clause;
   const unsupported = findUnsupported(arg, allowedKinds, letter === "s", checker);
@@ -135,12 +135,12 @@ export function validateFormat(expr: Expr, checker: Checker, source: CelSource):
       checker,
     );
     if (list.elements.length > count)
-      source.report(
+      source.reportError(
         expr.offset,
         `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`,
       );
   } catch (error) {
     if (!(error instanceof FormatStringError)) throw error;
-    source.report(error.offset ?? expr.offset, error.message);
+    source.reportError(error.offset ?? expr.offset, error.message);
   }
 }

@@ -25,16 +25,16 @@ interface EnvironmentOptions {
   readonly types?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly dynamicTypes?: TypeProvider;
   /** Whether `jsonpatch.escapeKey` is available. */
-  readonly patches?: boolean;
+  readonly hasPatches?: boolean;
   /** Whether `cel.bind` is available. */
-  readonly bind?: boolean;
+  readonly hasBindMacro?: boolean;
 }
 
 /** A successfully checked expression, with its type, syntax tree and per-node type information. */
 export interface CheckedExpression {
   readonly type: CelType;
   readonly tree: Expr;
-  readonly facts: Pick<Checker, "typeOf" | "names" | "calls">;
+  readonly typeInfo: Pick<Checker, "typeOf" | "resolvedNames" | "calls">;
 }
 
 /** The checked expression, or the error text that upstream prints after `compilation failed: `. */
@@ -69,9 +69,9 @@ export class CelEnvironment {
         // A field whose name is a reserved word is declared in escaped form, such as `__namespace__`.
         return { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) };
       },
-      patches: options.patches ?? false,
+      hasPatches: options.hasPatches ?? false,
     };
-    this.syntax = options.bind ? BINDING : PLAIN;
+    this.syntax = options.hasBindMacro ? BINDING : PLAIN;
   }
 
   /** Compiles an expression, which may have any type. */
@@ -91,13 +91,13 @@ export class CelEnvironment {
     const { macros, trees } = this.syntax;
     const cached = trees.get(expression);
     const tree = cached ?? parse(source, macros);
-    if (source.failed) return { error: source.toString() };
+    if (source.hasErrors) return { error: source.toString() };
     if (!cached) trees.set(expression, tree);
 
     const checker = new Checker(this.declarations, source);
     const type = checker.run(tree);
-    if (!source.failed) validateLiterals(tree, checker, source);
-    return source.failed ? { error: source.toString() } : { type, tree, facts: checker };
+    if (!source.hasErrors) validateLiterals(tree, checker, source);
+    return source.hasErrors ? { error: source.toString() } : { type, tree, typeInfo: checker };
   }
 }
 

@@ -166,7 +166,7 @@ export function tokenize(source: CelSource): CelToken[] {
       i = scan.end;
     } else {
       const end = scan.errorOffset + 1;
-      source.report(i, `Syntax error: token recognition error at: '${source.slice(i, end)}'`);
+      source.reportError(i, `Syntax error: token recognition error at: '${source.slice(i, end)}'`);
       source.drop(i, end);
       i = end;
     }

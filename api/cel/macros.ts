@@ -59,7 +59,7 @@ class Builder {
     type,
     value,
   });
-  list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.offset, elements, optional: new Set() });
+  list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.offset, elements, optionalIndices: new Set() });
   /** Calls a function or an operator. In an operator's name, such as `_?_:_`, each `_` stands for an operand. */
   call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", offset: this.offset, name, args });
   method = (name: string, target: Expr, ...args: Expr[]): Expr => ({
@@ -76,7 +76,7 @@ class Builder {
       offset: this.offset,
       range,
       iterVar: iter,
-      ...(iter2 === undefined ? {} : { iter2 }),
+      ...(iter2 === undefined ? {} : { iterVar2: iter2 }),
       accumulator: accu,
       init,
       condition,

@@ -25,7 +25,7 @@ const RELATIONS = ["<", "<=", ">=", ">", "==", "!=", "in"] as const;
 const AFTER_RELATION = tokenSet(...RELATIONS, "epsilon");
 const AFTER_CALC = tokenSet("*", "/", "%", "+", "-", "epsilon");
 const AFTER_MEMBER = tokenSet(".", "[", "epsilon");
-const METHOD_ARGUMENTS: ArgumentStates = { sync: 115, close: 117, after: AFTER_MEMBER };
+const METHOD_ARGUMENTS: ArgumentStates = { sync: 115, close: 117, follow: AFTER_MEMBER };
 const AFTER_CONDITION = tokenSet("?", "epsilon");
 const AFTER_TERM = { "||": tokenSet("||", "epsilon"), "&&": tokenSet("&&", "epsilon") } as const;
 /** The grammar states of the rules conditionalOr and conditionalAnd. */
@@ -39,7 +39,7 @@ const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%":
 class CelParser extends PrimaryParser {
   start(): Expr {
     let result: Expr = this.errorNode();
-    const completed = this.attempt(() => {
+    const completed = this.tryParse(() => {
       this.rule(
         "start",
         0,
@@ -52,7 +52,7 @@ class CelParser extends PrimaryParser {
       );
     });
     if (completed) {
-      for (const [offset, message] of this.errors) this.source.report(offset, message);
+      for (const [offset, message] of this.errors) this.source.reportError(offset, message);
     }
     return result;
   }
@@ -62,7 +62,7 @@ class CelParser extends PrimaryParser {
     try {
       const condition = this.parseLogical("||", 37, AFTER_CONDITION);
       this.sync(43, AFTER_CONDITION);
-      if (this.peek() !== "?") return condition;
+      if (this.peekType() !== "?") return condition;
       const op = this.match(38, "?", EXPR);
       const whenTrue = this.parseLogical("||", 39, tokenSet(":"));
       this.match(40, ":", EXPR);
@@ -86,7 +86,7 @@ class CelParser extends PrimaryParser {
       const terms = [parseTerm(states.firstTerm)];
       const operatorOffsets: number[] = [];
       this.sync(states.loopEntry, afterTerm);
-      while (this.peek() === op) {
+      while (this.peekType() === op) {
         operatorOffsets.push(this.match(states.operator, op, EXPR).offset);
         terms.push(parseTerm(states.nextTerm));
         this.sync(states.loopBack, afterTerm);
@@ -133,7 +133,7 @@ class CelParser extends PrimaryParser {
     try {
       let left = this.parseArithmetic(62, 0, AFTER_RELATION);
       this.sync(69, AFTER_RELATION);
-      while (precedence <= 1 && AFTER_RELATION.has(this.peek())) {
+      while (precedence <= 1 && AFTER_RELATION.has(this.peekType())) {
         const op = this.take();
         left = this.buildBinary(op, left, this.parseRelation(66, 2, AFTER_RELATION));
         this.sync(71, AFTER_RELATION);
@@ -154,7 +154,7 @@ class CelParser extends PrimaryParser {
       let left = this.parseUnary(73, AFTER_CALC);
       this.sync(83, AFTER_CALC);
       for (;;) {
-        const operatorPrecedence = PRECEDENCE[this.peek()];
+        const operatorPrecedence = PRECEDENCE[this.peekType()];
         if (operatorPrecedence === undefined || operatorPrecedence < precedence) return left;
         const op = this.take();
         const operandState = operatorPrecedence === PRECEDENCE["*"] ? 77 : 80;
@@ -171,7 +171,7 @@ class CelParser extends PrimaryParser {
 
   /** Throws unless an operand can start at this position. Position 1 is the next token. */
   private requireOperandAt(position: number): void {
-    if (!PRIMARY.has(this.peek(position))) throw this.noViableAlternative(position);
+    if (!PRIMARY.has(this.peekType(position))) throw this.noViableAlternative(position);
   }
 
   private matchNotOperators(): CelToken[] {
@@ -180,7 +180,7 @@ class CelParser extends PrimaryParser {
     do {
       ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
       this.sync(90, tokenSet("!", PRIMARY), "loopBack");
-    } while (this.peek() === "!");
+    } while (this.peekType() === "!");
     return ops;
   }
 
@@ -192,8 +192,8 @@ class CelParser extends PrimaryParser {
       ops.push(this.match(93, "-", PRIMARY));
       this.sync(96, PRIMARY, "loopBack");
       this.requireOperandAt(1);
-      if (this.peek() === "-") this.requireOperandAt(2);
-    } while (this.peek() === "-");
+      if (this.peekType() === "-") this.requireOperandAt(2);
+    } while (this.peekType() === "-");
     return ops;
   }
 
@@ -202,13 +202,13 @@ class CelParser extends PrimaryParser {
     this.enterRule("unary", state, follow);
     try {
       this.sync(99, EXPR);
-      if (this.peek() === "!") {
+      if (this.peekType() === "!") {
         const ops = this.matchNotOperators();
         const operand = this.parseMember(92, END);
         return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "!_", [operand]);
       }
       // A single minus before a number is the sign of the literal, and not an operator.
-      if (this.peek() === "-" && !isNumber(this.peek(2))) {
+      if (this.peekType() === "-" && !isNumber(this.peekType(2))) {
         this.requireOperandAt(2);
         const ops = this.matchMinusOperators();
         const operand = this.parseMember(98, END);
@@ -230,16 +230,16 @@ class CelParser extends PrimaryParser {
     try {
       result = this.parsePrimary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
-      while (this.peek() === "." || this.peek() === "[") {
+      while (this.peekType() === "." || this.peekType() === "[") {
         this.sync(126, MEMBER_START);
         const target: Expr = result;
-        if (this.peek() === "[") result = this.parseIndex(target);
-        else if (this.peek(2) === "IDENTIFIER" && this.peek(3) === "(") {
+        if (this.peekType() === "[") result = this.parseIndex(target);
+        else if (this.peekType(2) === "IDENTIFIER" && this.peekType(3) === "(") {
           this.match(111, ".", tokenSet("IDENTIFIER"));
           const name = this.match(112, "IDENTIFIER", tokenSet("("));
           const open = this.match(113, "(", tokenSet(EXPR, ")"));
           result = this.parseArguments(open, name.text, METHOD_ARGUMENTS, target);
-        } else if (OPT_FIELD.has(this.peek(2))) result = this.parseSelect(target);
+        } else if (OPT_FIELD.has(this.peekType(2))) result = this.parseSelect(target);
         else throw this.noViableAlternative(2);
         this.sync(130, AFTER_MEMBER);
       }
@@ -255,9 +255,9 @@ class CelParser extends PrimaryParser {
   private parseSelect(operand: Expr): Expr {
     const op = this.match(105, ".", OPT_FIELD);
     this.sync(107, OPT_FIELD);
-    const optional = this.peek() === "?";
+    const optional = this.peekType() === "?";
     if (optional) this.match(106, "?", FIELD);
-    const offset = this.token().offset;
+    const offset = this.peekToken().offset;
     const field = this.parseFieldName(109, AFTER_MEMBER);
     if (field === undefined) this.reportError(offset, "unsupported ident kind");
     if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
@@ -268,7 +268,7 @@ class CelParser extends PrimaryParser {
   private parseIndex(target: Expr): Expr {
     const op = this.match(119, "[", OPT_EXPR);
     this.sync(121, OPT_EXPR);
-    const optional = this.peek() === "?";
+    const optional = this.peekType() === "?";
     if (optional) this.match(120, "?", EXPR);
     const index = this.parseExpr(123, tokenSet("]"));
     this.match(124, "]", AFTER_MEMBER);
@@ -281,7 +281,7 @@ const MAX_CODE_POINTS = 100_000;
 /** Parses an expression into a syntax tree, and reports errors to `source`. */
 export function parse(source: CelSource, macros: MacroSet): Expr {
   if (source.chars.length <= MAX_CODE_POINTS) return new CelParser(source, macros).start();
-  source.report(
+  source.reportError(
     undefined,
     `expression code point size exceeds limit: size: ${source.chars.length}, limit ${MAX_CODE_POINTS}`,
   );

@@ -28,9 +28,9 @@ const OPENS_CALL = tokenSet("(");
 export interface ArgumentStates {
   readonly sync: number;
   readonly close: number;
-  readonly after: TokenSet;
+  readonly follow: TokenSet;
 }
-const FUNCTION_ARGUMENTS: ArgumentStates = { sync: 141, close: 143, after: END };
+const FUNCTION_ARGUMENTS: ArgumentStates = { sync: 141, close: 143, follow: END };
 
 /** The grammar states of a name with an optional leading dot, and the tokens that may follow the name. */
 const NAME_STATES = {
@@ -61,7 +61,7 @@ export abstract class PrimaryParser extends Recovery {
     super(source, tokenize(source));
   }
 
-  protected errorNode = (): Expr => ({ kind: "error", offset: this.token().offset });
+  protected errorNode = (): Expr => ({ kind: "error", offset: this.peekToken().offset });
 
   protected reportError(offset: number, message: string): Expr {
     this.errors.push([offset, message]);
@@ -78,14 +78,14 @@ export abstract class PrimaryParser extends Recovery {
   protected abstract parseExpr(state: number, follow: TokenSet): Expr;
 
   /** Parses the arguments and the closing bracket. Builds the call even if the bracket is missing. */
-  protected parseArguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
+  protected parseArguments(open: CelToken, name: string, { sync, close, follow }: ArgumentStates, target?: Expr): Expr {
     this.sync(sync, tokenSet(EXPR, ")"));
     const args: Expr[] = [];
-    if (EXPR.has(this.peek())) {
+    if (EXPR.has(this.peekType())) {
       const parseList = (): void => {
         args.push(this.parseExpr(186, COMMA_OR_END));
         this.sync(191, COMMA_OR_END);
-        while (this.peek() === ",") {
+        while (this.peekType() === ",") {
           this.match(187, ",", EXPR);
           args.push(this.parseExpr(188, COMMA_OR_END));
           this.sync(193, COMMA_OR_END);
@@ -96,7 +96,7 @@ export abstract class PrimaryParser extends Recovery {
 
     let call: Expr;
     try {
-      this.match(close, ")", after);
+      this.match(close, ")", follow);
     } finally {
       call = this.buildCall(open.offset, name, args, target);
     }
@@ -110,8 +110,8 @@ export abstract class PrimaryParser extends Recovery {
       follow,
       () => {
         this.sync(235, FIELD);
-        if (this.peek() === "IDENTIFIER") return this.match(233, "IDENTIFIER", END).text;
-        if (this.peek() !== "ESC_IDENTIFIER") throw this.noViableAlternative(1);
+        if (this.peekType() === "IDENTIFIER") return this.match(233, "IDENTIFIER", END).text;
+        if (this.peekType() !== "ESC_IDENTIFIER") throw this.noViableAlternative(1);
         const token = this.match(234, "ESC_IDENTIFIER", END);
         this.reportError(token.offset, "unsupported syntax: '`'");
         return "";
@@ -122,12 +122,12 @@ export abstract class PrimaryParser extends Recovery {
 
   /** Looks ahead to decide whether an identifier, a call or a message literal follows. */
   private predictAlternative(): "ident" | "call" | "message" {
-    const first = this.peek() === "." ? 2 : 1;
-    if (this.peek(first) !== "IDENTIFIER") throw this.noViableAlternative(first);
-    if (this.peek(first + 1) === "(") return "call";
+    const first = this.peekType() === "." ? 2 : 1;
+    if (this.peekType(first) !== "IDENTIFIER") throw this.noViableAlternative(first);
+    if (this.peekType(first + 1) === "(") return "call";
     let i = first + 1;
-    while (this.peek(i) === "." && this.peek(i + 1) === "IDENTIFIER") i += 2;
-    return this.peek(i) === "{" ? "message" : "ident";
+    while (this.peekType(i) === "." && this.peekType(i + 1) === "IDENTIFIER") i += 2;
+    return this.peekType(i) === "{" ? "message" : "ident";
   }
 
   protected parsePrimary(state: number, follow: TokenSet): Expr {
@@ -139,7 +139,7 @@ export abstract class PrimaryParser extends Recovery {
     this.enterRule("primary", state, follow);
     try {
       this.sync(184, PRIMARY);
-      const type = this.peek();
+      const type = this.peekType();
       if (type === "(") {
         this.match(144, "(", EXPR);
         const inner = this.parseExpr(145, CLOSES_CALL);
@@ -161,8 +161,8 @@ export abstract class PrimaryParser extends Recovery {
 
   private parseIdentOrCall(choice: "ident" | "call"): Expr {
     const states = NAME_STATES[choice];
-    const offset = this.token().offset;
-    const hasLeadingDot = this.peek() === ".";
+    const offset = this.peekToken().offset;
+    const hasLeadingDot = this.peekType() === ".";
     this.sync(states.sync, NAME);
     if (hasLeadingDot) this.match(states.dot, ".", tokenSet("IDENTIFIER"));
     const name = this.match(states.identifier, "IDENTIFIER", states.after);
@@ -182,16 +182,16 @@ export abstract class PrimaryParser extends Recovery {
 
   private parseList(setPartial: (expr: Expr) => void): Expr {
     const open = this.match(148, "[", tokenSet(OPT_EXPR, ",", "]"));
-    setPartial({ kind: "list", offset: open.offset, elements: [], optional: new Set() });
+    setPartial({ kind: "list", offset: open.offset, elements: [], optionalIndices: new Set() });
     this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
-    const optional = new Set<number>();
+    const optionalIndices = new Set<number>();
     const parseElement = (state: number): void => {
       const [expr, isOptional] = this.parseOptionalExpr(state, COMMA_OR_END);
-      if (isOptional) optional.add(elements.length);
+      if (isOptional) optionalIndices.add(elements.length);
       elements.push(expr);
     };
-    if (OPT_EXPR.has(this.peek()))
+    if (OPT_EXPR.has(this.peekType()))
       this.rule(
         "listInit",
         149,
@@ -199,7 +199,7 @@ export abstract class PrimaryParser extends Recovery {
         () => {
           parseElement(194);
           this.sync(199, COMMA_OR_END);
-          while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
+          while (this.peekType() === "," && OPT_EXPR.has(this.peekType(2))) {
             this.match(195, ",", OPT_EXPR);
             parseElement(196);
             this.sync(201, COMMA_OR_END);
@@ -208,13 +208,13 @@ export abstract class PrimaryParser extends Recovery {
         () => undefined,
       );
     this.matchClosingBracket(153, 152, 155, "]");
-    return { kind: "list", offset: open.offset, elements, optional };
+    return { kind: "list", offset: open.offset, elements, optionalIndices };
   }
 
   /** Consumes an optional trailing comma and the closing bracket. */
   private matchClosingBracket(sync: number, commaState: number, state: number, bracket: "]" | "}"): void {
     this.sync(sync, tokenSet(",", bracket));
-    if (this.peek() === ",") this.match(commaState, ",", tokenSet(bracket));
+    if (this.peekType() === ",") this.match(commaState, ",", tokenSet(bracket));
     this.match(state, bracket, END);
   }
 
@@ -227,7 +227,7 @@ export abstract class PrimaryParser extends Recovery {
       follow,
       () => {
         this.sync(238, OPT_EXPR);
-        if (this.peek() === "?") {
+        if (this.peekType() === "?") {
           this.match(237, "?", EXPR);
           optional = true;
         }
@@ -248,7 +248,7 @@ export abstract class PrimaryParser extends Recovery {
       this.match(state + 1, ":", EXPR);
       entries.push({ key, value: this.parseExpr(state + 2, COMMA_OR_END), optional });
     };
-    if (OPT_EXPR.has(this.peek()))
+    if (OPT_EXPR.has(this.peekType()))
       this.rule(
         "mapInitializerList",
         157,
@@ -256,7 +256,7 @@ export abstract class PrimaryParser extends Recovery {
         () => {
           parseEntry(220);
           this.sync(230, COMMA_OR_END);
-          while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
+          while (this.peekType() === "," && OPT_EXPR.has(this.peekType(2))) {
             this.match(223, ",", OPT_EXPR);
             parseEntry(224);
             this.sync(232, COMMA_OR_END);
@@ -272,10 +272,10 @@ export abstract class PrimaryParser extends Recovery {
   private parseMessageName(): string {
     let name = "";
     this.sync(165, tokenSet(".", "IDENTIFIER"));
-    if (this.peek() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
+    if (this.peekType() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
     name += this.match(167, "IDENTIFIER", tokenSet(".", "{")).text;
     this.sync(172, tokenSet(".", "{"));
-    while (this.peek() === ".") {
+    while (this.peekType() === ".") {
       name += this.match(168, ".", tokenSet("IDENTIFIER")).text;
       name += this.match(169, "IDENTIFIER", tokenSet(".", "{")).text;
       this.sync(174, tokenSet(".", "{"), "loopBack");
@@ -292,7 +292,7 @@ export abstract class PrimaryParser extends Recovery {
       tokenSet(":"),
       () => {
         this.sync(216, OPT_FIELD);
-        if (this.peek() === "?") {
+        if (this.peekType() === "?") {
           this.match(215, "?", FIELD);
           optional = true;
         }
@@ -310,7 +310,7 @@ export abstract class PrimaryParser extends Recovery {
     this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
 
     const fields: FieldEntry[] = [];
-    const start = this.token().offset;
+    const start = this.peekToken().offset;
     const parseField = (state: number): void => {
       const { key, optional } = this.parseOptionalField(state);
       const colon = this.match(state + 1, ":", EXPR);
@@ -318,7 +318,7 @@ export abstract class PrimaryParser extends Recovery {
       if (key === undefined) this.reportError(start, "unsupported ident kind");
       fields.push({ offset: colon.offset, name: key ?? "", value, optional });
     };
-    if (OPT_FIELD.has(this.peek()))
+    if (OPT_FIELD.has(this.peekType()))
       this.rule(
         "fieldInitializerList",
         176,
@@ -326,7 +326,7 @@ export abstract class PrimaryParser extends Recovery {
         () => {
           parseField(202);
           this.sync(212, COMMA_OR_END);
-          while (this.peek() === "," && OPT_FIELD.has(this.peek(2))) {
+          while (this.peekType() === "," && OPT_FIELD.has(this.peekType(2))) {
             this.match(205, ",", OPT_FIELD);
             parseField(206);
             this.sync(214, COMMA_OR_END);
@@ -345,9 +345,9 @@ export abstract class PrimaryParser extends Recovery {
       END,
       () => {
         this.sync(256, LITERAL);
-        const offset = this.token().offset;
-        const negative = this.peek() === "-";
-        if (negative && !isNumber(this.peek(2))) throw this.noViableAlternative(2);
+        const offset = this.peekToken().offset;
+        const negative = this.peekType() === "-";
+        if (negative && !isNumber(this.peekType(2))) throw this.noViableAlternative(2);
         if (negative) this.take();
         const { type, text } = this.take();
         return this.buildLiteral(offset, type, text, negative);

@@ -93,7 +93,7 @@ export class Recovery {
   ) {}
 
   /** Runs `read`, and returns false if parsing was aborted. */
-  protected attempt(read: () => void): boolean {
+  protected tryParse(read: () => void): boolean {
     try {
       read();
       return true;
@@ -103,12 +103,12 @@ export class Recovery {
     }
   }
 
-  protected peek(lookahead = 1): CelTokenKind {
-    return this.token(lookahead).type;
+  protected peekType(lookahead = 1): CelTokenKind {
+    return this.peekToken(lookahead).type;
   }
 
   /** Returns an upcoming token without consuming it. A lookahead of 1 is the next token. */
-  protected token(lookahead = 1): CelToken {
+  protected peekToken(lookahead = 1): CelToken {
     return this.tokens[Math.min(this.index + lookahead - 1, this.tokens.length - 1)];
   }
 
@@ -160,7 +160,7 @@ export class Recovery {
   }
 
   private abort(text: string): never {
-    this.source.report(undefined, text);
+    this.source.reportError(undefined, text);
     throw new ParseAborted(text);
   }
 
@@ -172,10 +172,10 @@ export class Recovery {
     );
     this.syntaxErrorCount++;
     if (this.syntaxErrorCount > MAX_SYNTAX_ERRORS) {
-      this.source.report(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
+      this.source.reportError(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
       throw new ParseAborted(text);
     }
-    this.source.report(token.offset, `Syntax error: ${message}`);
+    this.source.reportError(token.offset, `Syntax error: ${message}`);
   }
 
   /**
@@ -202,7 +202,7 @@ export class Recovery {
   }
 
   private skipTo(set: ReadonlySet<CelTokenKind>): void {
-    for (let skipped = 0; this.peek() !== "EOF" && !set.has(this.peek()); skipped++) {
+    for (let skipped = 0; this.peekType() !== "EOF" && !set.has(this.peekType()); skipped++) {
       if (skipped >= MAX_LOOKAHEAD) this.abort(`error recovery token lookahead limit exceeded: ${MAX_LOOKAHEAD}`);
       this.consume();
     }
@@ -212,7 +212,7 @@ export class Recovery {
     this.recoveryCount++;
     if (this.recoveryCount <= MAX_RECOVERIES) return;
     const text = `error recovery attempt limit exceeded: ${MAX_RECOVERIES}`;
-    this.reportSyntaxError(this.token(), text);
+    this.reportSyntaxError(this.peekToken(), text);
     throw new ParseAborted(text);
   }
 
@@ -236,8 +236,8 @@ export class Recovery {
     if (this.isRecovering) return;
     this.isRecovering = true;
     this.reportSyntaxError(
-      this.token(),
-      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
+      this.peekToken(),
+      `extraneous input ${displayToken(this.peekToken())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
     );
   }
 
@@ -246,7 +246,7 @@ export class Recovery {
    * Returns true if a token was skipped.
    */
   private trySkipExtraToken(acceptedHere: TokenSet): boolean {
-    if (!this.expectedTokens(acceptedHere).has(this.peek(2))) return false;
+    if (!this.expectedTokens(acceptedHere).has(this.peekType(2))) return false;
     this.reportUnwantedToken(acceptedHere);
     this.consume();
     this.reportMatch();
@@ -255,8 +255,8 @@ export class Recovery {
 
   protected mismatch(acceptedHere: TokenSet): Mismatch {
     return new Mismatch(
-      this.token(),
-      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
+      this.peekToken(),
+      `mismatched input ${displayToken(this.peekToken())} expecting ${formatTokenSet(this.expectedTokens(acceptedHere))}`,
     );
   }
 
@@ -265,12 +265,12 @@ export class Recovery {
    * mismatch.
    */
   protected noViableAlternative(lookahead: number): Mismatch {
-    const last = this.token(lookahead);
+    const last = this.peekToken(lookahead);
     // Offsets count code points. The quoted input omits the characters that the lexer dropped.
     const input =
-      this.peek() === "EOF"
+      this.peekType() === "EOF"
         ? "<EOF>"
-        : this.source.sliceWithoutDropped(this.token().offset, last.offset + Array.from(last.text).length);
+        : this.source.sliceWithoutDropped(this.peekToken().offset, last.offset + Array.from(last.text).length);
     return new Mismatch(last, `no viable alternative at input ${quoted(input)}`);
   }
 
@@ -280,7 +280,7 @@ export class Recovery {
    */
   protected sync(state: number, acceptedHere: TokenSet, kind: LookaheadPoint = "block"): void {
     this.state = state;
-    if (this.isRecovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peek())) return;
+    if (this.isRecovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peekType())) return;
     if (kind === "loopBack") {
       this.reportUnwantedToken(acceptedHere);
       this.skipTo(new Set([...this.expectedTokens(acceptedHere), ...this.recoverySet()]));
@@ -297,7 +297,7 @@ export class Recovery {
    */
   protected match(state: number, type: CelTokenKind, after: TokenSet): CelToken {
     this.state = state;
-    const token = this.token();
+    const token = this.peekToken();
     if (token.type === type) {
       this.reportMatch();
       this.consume();
@@ -307,17 +307,17 @@ export class Recovery {
     this.countRecovery();
     const acceptedHere = tokenSet(type);
     if (this.trySkipExtraToken(acceptedHere)) {
-      const found = this.token();
+      const found = this.peekToken();
       this.consume();
       return found;
     }
-    if (!this.expectedTokens(after).has(this.peek())) throw this.mismatch(acceptedHere);
+    if (!this.expectedTokens(after).has(this.peekType())) throw this.mismatch(acceptedHere);
     return this.insertMissingToken(type, acceptedHere);
   }
 
   /** Reports that a token is missing before the next one, and returns a synthetic token in its place. */
   private insertMissingToken(type: CelTokenKind, acceptedHere: TokenSet): CelToken {
-    const token = this.token();
+    const token = this.peekToken();
     if (!this.isRecovering) {
       this.isRecovering = true;
       this.reportSyntaxError(
@@ -335,7 +335,7 @@ export class Recovery {
 
   /** Takes the next token, whatever its type. */
   protected take(): CelToken {
-    const token = this.token();
+    const token = this.peekToken();
     this.reportMatch();
     this.consume();
     return token;

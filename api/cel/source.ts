@@ -12,7 +12,7 @@ interface Issue {
 }
 
 /** Errors beyond this limit are counted but not printed. */
-export const MAX_REPORTED = 100;
+export const MAX_REPORTED_ERRORS = 100;
 const MAX_SNIPPET_BYTES = 16384;
 
 const FULL_WIDTH_DOT = "\uff0e";
@@ -56,9 +56,9 @@ export class CelSource {
   }
 
   /** Records an error at an offset. Errors without an offset are printed first. */
-  report(offset: number | undefined, message: string): void {
+  reportError(offset: number | undefined, message: string): void {
     this.count++;
-    if (this.count > MAX_REPORTED) return;
+    if (this.count > MAX_REPORTED_ERRORS) return;
     if (offset === undefined) {
       this.issues.push({ line: -1, column: -1, message });
       return;
@@ -76,7 +76,7 @@ export class CelSource {
     return this.count;
   }
 
-  get failed(): boolean {
+  get hasErrors(): boolean {
     return this.count > 0;
   }
 
@@ -103,7 +103,7 @@ export class CelSource {
   toString(): string {
     const sorted = [...this.issues].sort((a, b) => a.line - b.line || a.column - b.column);
     const lines = sorted.map((issue) => this.formatIssue(issue));
-    if (this.count > MAX_REPORTED) lines.push(`${this.count - MAX_REPORTED} more errors were truncated`);
+    if (this.count > MAX_REPORTED_ERRORS) lines.push(`${this.count - MAX_REPORTED_ERRORS} more errors were truncated`);
     return lines.join("\n");
   }
 }

@@ -69,12 +69,12 @@ export const isDyn = (type: CelType): boolean => type.kind === "dyn" || type.kin
 export const isDynOrError = (type: CelType): boolean => isDyn(type) || type.kind === "error";
 
 /** Whether two types are the same, including the names of parameters. */
-export const isExact = (a: CelType, b: CelType): boolean =>
+export const isSameType = (a: CelType, b: CelType): boolean =>
   a === b ||
   (a.kind === b.kind &&
     a.name === b.name &&
     a.params.length === b.params.length &&
-    a.params.every((type, i) => isExact(type, b.params[i])));
+    a.params.every((type, i) => isSameType(type, b.params[i])));
 
 /** Returns the type inside an optional, and whether the type was optional. */
 export const unwrapOptional = (type: CelType): [inner: CelType, wasOptional: boolean] =>
@@ -94,7 +94,7 @@ export class Unifier {
   }
 
   /** Unifies the types in `a` and `b` pairwise, binding type parameters. Returns whether all pairs are assignable. */
-  assign(a: readonly CelType[], b: readonly CelType[]): boolean {
+  unify(a: readonly CelType[], b: readonly CelType[]): boolean {
     this.undoLog.length = 0;
     if (a.length === b.length && a.every((type, i) => isAssignable(this, type, b[i]))) return true;
     for (const [name, type] of this.undoLog.reverse()) {
@@ -131,7 +131,7 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
       a.params.length === b.params.length &&
       a.params.every((type, i) => isEqualOrLessSpecific(type, b.params[i]))
     );
-  return isExact(a, b);
+  return isSameType(a, b);
 }
 
 /** Returns the more general of two compatible types. */
@@ -142,7 +142,7 @@ export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSp
  * would make a type contain itself.
  */
 function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): boolean {
-  if (isExact(type, enclosingType)) return false;
+  if (isSameType(type, enclosingType)) return false;
   if (enclosingType.kind === "param") {
     const bound = bindings.get(enclosingType.name);
     return !bound || isAbsent(bindings, type, bound);
@@ -155,11 +155,11 @@ function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): bo
  * types are compatible, and `wasBound` whether `param` already had a binding.
  */
 function bindTo(unifier: Unifier, type: CelType, param: CelType): { fits: boolean; wasBound: boolean } {
-  if (isExact(type, param)) return { fits: true, wasBound: true };
+  if (isSameType(type, param)) return { fits: true, wasBound: true };
   const { bindings } = unifier;
   const bound = bindings.get(param.name);
   if (bound) {
-    if (isExact(type, bound)) return { fits: true, wasBound: true };
+    if (isSameType(type, bound)) return { fits: true, wasBound: true };
     if (!isAssignable(unifier, type, bound)) return { fits: false, wasBound: true };
     const general = mostGeneral(type, bound);
     if (isAbsent(bindings, param, general)) unifier.bind(param.name, general);

@@ -7,7 +7,7 @@ import { children, type Expr } from "./ast.js";
 import type { Checker } from "./checker.js";
 import { CONVERSIONS } from "./evaluate/conversions.js";
 import { literalValue } from "./evaluate/literal.js";
-import { invoke, isFailed } from "./evaluate/step.js";
+import { invoke, isCelError } from "./evaluate/step.js";
 import { validateFormat } from "./formatting.js";
 import type { CelSource } from "./source.js";
 import { type CelType, formatType, unwrapOptional } from "./types.js";
@@ -34,7 +34,7 @@ function listNodes(root: Expr): ExprVisit[] {
 /** Whether a conversion accepts a literal. */
 function isValidConversion(name: string, arg: Expr & { kind: "literal" }): boolean {
   const convert = CONVERSIONS[name];
-  return !isFailed(invoke(convert, literalValue(arg)));
+  return !isCelError(invoke(convert, literalValue(arg)));
 }
 
 /** Returns the first argument of each call of the function `name`, if that argument is a literal. */
@@ -53,7 +53,7 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
   a.params.every((type, i) => isEquivalent(type, b.params[i]));
 
 const reportMismatch = (source: CelSource, expr: Expr, expected: CelType, actual: CelType): void =>
-  source.report(expr.offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+  source.reportError(expr.offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
 
 /** Returns the type of a list element or map value. An optional element (`?x`) has the type of its content. */
 function elementType(checker: Checker, element: Expr, isOptional: boolean): CelType {
@@ -65,7 +65,7 @@ function elementType(checker: Checker, element: Expr, isOptional: boolean): CelT
 
 /** Reports the first element whose type differs from that of the list's first element. */
 function validateListTypes(list: Expr & { kind: "list" }, checker: Checker, source: CelSource): void {
-  const types = list.elements.map((element, i) => elementType(checker, element, list.optional.has(i)));
+  const types = list.elements.map((element, i) => elementType(checker, element, list.optionalIndices.has(i)));
   const mismatchIndex = types.findIndex((type) => !isEquivalent(types[0], type));
   if (mismatchIndex > 0) reportMismatch(source, list.elements[mismatchIndex], types[0], types[mismatchIndex]);
 }
@@ -89,7 +89,7 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   const visits = listNodes(root);
   const check = (name: string, isValid: (arg: Expr & { kind: "literal" }) => boolean): void => {
     for (const arg of literalArguments(visits, name))
-      if (!isValid(arg)) source.report(arg.offset, `invalid ${name} argument`);
+      if (!isValid(arg)) source.reportError(arg.offset, `invalid ${name} argument`);
   };
   check("duration", (arg) => isValidConversion("duration", arg));
   check("timestamp", (arg) => isValidConversion("timestamp", arg));

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from "./generated/grpc/health/v1/health_pb.js";
-import { type GrpcService, implement } from "./service.js";
+import { type GrpcService, implementService } from "./service.js";
 
 /** Implements `grpc.health.v1.Health`. For an unknown service, Check fails, whereas Watch reports a status. */
 export function healthService(names: readonly string[], serving: () => boolean): GrpcService {
@@ -9,7 +9,7 @@ export function healthService(names: readonly string[], serving: () => boolean):
     if (service !== "" && !names.includes(service)) return ServingStatus.SERVICE_UNKNOWN;
     return serving() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
   };
-  return implement(Health, {
+  return implementService(Health, {
     check(call, callback) {
       const value = statusOf(call.request.service);
       if (value === ServingStatus.SERVICE_UNKNOWN) callback({ code: status.NOT_FOUND, details: "unknown service" });

@@ -14,7 +14,7 @@ import {
   type ServerReflectionResponseSchema,
 } from "./generated/grpc/reflection/v1/reflection_pb.js";
 import { ServerReflection as AlphaReflection } from "./generated/grpc/reflection/v1alpha/reflection_pb.js";
-import { type GrpcHandlers, type GrpcService, implement } from "./service.js";
+import { type GrpcHandlers, type GrpcService, implementService } from "./service.js";
 
 /** Older tools use v1alpha, whose messages are identical to those of v1. */
 export const REFLECTION_SERVICES = [ServerReflection, AlphaReflection as DescService as typeof ServerReflection];
@@ -88,5 +88,5 @@ export function reflectionServices(services: readonly DescService[]): GrpcServic
       call.on("end", () => call.end());
     },
   };
-  return REFLECTION_SERVICES.map((service) => implement(service, handlers));
+  return REFLECTION_SERVICES.map((service) => implementService(service, handlers));
 }

@@ -13,24 +13,24 @@ export interface GrpcTls {
   readonly key: string;
   readonly cert: string;
   /** The certificate authority for clients; undefined means clients need no certificate. */
-  readonly callers?: string;
+  readonly clientCa?: string;
 }
 
 interface GrpcOptions {
   readonly services: readonly GrpcService[];
   /** Whether the health service reports SERVING. */
-  readonly serving: () => boolean;
+  readonly isServing: () => boolean;
   /** The TLS credentials, or undefined to serve plaintext. */
   readonly tls: GrpcTls | undefined;
 }
 
-function createServer({ services, serving }: GrpcOptions): Server {
+function createServer({ services, isServing }: GrpcOptions): Server {
   // Silence grpc-js, which would otherwise print errors that we already return to the caller.
   setLogVerbosity(logVerbosity.NONE);
   const server = new Server();
   const descriptors = [...services.map(({ descriptor }) => descriptor), Health, ...REFLECTION_SERVICES];
   const names = descriptors.map(({ typeName }) => typeName);
-  const allServices = [...services, healthService(names, serving), ...reflectionServices(descriptors)];
+  const allServices = [...services, healthService(names, isServing), ...reflectionServices(descriptors)];
   for (const { descriptor, handlers } of allServices) server.addService(serviceDefinition(descriptor), handlers);
   return server;
 }
@@ -38,9 +38,9 @@ function createServer({ services, serving }: GrpcOptions): Server {
 function createCredentials({ tls }: GrpcOptions): ServerCredentials {
   if (!tls) return ServerCredentials.createInsecure();
   const keyPairs = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
-  if (tls.callers === undefined) return ServerCredentials.createSsl(null, keyPairs);
+  if (tls.clientCa === undefined) return ServerCredentials.createSsl(null, keyPairs);
   const checkClientCertificate = true;
-  return ServerCredentials.createSsl(Buffer.from(tls.callers), keyPairs, checkClientCertificate);
+  return ServerCredentials.createSsl(Buffer.from(tls.clientCa), keyPairs, checkClientCertificate);
 }
 
 /** Listens on a port (0 picks a free one). Rejects if the port is in use. */
@@ -65,11 +65,11 @@ export async function listenGrpc(
 }
 
 /** Serves gRPC on connections that another server has accepted. */
-export function createGrpcInjector(options: GrpcOptions): { enter(socket: Socket): void; stop(): void } {
+export function createGrpcInjector(options: GrpcOptions): { accept(socket: Socket): void; stop(): void } {
   const server = createServer(options);
   const injector = server.createConnectionInjector(createCredentials(options));
   return {
-    enter: (socket) => injector.injectConnection(socket),
+    accept: (socket) => injector.injectConnection(socket),
     stop() {
       injector.destroy();
       server.forceShutdown();

@@ -39,7 +39,10 @@ export interface GrpcService {
   readonly handlers: UntypedServiceImplementation;
 }
 
-export const implement = <S extends DescService>(descriptor: S, handlers: NoInfer<GrpcHandlers<S>>): GrpcService => ({
+export const implementService = <S extends DescService>(
+  descriptor: S,
+  handlers: NoInfer<GrpcHandlers<S>>,
+): GrpcService => ({
   descriptor,
   handlers,
 });

@@ -1,5 +1,5 @@
 import type { Kind } from "./kind.js";
-import { builtIn } from "./schema/schema.js";
+import { builtInSchema } from "./schema/schema.js";
 
 type KindNames = Pick<Kind, "group" | "version" | "kind" | "resource" | "singular" | "schema">;
 
@@ -19,6 +19,6 @@ export function builtInKind(apiVersion: string, kind: string): KindNames {
   const singular = kind.toLowerCase();
   // Schema names use only the first label of the group, such as `networking` for `networking.k8s.io`.
   const schemaGroup = group.split(".")[0] || "core";
-  const schema = builtIn(`io.k8s.api.${schemaGroup}.${version}.${kind}`);
+  const schema = builtInSchema(`io.k8s.api.${schemaGroup}.${version}.${kind}`);
   return { group, version, kind, resource: pluralOf(singular), singular, schema };
 }

@@ -10,11 +10,11 @@ interface FieldTerm {
 /** All terms must match; a selector without terms selects everything. */
 export interface FieldSelector {
   readonly terms: readonly FieldTerm[];
-  readonly empty: boolean;
+  readonly isEmpty: boolean;
   /** Whether all terms match. `get` returns a field's string value, or "" if it is absent. */
   matches(get: (field: string) => string): boolean;
   /** Returns the only value that the selector allows for a field, if there is one. */
-  exact(field: string): string | undefined;
+  exactValueOf(field: string): string | undefined;
   toString(): string;
 }
 
@@ -74,10 +74,10 @@ function parseTerm(selector: string, term: string): FieldTerm {
 function createFieldSelector(terms: readonly FieldTerm[]): FieldSelector {
   return {
     terms,
-    empty: terms.length === 0,
+    isEmpty: terms.length === 0,
     matches: (get) =>
       terms.every((term) => (term.not ? get(term.field) !== term.value : get(term.field) === term.value)),
-    exact: (field) => terms.find((term) => !term.not && term.field === field)?.value,
+    exactValueOf: (field) => terms.find((term) => !term.not && term.field === field)?.value,
     toString: () => terms.map((term) => `${term.field}${term.not ? "!=" : "="}${escapeValue(term.value)}`).join(","),
   };
 }

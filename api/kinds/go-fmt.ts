@@ -1,14 +1,14 @@
 /** Formats JSON values like Go's fmt package, for error messages about patches and custom objects. */
 
-import { NumberText, RawText } from "../machinery/exact.js";
+import { NumberText, RawJson } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";
 
-/** `RawText` and `NumberText` hold JSON values as their source text, and do not count as maps. */
+/** `RawJson` and `NumberText` hold JSON values as their source text, and do not count as maps. */
 const isMap = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" &&
   value !== null &&
   !Array.isArray(value) &&
-  !(value instanceof RawText) &&
+  !(value instanceof RawJson) &&
   !(value instanceof NumberText);
 
 /** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
@@ -29,31 +29,31 @@ export function goFloat(value: number): string {
 
 /** Formats a non-string scalar, for which Go's `%v` and `%#v` agree. */
 function goScalar(value: unknown): string {
-  if (value instanceof RawText) return value.text;
+  if (value instanceof RawJson) return value.text;
   if (value instanceof NumberText) return isInt(value) ? String(BigInt(value.text)) : goFloat(value.value);
   // `value === 0` is also true for -0, which is printed as 0.
   return typeof value === "number" && !isInt(value) ? goFloat(value) : String(value === 0 ? 0 : value);
 }
 
 /** Formats a JSON value like Go's `%v`, as in `map[a:1 b:[x y]]`. */
-export function goPlain(value: unknown): string {
+export function formatGoValue(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
-  if (Array.isArray(value)) return `[${value.map(goPlain).join(" ")}]`;
+  if (Array.isArray(value)) return `[${value.map(formatGoValue).join(" ")}]`;
   if (isMap(value)) {
     const keys = Object.keys(value).sort();
-    const entries = keys.map((key) => `${key}:${goPlain(value[key])}`);
+    const entries = keys.map((key) => `${key}:${formatGoValue(value[key])}`);
     return `map[${entries.join(" ")}]`;
   }
   return goScalar(value);
 }
 
 /** Formats a JSON value like Go's `%#v`. */
-export function goSyntax(value: unknown): string {
+export function formatGoSyntax(value: unknown): string {
   if (value === null || value === undefined) return "interface {}(nil)";
-  if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(", ")}}`;
+  if (Array.isArray(value)) return `[]interface {}{${value.map(formatGoSyntax).join(", ")}}`;
   if (isMap(value)) {
     const keys = Object.keys(value).sort();
-    const entries = keys.map((key) => `${quote(key)}:${goSyntax(value[key])}`);
+    const entries = keys.map((key) => `${quote(key)}:${formatGoSyntax(value[key])}`);
     return `map[string]interface {}{${entries.join(", ")}}`;
   }
   return typeof value === "string" ? quote(value) : goScalar(value);
@@ -62,7 +62,7 @@ export function goSyntax(value: unknown): string {
 /** Returns the Go type of a decoded JSON value (integers are int64), as reflection prints it, or undefined for null. */
 export function goTypeOf(value: unknown): string | undefined {
   if (value === null || value === undefined) return undefined;
-  if (Array.isArray(value) || (value instanceof RawText && value.isArray)) return "[]interface {}";
+  if (Array.isArray(value) || (value instanceof RawJson && value.isArray)) return "[]interface {}";
   if (value instanceof NumberText) return isInt(value) ? "int64" : "float64";
   if (typeof value === "object") return "map[string]interface {}";
   if (typeof value === "bigint" || typeof value === "number") return isInt(value) ? "int64" : "float64";
@@ -72,7 +72,7 @@ export function goTypeOf(value: unknown): string | undefined {
 /** Returns the name of a value's type in errors of encoding/json, such as `cannot unmarshal array into …`. */
 export function jsonKind(value: unknown): string {
   if (value === null) return "null";
-  if (Array.isArray(value) || (value instanceof RawText && value.isArray)) return "array";
+  if (Array.isArray(value) || (value instanceof RawJson && value.isArray)) return "array";
   if (typeof value === "boolean") return "bool";
   return typeof value === "bigint" || value instanceof NumberText ? "number" : typeof value;
 }
@@ -82,7 +82,7 @@ export const isObject = isMap;
 
 /** Whether both values are held as source text of the same kind, and that text is equal. */
 function haveSameSourceText(a: unknown, b: unknown): boolean {
-  if (a instanceof RawText) return b instanceof RawText && a.text === b.text;
+  if (a instanceof RawJson) return b instanceof RawJson && a.text === b.text;
   return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
 }
 
@@ -117,10 +117,10 @@ export function sameJson(a: unknown, b: unknown): boolean {
 
 /** Joins field errors into one message. Source: field.ErrorList ToAggregate. */
 export const aggregateFieldErrors = (errors: readonly FieldError[]): string =>
-  aggregate(errors.map(({ field, message }) => `${field}: ${message}`));
+  aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`));
 
 /** Joins distinct error messages, in brackets if there are several. Source: apimachinery pkg/util/errors aggregate. */
-export function aggregate(errors: readonly string[]): string {
+export function aggregateMessages(errors: readonly string[]): string {
   const unique = [...new Set(errors)];
   return unique.length === 1 ? unique[0] : `[${unique.join(", ")}]`;
 }

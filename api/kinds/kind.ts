@@ -48,7 +48,7 @@ export interface PrintContext {
 export interface Printer<T extends ApiObject = ApiObject> {
   readonly columns: readonly TableColumn[];
   /** Compares two rows, for lists that are not sorted by name. */
-  order?(a: T, b: T): number;
+  compareRows?(a: T, b: T): number;
   /**
    * Builds a row, with cells in the order of `columns`. A row may also have conditions, such as Completed for a
    * finished pod.
@@ -116,7 +116,7 @@ export interface ScaleSubresource<T extends ApiObject = ApiObject> {
    */
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
   /** Returns Go's error message if the scale fields are invalid, which can happen in custom objects. */
-  fault?(object: T): string | undefined;
+  findFieldError?(object: T): string | undefined;
   /** Returns the desired replicas, or undefined if unset. Built-in kinds always have a default. */
   getReplicas(object: T): number | undefined;
   setReplicas(object: T, replicas: number): void;
@@ -148,7 +148,7 @@ export interface StoredAs<T extends ApiObject = ApiObject> {
 /**
  * The versions of a custom kind. Each stored object says which version it has, because the storage version can change.
  */
-export interface Versions {
+export interface CustomKindVersions {
   /** Finds a version by `apiVersion`, even if it is not served. */
   find(apiVersion: string): Kind | undefined;
   /** All versions, in the order in which the CRD lists them. */
@@ -214,7 +214,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   readonly storedAs?: StoredAs<T>;
   /** The CRD's versions. Set only for custom kinds. */
-  readonly versions?: Versions;
+  readonly versions?: CustomKindVersions;
   /**
    * Returns the properties that depend on feature gates, such as columns. A kind with several versions must not use
    * this: overriding creates a new Kind object, and versions are compared by reference equality.
@@ -348,7 +348,7 @@ export const defaultCustomObject = (kind: Kind, object: ApiObject): void => kind
 export const usesConversionWebhook = (kind: Kind): boolean => kind.versions?.convert !== undefined;
 
 /** Converts an object between two versions of the same resource. Returns the object itself when both are the same. */
-export function convert(object: ApiObject, from: Kind, to: Kind): ApiObject {
+export function convertVersion(object: ApiObject, from: Kind, to: Kind): ApiObject {
   if (from === to) return object;
   const stored = from.storedAs ? from.storedAs.toStored(object) : object;
   return to.storedAs ? to.storedAs.fromStored(stored) : stored;

@@ -3,7 +3,7 @@
  * pkg/apis/meta/v1/helpers.go.
  */
 import { type FieldError, invalid, notSupported, quote } from "../machinery/field.js";
-import { wholeNumber } from "../machinery/int64.js";
+import { parseBoundedBigInt } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
 import { aggregateFieldErrors } from "./go-fmt.js";
@@ -27,7 +27,7 @@ interface LabelRequirement {
 export interface Selector {
   readonly requirements: readonly LabelRequirement[];
   /** True when it selects everything. */
-  readonly empty: boolean;
+  readonly isEmpty: boolean;
   /** Whether the selector matches nothing, which is the case for a missing LabelSelector. */
   readonly matchesNothing: boolean;
   matches(labels: OptionalLabels): boolean;
@@ -40,7 +40,7 @@ export class SelectorError extends Error {}
 const INT64 = /^[+-]?[0-9]+$/;
 const parseInt64 = (text: string): bigint | undefined => {
   if (!INT64.test(text)) return undefined;
-  const n = wholeNumber(text);
+  const n = parseBoundedBigInt(text);
   return n >= -(2n ** 63n) && n < 2n ** 63n ? n : undefined;
 };
 
@@ -88,7 +88,7 @@ function createSelector(requirements: readonly LabelRequirement[], matchesNothin
   const sorted = [...requirements].sort(byKey);
   return {
     requirements: sorted,
-    empty: sorted.length === 0 && !matchesNothing,
+    isEmpty: sorted.length === 0 && !matchesNothing,
     matchesNothing,
     matches: (labels) => !matchesNothing && sorted.every((requirement) => matchesRequirement(requirement, labels)),
     toString: () => sorted.map(requirementText).join(","),

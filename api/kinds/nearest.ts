@@ -29,7 +29,7 @@ function distance(a: string, b: string): number {
 const MAX_WORD_LENGTH = 64;
 
 /** Returns the closest word within `maxDistance` edits, if any. */
-export function nearest(
+export function findClosestWord(
   word: string,
   words: Iterable<string>,
   maxDistance = Math.max(1, Math.floor(word.length / 3)),
@@ -57,10 +57,10 @@ function maxTypoDistance({ length }: string): number {
  * valid: `routes` is not a typo of `roles`.
  */
 export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
-  nearest(word, words, maxTypoDistance(word));
+  findClosestWord(word, words, maxTypoDistance(word));
 
 /** Returns a suggestion such as ` Did you mean "pods"?`, or "" if no word is similar. */
 export function didYouMean(word: string, words: Iterable<string>): string {
-  const suggestion = nearest(word, words);
+  const suggestion = findClosestWord(word, words);
   return suggestion === undefined ? "" : ` Did you mean ${JSON.stringify(suggestion)}?`;
 }

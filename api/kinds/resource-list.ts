@@ -16,39 +16,39 @@ export type ResourceList = Readonly<Record<string, string>>;
 /** A list that defaults may be written into. */
 export type WritableResourceList = Record<string, string>;
 /** A possibly absent resource list with untyped values. */
-export type SomeList = Readonly<Record<string, unknown>> | null | undefined;
+export type ResourceListLike = Readonly<Record<string, unknown>> | null | undefined;
 
 /** Looks up a quantity by name. Ignores inherited properties, because clients choose the names. */
-export function amountOf(list: SomeList, name: string): string | undefined {
+export function quantityOf(list: ResourceListLike, name: string): string | undefined {
   const value = list && Object.hasOwn(list, name) ? list[name] : undefined;
   return value === undefined ? undefined : String(value);
 }
 
 /** Returns a list's entries sorted by name. Upstream's order is random. */
-export const sortedAmounts = (list: SomeList): [string, string][] =>
+export const sortedQuantities = (list: ResourceListLike): [string, string][] =>
   Object.entries(list ?? {})
     .map(([name, value]): [string, string] => [name, String(value)])
     .sort(([a], [b]) => (a < b ? -1 : 1));
 
 /** Returns the list with all quantities in canonical form. */
-export const listOf = (list: SomeList): ResourceList =>
-  Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
+export const canonicalResourceList = (list: ResourceListLike): ResourceList =>
+  Object.fromEntries(sortedQuantities(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
 
 /** Adds two resource lists. */
-export function addLists(a: SomeList, b: SomeList): ResourceList {
-  const result: Record<string, string> = { ...listOf(a) };
-  for (const [name, amount] of sortedAmounts(b)) {
-    const before = amountOf(result, name);
+export function addResourceLists(a: ResourceListLike, b: ResourceListLike): ResourceList {
+  const result: Record<string, string> = { ...canonicalResourceList(a) };
+  for (const [name, amount] of sortedQuantities(b)) {
+    const before = quantityOf(result, name);
     result[name] = before === undefined ? canonicalQuantity(amount) : formatQuantity(addQuantity(before, amount));
   }
   return result;
 }
 
 /** Returns the larger quantity of each resource. A tie keeps the notation of `a`. */
-export function maxLists(a: SomeList, b: SomeList): ResourceList {
-  const result: Record<string, string> = { ...listOf(a) };
-  for (const [name, amount] of sortedAmounts(b)) {
-    const before = amountOf(result, name);
+export function maxResourceLists(a: ResourceListLike, b: ResourceListLike): ResourceList {
+  const result: Record<string, string> = { ...canonicalResourceList(a) };
+  for (const [name, amount] of sortedQuantities(b)) {
+    const before = quantityOf(result, name);
     if (before === undefined || compareQuantity(amount, before) > 0) result[name] = canonicalQuantity(amount);
   }
   return result;
@@ -58,20 +58,20 @@ export function maxLists(a: SomeList, b: SomeList): ResourceList {
  * Subtracts `b` from `a`, clamping at zero. Resources that appear only in `b` become zero. Source:
  * SubtractWithNonNegativeResult.
  */
-export function subtractLists(a: SomeList, b: SomeList): ResourceList {
+export function subtractResourceLists(a: ResourceListLike, b: ResourceListLike): ResourceList {
   const result: Record<string, string> = {};
-  const subtrahends = listOf(b);
-  for (const [name, amount] of sortedAmounts(a)) {
-    const subtrahend = amountOf(subtrahends, name);
+  const subtrahends = canonicalResourceList(b);
+  for (const [name, amount] of sortedQuantities(a)) {
+    const subtrahend = quantityOf(subtrahends, name);
     const rest = subtrahend === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, subtrahend));
     result[name] = signQuantity(rest) > 0 ? rest : "0";
   }
-  for (const name of Object.keys(subtrahends)) result[name] = amountOf(result, name) ?? "0";
+  for (const name of Object.keys(subtrahends)) result[name] = quantityOf(result, name) ?? "0";
   return result;
 }
 
 /** Keeps only the resources in `names`. */
-export function maskList(list: ResourceList, names: Iterable<string>): ResourceList {
+export function maskResourceList(list: ResourceList, names: Iterable<string>): ResourceList {
   const wanted = new Set(names);
   return Object.fromEntries(Object.entries(list).filter(([name]) => wanted.has(name)));
 }
@@ -80,9 +80,9 @@ export const withoutZeros = (list: ResourceList): ResourceList =>
   Object.fromEntries(Object.entries(list).filter(([, amount]) => !isZeroQuantity(amount)));
 
 /** Whether two lists have the same resources and equal quantities, regardless of notation. */
-export function equalLists(a: SomeList, b: SomeList): boolean {
-  const left = sortedAmounts(a);
-  const right = sortedAmounts(b);
+export function resourceListsEqual(a: ResourceListLike, b: ResourceListLike): boolean {
+  const left = sortedQuantities(a);
+  const right = sortedQuantities(b);
   if (left.length !== right.length) return false;
   return left.every(([name, amount], i) => {
     const [otherName, otherAmount] = right[i];
@@ -92,7 +92,7 @@ export function equalLists(a: SomeList, b: SomeList): boolean {
 
 /** Returns the names in both lists for which `list` exceeds `bounds`. */
 export const findExceededResources = (list: ResourceList, bounds: ResourceList): string[] =>
-  sortedAmounts(bounds).flatMap(([name, bound]) => {
-    const amount = amountOf(list, name);
+  sortedQuantities(bounds).flatMap(([name, bound]) => {
+    const amount = quantityOf(list, name);
     return amount !== undefined && compareQuantity(amount, bound) > 0 ? [name] : [];
   });

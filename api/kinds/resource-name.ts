@@ -7,7 +7,7 @@ export type NamedKind = Pick<Kind, "group" | "version" | "resource" | "singular"
  * `deployments.apps` or `deployments.v1.apps`. The first match in discovery order wins. Source: cli-runtime's shortcut
  * expander and apimachinery's ParseResourceArg.
  */
-export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string): K | undefined {
+export function findKindByResourceName<K extends NamedKind>(kinds: readonly K[], text: string): K | undefined {
   const word = text.toLowerCase();
   // some kinds have an empty singular
   const hasName = (kind: K, name: string): boolean =>

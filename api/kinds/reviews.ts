@@ -11,7 +11,7 @@ export const knownReviewVersion = (versions: readonly string[] | null | undefine
   versions?.find((version): version is ReviewVersion => (REVIEW_VERSIONS as readonly string[]).includes(version));
 
 /** Formats a GroupVersionKind as Go does, as in `apiextensions.k8s.io/v1, Kind=ConversionReview`. */
-export const kindText = (apiVersion: string, kind: string): string =>
+export const formatGroupVersionKind = (apiVersion: string, kind: string): string =>
   `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 
 /** The Go type into which apiVersion and kind are decoded, as it appears in errors. */

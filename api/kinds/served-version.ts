@@ -38,7 +38,7 @@ function adaptSubresource(subresource: ViewSubresource, storedAs: StoredAs): Vie
  * Derives the Kind for another served version. Upstream runs strategies, validation and printing on one internal
  * version, so these hooks convert to the storage version first, and errors use its field names.
  */
-export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
+export function deriveServedKind(overrides: VersionOverrides, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;
   const {
     prepareForCreate,

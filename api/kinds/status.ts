@@ -37,7 +37,7 @@ export const SPEC_AND_METADATA = [["spec"], ["metadata"]] as const;
 /** Options for a status subresource that ignores metadata changes. */
 export const FIXED_METADATA = { resetFields: SPEC_AND_METADATA, prepareForUpdate: resetMetadataForStatus } as const;
 
-export function emptyStatus(object: SpecAndStatus): void {
+export function clearStatus(object: SpecAndStatus): void {
   object.status = {};
 }
 

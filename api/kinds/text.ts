@@ -48,7 +48,7 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\
 const hex = (char: string, digits: number): string => char.charCodeAt(0).toString(16).padStart(digits, "0");
 
 /** Makes untrusted text safe to print on one line, by escaping control characters as `\n` or `\x1b`. */
-export const oneLine = (text: string): string =>
+export const escapeControlCharacters = (text: string): string =>
   text.replace(
     CONTROL_CHARACTERS,
     (char) => SHORT_ESCAPES[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`),
@@ -59,8 +59,8 @@ export const escapeJsonControls = (json: string): string =>
   json.replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (char) => `\\u${hex(char, 4)}`);
 
 /** An error with several messages, each in its own line. */
-export class LinesError extends Error {
+export class MultilineError extends Error {
   constructor(readonly lines: readonly string[]) {
-    super(lines.map(oneLine).join("\n"));
+    super(lines.map(escapeControlCharacters).join("\n"));
   }
 }

@@ -134,7 +134,7 @@ export function parseAddress(text: string): ParsedAddress {
 /** Parses an address with a prefix length, or returns an error. */
 export function parsePrefix(
   text: string,
-): { readonly bytes: AddressBytes; readonly length: number } | { readonly error: string } {
+): { readonly bytes: AddressBytes; readonly prefixLength: number } | { readonly error: string } {
   const failure = (reason: string): { readonly error: string } => ({
     error: `netip.ParsePrefix(${quote(text)}): ${reason}`,
   });
@@ -149,11 +149,11 @@ export function parsePrefix(
   if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return failure(`bad bits after slash: ${quote(length)}`);
   return Number(length) > address.bytes.length * 8
     ? failure("prefix length out of range")
-    : { bytes: address.bytes, length: Number(length) };
+    : { bytes: address.bytes, prefixLength: Number(length) };
 }
 
 /** Whether the address is an IPv4-mapped IPv6 address: ten zero bytes, two 0xff bytes and the IPv4 address. */
-export const isMapped = (bytes: AddressBytes): boolean =>
+export const isIPv4Mapped = (bytes: AddressBytes): boolean =>
   bytes.length === IPV6_BYTES && bytes.slice(0, EMBEDDED_IPV4_OFFSET).every((byte, i) => byte === (i < 10 ? 0 : 255));
 
 function isGlobalUnicastIPv4(bytes: AddressBytes): boolean {
@@ -178,6 +178,6 @@ function isGlobalUnicastIPv6(bytes: AddressBytes): boolean {
 export function isGlobalUnicast(text: string): boolean {
   const address = parseAddress(text);
   if ("error" in address) return false;
-  const bytes = isMapped(address.bytes) ? address.bytes.slice(EMBEDDED_IPV4_OFFSET) : address.bytes;
+  const bytes = isIPv4Mapped(address.bytes) ? address.bytes.slice(EMBEDDED_IPV4_OFFSET) : address.bytes;
   return bytes.length === IPV4_BYTES ? isGlobalUnicastIPv4(bytes) : isGlobalUnicastIPv6(bytes);
 }

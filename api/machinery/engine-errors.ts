@@ -24,7 +24,7 @@ export function publicMessage(error: unknown): string {
  * Returns the message of an error about bad input. JavaScript engine errors indicate bugs, so they are rethrown to be
  * logged and answered with 500.
  */
-export function expectedMessage(error: unknown): string {
+export function messageOrRethrow(error: unknown): string {
   if (isEngineError(error)) throw error;
   return messageOf(error);
 }

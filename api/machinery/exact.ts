@@ -34,13 +34,13 @@ export class ExactEntries<V = unknown> {
  * Unparsed JSON, for values that are nested too deeply or that parsing would alter. Object traversals treat it as a
  * leaf.
  */
-export class RawText {
+export class RawJson {
   constructor(readonly text: string) {}
   get isArray(): boolean {
     return this.text.startsWith("[");
   }
   /**
-   * If called during `jsonText`, throws so that it switches to lossless serialization. Any other caller of
+   * If called during `serializeJson`, throws so that it switches to lossless serialization. Any other caller of
    * JSON.stringify gets the parsed value, which may lose information.
    */
   toJSON(): unknown {
@@ -51,13 +51,13 @@ export class RawText {
 
 /** Whether the content of a free-form field is a JSON object. */
 export const isRawObject = (value: unknown): boolean =>
-  value instanceof RawText
+  value instanceof RawJson
     ? value.text.startsWith("{")
     : typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Thrown to abort JSON.stringify when a value needs lossless serialization. */
 const INEXACT = new Error("must be written exactly");
-/** True while `jsonText` runs JSON.stringify. */
+/** True while `serializeJson` runs JSON.stringify. */
 let isStringifying = false;
 
 function byBytes(a: string, b: string): number {
@@ -69,12 +69,12 @@ const isIntegerLike = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
 /**
  * Serializes a value losslessly, with map keys in Go's order. Recursion is safe, because deeply nested values are
- * `RawText`.
+ * `RawJson`.
  */
 export function stringifyLossless(value: unknown): string {
   if (typeof value === "bigint") return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
-  if (value instanceof RawText || value instanceof NumberText) return value.text;
+  if (value instanceof RawJson || value instanceof NumberText) return value.text;
   if (Array.isArray(value)) return `[${value.map(stringifyLossless).join(",")}]`;
 
   const allEntries = value instanceof ExactEntries ? value.list : Object.entries(value);
@@ -87,9 +87,9 @@ export function stringifyLossless(value: unknown): string {
 
 /**
  * Serializes a value, and reports whether JSON.parse would lose information. Tries JSON.stringify first, and falls back
- * to `stringifyLossless` if it meets a bigint, a `NumberText` or a `RawText`.
+ * to `stringifyLossless` if it meets a bigint, a `NumberText` or a `RawJson`.
  */
-export function jsonText(value: unknown): { readonly text: string; readonly lossy: boolean } {
+export function serializeJson(value: unknown): { readonly text: string; readonly lossy: boolean } {
   const wasStringifying = isStringifying;
   isStringifying = true;
   let text: string;
@@ -107,7 +107,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
 }
 
 /** Removes the whitespace between JSON tokens. */
-export function compact(text: string): string {
+export function compactJson(text: string): string {
   if (!/\s/.test(text)) return text;
   // Match string literals too, so that the whitespace inside them is kept.
   return text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, (_, string: string | undefined) => string ?? "");
@@ -123,7 +123,7 @@ export function setOwnProperty(target: Record<string, unknown>, key: string, val
 /** Deep-copies a JSON value, several times faster than structuredClone. */
 export function cloneJson<T>(value: T): T {
   if (Array.isArray(value)) return value.map(cloneJson) as T;
-  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
+  if (typeof value !== "object" || value === null || value instanceof RawJson || value instanceof NumberText)
     return value;
   const result: Record<string, unknown> = {};
   for (const key in value) setOwnProperty(result, key, cloneJson(value[key]));

@@ -88,7 +88,7 @@ export class PrintedValue {
 const formatValue = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
 
 /** Marks a string to be printed as JSON rather than with %q, as Go does for named string types and pointers. */
-export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
+export const printAsJson = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
 
 /**
  * The maximum number of errors that one validation reports. Upstream has no limit, so 3 MiB of invalid labels yields a
@@ -169,7 +169,7 @@ export const forbidden = (field: string, detail: string): FieldError =>
  * order, which is sorted for sets.
  */
 export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
-  const printed = formatValue(typeof value === "string" ? typed(value) : value);
+  const printed = formatValue(typeof value === "string" ? printAsJson(value) : value);
   const detail = supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : "";
   return newError("FieldValueNotSupported", field, `Unsupported value: ${printed}${detail}`);
 }

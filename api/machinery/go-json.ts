@@ -1,4 +1,4 @@
-import { jsonText } from "./exact.js";
+import { serializeJson } from "./exact.js";
 
 /** Characters that Go's JSON encoder escapes but JSON.stringify does not. */
 const ESCAPED: Readonly<Record<string, string>> = {
@@ -12,12 +12,12 @@ const ESCAPED: Readonly<Record<string, string>> = {
 /**
  * Applies Go's extra escapes to JSON. The affected characters occur only inside strings, so a global replace is safe.
  */
-export const escaped = (text: string): string =>
+export const escapeGoJson = (text: string): string =>
   /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
 
 /** Serializes a value like Go's json.Marshal, or like MarshalIndent if `indent` is set. */
 export function goJson(value: unknown, indent?: string): string {
-  const text = escaped(jsonText(value).text);
+  const text = escapeGoJson(serializeJson(value).text);
   return indent === undefined ? text : indentJson(text, indent);
 }
 

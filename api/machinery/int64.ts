@@ -18,7 +18,7 @@ const MAX_DIGITS = 20;
  * Parses a decimal integer. If it is too long for Go, returns an out-of-range value with the right sign, because
  * parsing a million digits would take seconds.
  */
-export function wholeNumber(text: string): bigint {
+export function parseBoundedBigInt(text: string): bigint {
   const digits = text.replace(/^[+-]?0*/, "");
   const number = digits.length > MAX_DIGITS ? 10n ** 20n : BigInt(digits);
   return text.startsWith("-") ? -number : number;
@@ -30,12 +30,12 @@ export function parseInt64(text: string): Int64 | undefined {
   const number = Number(text);
   // Adding 0 turns -0 into 0.
   if (Number.isSafeInteger(number)) return number + 0;
-  const integer = wholeNumber(text);
+  const integer = parseBoundedBigInt(text);
   return BigInt.asIntN(64, integer) === integer ? integer : undefined;
 }
 
 /** Adds 1, wrapping around as Go does. */
-export const successor = (value: Int64): Int64 =>
+export const incrementInt64 = (value: Int64): Int64 =>
   typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 
 /** Compares two integers and returns -1, 0 or 1. */
@@ -48,7 +48,7 @@ export function compareInt64(a: Int64, b: Int64): number {
 const MAX_SECONDS = 9_223_372_036;
 
 /** Converts seconds to milliseconds. Like Go's time.Duration, it wraps around beyond 292 years. */
-export const milliseconds = (seconds: Int64): number =>
+export const secondsToMs = (seconds: Int64): number =>
   seconds <= MAX_SECONDS && seconds >= -MAX_SECONDS
     ? Number(seconds) * 1000
     : Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);

@@ -14,15 +14,15 @@ export interface ParsedIP {
   /** Whether an IPv4 address is written as IPv6 (with a colon). */
   readonly is4In6: boolean;
   /** Whether the text has leading zeros, which netip rejects. */
-  readonly leadingZeros: boolean;
+  readonly hasLeadingZeros: boolean;
 }
 
 export interface ParsedCIDR {
   readonly ip: ParsedIP;
   /** The prefix length in the text. */
-  readonly prefix: number;
+  readonly prefixLength: number;
   /** The number of address bits in the written family: 32 or 128. */
-  readonly bits: number;
+  readonly addressBits: number;
   /** Network address: host bits cleared. */
   readonly network: readonly number[];
   readonly leadingZeros: boolean;
@@ -116,10 +116,12 @@ export function parseIPSloppy(text: string): ParsedIP | undefined {
     const v6 = parseIPv6(text);
     if (!v6) return undefined;
     const isMapped = IPV4_MAPPED_PREFIX.every((byte, i) => v6.bytes[i] === byte);
-    return { bytes: v6.bytes, is4: isMapped, is4In6: isMapped, leadingZeros: v6.leadingZeros };
+    return { bytes: v6.bytes, is4: isMapped, is4In6: isMapped, hasLeadingZeros: v6.leadingZeros };
   }
   const v4 = parseIPv4(text);
-  return v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, leadingZeros: v4.leadingZeros };
+  return (
+    v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, hasLeadingZeros: v4.leadingZeros }
+  );
 }
 
 /** Finds the longest run of zeros. The first run wins a tie. */
@@ -166,27 +168,27 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   const addr = text.slice(0, slash);
   const prefixText = text.slice(slash + 1);
   const ip = parseIPSloppy(addr);
-  const bits = addr.includes(":") ? 128 : 32;
-  const prefix = Number(prefixText);
-  if (!ip || !/^[0-9]+$/.test(prefixText) || prefix > bits) return undefined;
+  const addressBits = addr.includes(":") ? 128 : 32;
+  const prefixLength = Number(prefixText);
+  if (!ip || !/^[0-9]+$/.test(prefixText) || prefixLength > addressBits) return undefined;
 
-  const network = ip.bytes.map((byte, i) => byte & maskByte(prefix, bits, i));
-  const leadingZeros = ip.leadingZeros || (prefixText.length > 1 && prefixText.startsWith("0"));
-  return { ip, prefix, bits, network, leadingZeros };
+  const network = ip.bytes.map((byte, i) => byte & maskByte(prefixLength, addressBits, i));
+  const leadingZeros = ip.hasLeadingZeros || (prefixText.length > 1 && prefixText.startsWith("0"));
+  return { ip, prefixLength, addressBits, network, leadingZeros };
 }
 
 /** Formats a network like Go's net.IPNet.String. */
 export const cidrText = (cidr: ParsedCIDR): string => {
   // An IPv4-mapped IPv6 network is printed as IPv4.
-  const isMapped = cidr.bits === 128 && cidr.ip.is4 && cidr.prefix >= IPV4_MAPPED_PREFIX_BITS;
-  const address = formatAddress(cidr.network, cidr.bits === 32 || isMapped);
-  const prefix = isMapped ? cidr.prefix - IPV4_MAPPED_PREFIX_BITS : cidr.prefix;
+  const isMapped = cidr.addressBits === 128 && cidr.ip.is4 && cidr.prefixLength >= IPV4_MAPPED_PREFIX_BITS;
+  const address = formatAddress(cidr.network, cidr.addressBits === 32 || isMapped);
+  const prefix = isMapped ? cidr.prefixLength - IPV4_MAPPED_PREFIX_BITS : cidr.prefixLength;
   return `${address}/${prefix}`;
 };
 
 /** Whether the network contains the address. */
 export function cidrContains(cidr: ParsedCIDR, ip: ParsedIP): boolean {
-  return cidr.network.every((byte, i) => (ip.bytes[i] & maskByte(cidr.prefix, cidr.bits, i)) === byte);
+  return cidr.network.every((byte, i) => (ip.bytes[i] & maskByte(cidr.prefixLength, cidr.addressBits, i)) === byte);
 }
 
 export const isIPv4String = (s: string): boolean => parseIPSloppy(s)?.is4 === true;
@@ -195,7 +197,7 @@ export const isIPv6String = (s: string): boolean => parseIPSloppy(s)?.is4 === fa
 function strictIPErrors(value: string): string[] {
   const ip = parseIPSloppy(value);
   if (!ip) return ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
-  if (ip.leadingZeros) return ["must not have leading 0s"];
+  if (ip.hasLeadingZeros) return ["must not have leading 0s"];
   return ip.is4In6 ? ["must not be an IPv4-mapped IPv6 address"] : [];
 }
 
@@ -255,7 +257,7 @@ export function isValidCIDR(field: string, value: string): FieldError[] {
 export function warningsForIP(field: string, value: string): string[] {
   const ip = parseIPSloppy(value);
   if (!ip) return [];
-  if (ip.leadingZeros || ip.is4In6)
+  if (ip.hasLeadingZeros || ip.is4In6)
     return [`${field}: non-standard IP address ${quote(value)} is invalid: use ${quote(ipText(ip))}`];
   const canonical = ipText(ip);
   if (!ip.is4 && canonical !== value)
@@ -268,7 +270,7 @@ export function warningsForCIDR(field: string, value: string): string[] {
   if (!cidr) return [];
   const result: string[] = [];
   if (hasHostBits(cidr)) {
-    const singleAddressCidr = `${ipText(cidr.ip)}/${cidr.bits}`;
+    const singleAddressCidr = `${ipText(cidr.ip)}/${cidr.addressBits}`;
     result.push(
       `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(singleAddressCidr)}?)`,
     );
@@ -276,7 +278,7 @@ export function warningsForCIDR(field: string, value: string): string[] {
   if (cidr.leadingZeros || cidr.ip.is4In6)
     result.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(cidr))}`);
   const canonical = cidrText(cidr);
-  if (result.length === 0 && cidr.bits === 128 && canonical !== value)
+  if (result.length === 0 && cidr.addressBits === 128 && canonical !== value)
     result.push(
       `${field}: IPv6 CIDR value ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`,
     );

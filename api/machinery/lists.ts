@@ -4,7 +4,7 @@
  */
 
 /** Flags each item that duplicates an earlier item. */
-export function repeats(items: readonly unknown[]): readonly boolean[] {
+export function flagDuplicates(items: readonly unknown[]): readonly boolean[] {
   const seen = new Set<unknown>();
   return items.map((item) => {
     const isRepeat = seen.has(item);

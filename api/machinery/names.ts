@@ -16,9 +16,9 @@ const MAX_SUBDOMAIN_BYTES = 253;
 const MAX_PORT_NAME_BYTES = 15;
 
 const MUST_BE_NON_EMPTY = "must be non-empty";
-export const IS_NEGATIVE = "must be greater than or equal to 0";
+export const NEGATIVE_VALUE_MESSAGE = "must be greater than or equal to 0";
 /** Returns the error message for a value outside an inclusive range. */
-export const inclusiveRange = (lo: number, hi: number): string => `must be between ${lo} and ${hi}, inclusive`;
+export const inclusiveRangeError = (lo: number, hi: number): string => `must be between ${lo} and ${hi}, inclusive`;
 
 const maxCharactersMessage = (n: number): string => `must be no more than ${n} characters`;
 const maxBytesMessage = (n: number): string => `must be no more than ${n} bytes`;
@@ -178,7 +178,8 @@ export function isCIdentifier(value: string): string[] {
   return [regexError(text, C_IDENTIFIER, "my_name", "MY_NAME", "MyName")];
 }
 
-const isInRange = (n: number, lo: number, hi: number): string[] => (n >= lo && n <= hi ? [] : [inclusiveRange(lo, hi)]);
+const isInRange = (n: number, lo: number, hi: number): string[] =>
+  n >= lo && n <= hi ? [] : [inclusiveRangeError(lo, hi)];
 export const isValidPortNum = (n: number): string[] => isInRange(n, 1, 65535);
 /** User and group IDs have the same range. */
 export const isValidUserID = (n: number): string[] => isInRange(n, 0, 2147483647);

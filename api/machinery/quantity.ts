@@ -14,7 +14,7 @@ export interface Quantity {
   /** The original text, when the quantity is printed unchanged. */
   readonly text?: string;
   /** Set if Go would store the quantity with arbitrary precision rather than as an int64. */
-  readonly big?: true;
+  readonly isArbitraryPrecision?: true;
 }
 
 /** The arithmetic functions accept a parsed quantity or its text (numbers are read as text). */
@@ -162,7 +162,7 @@ function looksCanonical({ integerPart, fraction, suffix }: QuantityParts, scale:
 function limitMagnitude(magnitude: Quantity): Quantity {
   const { format } = magnitude;
   const scale = Math.max(magnitude.scale, NANO_SCALE);
-  const rounded: Quantity = { unscaled: inUnits(magnitude, scale), scale, format };
+  const rounded: Quantity = { unscaled: scaledBigInt(magnitude, scale), scale, format };
   if (format !== "BinarySI") return rounded;
 
   // A binary quantity is capped at the largest int64, and becomes decimal if it is between 0 and 1.
@@ -186,7 +186,7 @@ function parse(text: string): Quantity {
   // The slow path, for values that Go stores with arbitrary precision.
   if (!parts.hasDigits) throw new QuantityError(WRONG_NUMBER);
   const { unscaled, scale, format } = limitMagnitude(magnitude);
-  return { unscaled: parts.sign * unscaled, scale, format, big: true };
+  return { unscaled: parts.sign * unscaled, scale, format, isArbitraryPrecision: true };
 }
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
@@ -208,7 +208,7 @@ export function formatQuantity(quantity: QuantityLike): string {
  */
 function formatBinary(quantity: Quantity): string {
   const isInteger = quantity.scale >= 0 || quantity.unscaled % 10n ** BigInt(-quantity.scale) === 0n;
-  let mantissa = inUnits(quantity, 0);
+  let mantissa = scaledBigInt(quantity, 0);
   if (!isInteger || abs(mantissa) < 1024n) return formatDecimal(quantity);
 
   let powerOf1024 = 0;
@@ -283,7 +283,7 @@ export function negateQuantity(quantity: QuantityLike): Quantity {
 export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQuantity(a, negateQuantity(b));
 
 /** Returns the value in units of 10^scale; smaller parts are rounded up, away from zero. */
-export function inUnits(quantity: QuantityLike, scale: number): bigint {
+export function scaledBigInt(quantity: QuantityLike, scale: number): bigint {
   const value = toQuantity(quantity);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
   const divisor = 10n ** BigInt(scale - value.scale);
@@ -292,18 +292,18 @@ export function inUnits(quantity: QuantityLike, scale: number): bigint {
   return value.unscaled > 0n ? truncated + 1n : truncated - 1n;
 }
 
-/** `inUnits` as a number, which loses precision above 2^53. */
-export const scaledValue = (quantity: QuantityLike, scale: number): number => Number(inUnits(quantity, scale));
+/** `scaledBigInt` as a number, which loses precision above 2^53. */
+export const scaledValue = (quantity: QuantityLike, scale: number): number => Number(scaledBigInt(quantity, scale));
 
 /**
- * Like `inUnits`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an arbitrary-precision
+ * Like `scaledBigInt`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an arbitrary-precision
  * quantity wraps around, and any other becomes 0. Source: Quantity.ScaledValue.
  */
 export function int64Value(quantity: QuantityLike, scale: number): bigint {
   const value = toQuantity(quantity);
-  const exact = inUnits(value, scale);
+  const exact = scaledBigInt(value, scale);
   if (fitsInt64(exact)) return exact;
-  return value.big ? BigInt.asIntN(64, exact) : 0n;
+  return value.isArbitraryPrecision ? BigInt.asIntN(64, exact) : 0n;
 }
 
 /** Returns the value in whole units, such as bytes or cores, rounded up. */

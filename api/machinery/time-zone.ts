@@ -3,10 +3,10 @@
 /** The clock of a time zone. Times are milliseconds since the epoch. */
 export interface TimeZone {
   /** Returns the UTC offset at a given time, in milliseconds. */
-  offset(epochMs: number): number;
+  offsetMsAt(epochMs: number): number;
 }
 
-export const UTC: TimeZone = { offset: () => 0 };
+export const UTC: TimeZone = { offsetMsAt: () => 0 };
 
 /** An unknown time zone; the message is Go's. */
 export class ZoneError extends Error {}
@@ -36,7 +36,7 @@ function load(name: string): TimeZone {
 
   const format = createFormat(name);
   if (hasWrongCase(name, format.resolvedOptions().timeZone)) throw unknownZoneError(name);
-  return { offset: (epochMs) => offsetAt(format, epochMs) };
+  return { offsetMsAt: (epochMs) => offsetAt(format, epochMs) };
 }
 
 /** Creates a formatter for the zone's wall-clock time. Throws ZoneError if Intl does not know the zone. */
@@ -81,11 +81,11 @@ function offsetAt(format: Intl.DateTimeFormat, epochMs: number): number {
  * Converts a wall-clock time, encoded as if it were UTC, to an instant. Skipped and repeated times resolve as in Go's
  * time.Date.
  */
-export function fromLocal(zone: TimeZone, local: number): number {
+export function localTimeToEpochMs(zone: TimeZone, local: number): number {
   // The offset depends on the instant, which is not known yet. Guess the offset, then check it at the resulting
   // instant.
-  const guessedOffset = zone.offset(local);
+  const guessedOffset = zone.offsetMsAt(local);
   const epochMs = local - guessedOffset;
-  const actualOffset = zone.offset(epochMs);
+  const actualOffset = zone.offsetMsAt(epochMs);
   return actualOffset === guessedOffset ? epochMs : local - actualOffset;
 }

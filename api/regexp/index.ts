@@ -21,12 +21,12 @@ export function goRegExp(pattern: string): RegExpMachine {
   if (cached) return cached;
 
   const machine = new RegExpMachine(compileProgram(parseRegExp(pattern)));
-  if (cacheSize + machine.size > MAX_CACHE_SIZE) {
+  if (cacheSize + machine.instructionCount > MAX_CACHE_SIZE) {
     cache.clear();
     cacheSize = 0;
   }
-  if (machine.size > MAX_CACHE_SIZE) return machine;
-  cacheSize += machine.size;
+  if (machine.instructionCount > MAX_CACHE_SIZE) return machine;
+  cacheSize += machine.instructionCount;
   cache.set(pattern, machine);
   return machine;
 }

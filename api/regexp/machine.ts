@@ -4,7 +4,7 @@
  * because it needs the position of the match. A "rune" is a code point.
  */
 import type { RegExpProgram } from "./program.js";
-import { includes, MAX_RUNE, WORD } from "./ranges.js";
+import { containsRune, MAX_RUNE, WORD_RANGES } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
 /** The category of the character next to a position, as needed to evaluate assertions. */
@@ -18,7 +18,7 @@ const MAX_SINGLE_UNIT_RUNE = 0xffff;
 const classifyRune = (rune: number): Side => {
   if (rune === END_OF_TEXT) return "none";
   if (rune === NEWLINE) return "newline";
-  return rune < 128 && includes(WORD, rune) ? "word" : "other";
+  return rune < 128 && containsRune(WORD_RANGES, rune) ? "word" : "other";
 };
 
 function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side): boolean {
@@ -99,27 +99,27 @@ export class RegExpMachine {
   /** The number of instructions that the current search has visited. */
   private work = 0;
   /** The number of steps in the program. */
-  readonly size: number;
+  readonly instructionCount: number;
 
   constructor(private readonly program: RegExpProgram) {
-    this.size = program.steps.length;
+    this.instructionCount = program.instructions.length;
     const classStarts = new Set<number>([0]);
     let hasLineOrWordAssertions = false;
-    for (const step of program.steps) {
-      if (step.op === "place" && step.place !== "begin" && step.place !== "end") hasLineOrWordAssertions = true;
+    for (const step of program.instructions) {
+      if (step.op === "place" && step.assertion !== "begin" && step.assertion !== "end") hasLineOrWordAssertions = true;
       if (step.op === "char") addClassStarts(classStarts, step.ranges);
     }
     // Line and word assertions need classes for newlines and word characters.
     if (hasLineOrWordAssertions) {
       addClassStarts(classStarts, [NEWLINE, NEWLINE]);
-      addClassStarts(classStarts, WORD);
+      addClassStarts(classStarts, WORD_RANGES);
     }
 
     this.classStarts = [...classStarts].sort((a, b) => a - b);
     this.sides = this.classStarts.map((rune) => (hasLineOrWordAssertions ? classifyRune(rune) : "other"));
     for (let rune = 0; rune < 128; rune++) this.asciiClasses[rune] = this.findClass(rune);
-    this.reached = new Uint32Array(program.steps.length);
-    this.stack = new Uint32Array(2 * program.steps.length + 2);
+    this.reached = new Uint32Array(program.instructions.length);
+    this.stack = new Uint32Array(2 * program.instructions.length + 2);
   }
 
   /** Finds a rune's class by binary search. */
@@ -141,7 +141,7 @@ export class RegExpMachine {
    */
   private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {
     const { stack, reached, generation } = this;
-    const { steps } = this.program;
+    const { instructions } = this.program;
     let stackSize = 1;
     stack[0] = from;
     while (stackSize > 0) {
@@ -149,14 +149,14 @@ export class RegExpMachine {
       if (reached[index] === generation) continue;
       reached[index] = generation;
       this.work++;
-      const step = steps[index];
+      const step = instructions[index];
       if (step.op === "char") {
-        if (rune !== END_OF_TEXT && includes(step.ranges, rune)) result.push(step.next);
+        if (rune !== END_OF_TEXT && containsRune(step.ranges, rune)) result.push(step.next);
       } else if (step.op === "split") {
         stack[stackSize++] = step.second;
         stack[stackSize++] = step.first;
       } else if (step.op === "match") return true;
-      else if (assertionMatches(step.place, before, after)) stack[stackSize++] = step.next;
+      else if (assertionMatches(step.assertion, before, after)) stack[stackSize++] = step.next;
     }
     return false;
   }

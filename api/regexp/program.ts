@@ -1,16 +1,16 @@
-import type { Ranges } from "./ranges.js";
+import type { RuneRanges } from "./ranges.js";
 import type { RegExpAssertion, RegExpNode } from "./syntax.js";
 
 /** A step of a compiled pattern. Steps refer to each other by index. `place` is a zero-width assertion, such as `^`. */
 type RegExpInstruction =
-  | { readonly op: "char"; readonly ranges: Ranges; readonly next: number }
-  | { readonly op: "place"; readonly place: RegExpAssertion; readonly next: number }
+  | { readonly op: "char"; readonly ranges: RuneRanges; readonly next: number }
+  | { readonly op: "place"; readonly assertion: RegExpAssertion; readonly next: number }
   /** A branch that prefers `first` over `second`. */
   | { readonly op: "split"; first: number; second: number }
   | { readonly op: "match" };
 
 export interface RegExpProgram {
-  readonly steps: readonly RegExpInstruction[];
+  readonly instructions: readonly RegExpInstruction[];
   readonly start: number;
   /** Whether the pattern can match only at the start of the input. */
   readonly anchored: boolean;
@@ -25,7 +25,7 @@ const isNullable = (node: RegExpNode): boolean => {
 };
 
 const isAnchored = (node: RegExpNode): boolean => {
-  if (node.op === "place") return node.place === "begin";
+  if (node.op === "place") return node.assertion === "begin";
   if (node.op === "alternate") return node.subs.every(isAnchored);
   if (node.op === "concat") return node.subs[0] !== undefined && isAnchored(node.subs[0]);
   return node.op === "repeat" && node.min > 0 && isAnchored(node.sub);
@@ -39,12 +39,12 @@ const MATCH_STEP = 0;
  * each step's successor is already known. Source: Go's regexp/syntax/compile.go, simplify.go.
  */
 export function compileProgram(root: RegExpNode): RegExpProgram {
-  const steps: RegExpInstruction[] = [{ op: "match" }];
+  const instructions: RegExpInstruction[] = [{ op: "match" }];
   /**
    * Adds a step and returns its index. In the `compile…` functions below, `next` is the index of the step to continue
    * with after a match, and the result is the index of the first step.
    */
-  const emit = (step: RegExpInstruction): number => steps.push(step) - 1;
+  const emit = (step: RegExpInstruction): number => instructions.push(step) - 1;
 
   const compileOptional = (body: number, greedy: boolean, next: number): number =>
     emit(greedy ? { op: "split", first: body, second: next } : { op: "split", first: next, second: body });
@@ -85,7 +85,7 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
       case "class":
         return emit({ op: "char", ranges: node.ranges, next });
       case "place":
-        return emit({ op: "place", place: node.place, next });
+        return emit({ op: "place", assertion: node.assertion, next });
       case "repeat":
         return node.max === Number.POSITIVE_INFINITY
           ? compileUnboundedRepeat(node, next)
@@ -100,5 +100,5 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
   };
 
   const start = compileNode(root, MATCH_STEP);
-  return { steps, start, anchored: isAnchored(root) };
+  return { instructions, start, anchored: isAnchored(root) };
 }

@@ -3,12 +3,12 @@
  * low, high, …]`. Source: Go's regexp/syntax/parse.go, perl_groups.go, unicode.
  */
 
-export type Ranges = readonly number[];
+export type RuneRanges = readonly number[];
 
 export const MAX_RUNE = 0x10ffff;
 
 /** Sorts the ranges and merges overlaps. */
-export function normalizeRanges(ranges: Ranges): Ranges {
+export function normalizeRanges(ranges: RuneRanges): RuneRanges {
   if (ranges.length <= 2) return ranges;
   const pairs: [number, number][] = [];
   for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
@@ -23,7 +23,7 @@ export function normalizeRanges(ranges: Ranges): Ranges {
 }
 
 /** Returns the complement of a set. */
-export function negateRanges(ranges: Ranges): Ranges {
+export function negateRanges(ranges: RuneRanges): RuneRanges {
   const result: number[] = [];
   let next = 0;
   for (let i = 0; i < ranges.length; i += 2) {
@@ -37,7 +37,7 @@ export function negateRanges(ranges: Ranges): Ranges {
 /**
  * Whether a set contains a code point. Uses a binary search, in which range `n` is at the indexes `2n` and `2n + 1`.
  */
-export function includes(ranges: Ranges, rune: number): boolean {
+export function containsRune(ranges: RuneRanges, rune: number): boolean {
   if (ranges.length === 2) return rune >= ranges[0] && rune <= ranges[1];
   let low = 0;
   let high = ranges.length >> 1;
@@ -52,20 +52,20 @@ export function includes(ranges: Ranges, rune: number): boolean {
 
 const DIGIT = [0x30, 0x39];
 const SPACE = [0x9, 0xa, 0xc, 0xd, 0x20, 0x20];
-export const WORD = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
+export const WORD_RANGES = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 
 /** Perl character classes, such as `\d`. An uppercase letter negates the class. */
-export const PERL: Readonly<Record<string, Ranges>> = {
+export const PERL_CLASSES: Readonly<Record<string, RuneRanges>> = {
   d: DIGIT,
   D: negateRanges(DIGIT),
   s: SPACE,
   S: negateRanges(SPACE),
-  w: WORD,
-  W: negateRanges(WORD),
+  w: WORD_RANGES,
+  W: negateRanges(WORD_RANGES),
 };
 
 /** Classes with names such as `[:alpha:]`. */
-export const POSIX: Readonly<Record<string, Ranges>> = {
+export const POSIX_CLASSES: Readonly<Record<string, RuneRanges>> = {
   alnum: [0x30, 0x39, 0x41, 0x5a, 0x61, 0x7a],
   alpha: [0x41, 0x5a, 0x61, 0x7a],
   ascii: [0, 0x7f],
@@ -78,7 +78,7 @@ export const POSIX: Readonly<Record<string, Ranges>> = {
   punct: [0x21, 0x2f, 0x3a, 0x40, 0x5b, 0x60, 0x7b, 0x7e],
   space: [0x9, 0xd, 0x20, 0x20],
   upper: [0x41, 0x5a],
-  word: WORD,
+  word: WORD_RANGES,
   xdigit: [0x30, 0x39, 0x41, 0x46, 0x61, 0x66],
 };
 
@@ -95,7 +95,7 @@ const singleCodePoint = (text: string, otherwise: number): number => {
   return text.length === (rune > 0xffff ? 2 : 1) ? rune : otherwise;
 };
 
-function* codePointsIn(ranges: Ranges): Generator<number> {
+function* codePointsIn(ranges: RuneRanges): Generator<number> {
   for (let i = 0; i < ranges.length; i += 2) {
     for (let rune = ranges[i]; rune <= ranges[i + 1]; rune++) yield rune;
   }
@@ -104,7 +104,7 @@ function* codePointsIn(ranges: Ranges): Generator<number> {
 /** Builds the case-folding table, by grouping the characters that have the same lowercase form after uppercasing. */
 function buildCaseFoldTable(): ReadonlyMap<number, readonly number[]> {
   const groups = new Map<number, number[]>();
-  const cased = scanProperty("\\p{Changes_When_Casemapped}+") as Ranges;
+  const cased = scanProperty("\\p{Changes_When_Casemapped}+") as RuneRanges;
   for (const rune of codePointsIn(cased)) {
     // Go does not case-fold the Turkish dotted I and dotless i.
     if (rune === 0x130 || rune === 0x131) continue;
@@ -136,7 +136,7 @@ function caseVariants(rune: number): readonly number[] {
 }
 
 /** Adds every case variant of a set's characters. */
-export function withCaseVariants(ranges: Ranges): Ranges {
+export function withCaseVariants(ranges: RuneRanges): RuneRanges {
   const result = [...ranges];
   for (let i = 0; i < ranges.length; i += 2) {
     const low = Math.max(ranges[i], FIRST_FOLDED);
@@ -163,7 +163,7 @@ const CATEGORY_BY_NAME = new Map(
   }),
 );
 
-const rangesByProperty = new Map<string, Ranges | undefined>();
+const rangesByProperty = new Map<string, RuneRanges | undefined>();
 
 const BLOCK_SIZE = 0x800;
 /**
@@ -177,7 +177,7 @@ const SELECTORS_BLOCK_START = 0xe0000;
  * Returns the characters that match a JavaScript pattern such as `\p{gc=Lu}+`. It finds them by running the pattern
  * over blocks of consecutive code points. Returns undefined if JavaScript does not know the Unicode property.
  */
-function scanProperty(source: string, scansAllPlanes = false): Ranges | undefined {
+function scanProperty(source: string, scansAllPlanes = false): RuneRanges | undefined {
   let pattern: RegExp;
   try {
     pattern = new RegExp(source, "gu");
@@ -203,11 +203,11 @@ function scanProperty(source: string, scansAllPlanes = false): Ranges | undefine
 }
 
 /** Returns the characters of a category or a script, such as `L`, `Lu` or `Greek`, or undefined for an unknown name. */
-export function unicodeClass(name: string): Ranges | undefined {
+export function unicodeClass(name: string): RuneRanges | undefined {
   const normalizedName = name.replace(/[_ -]/g, "").toLowerCase();
   if (normalizedName === "any") return [0, MAX_RUNE];
   if (normalizedName === "ascii") return [0, 0x7f];
-  if (normalizedName === "assigned") return negateRanges(unicodeClass("Cn") as Ranges);
+  if (normalizedName === "assigned") return negateRanges(unicodeClass("Cn") as RuneRanges);
   if (!/^[a-z]+$/.test(normalizedName)) return undefined;
   if (!rangesByProperty.has(normalizedName)) {
     const category = CATEGORY_BY_NAME.get(normalizedName);

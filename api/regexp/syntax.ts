@@ -1,15 +1,15 @@
 /**
  * Parses Go's regular expressions into a syntax tree, in one pass with a stack of open groups. Errors have Go's text. A
- * rune is a Unicode code point, and `Ranges` is a flat list of inclusive low and high runes. Source:
+ * rune is a Unicode code point, and `RuneRanges` is a flat list of inclusive low and high runes. Source:
  * regexp/syntax/parse.go with the flags of regexp.Compile.
  */
 import {
   MAX_RUNE,
   negateRanges,
   normalizeRanges,
-  PERL,
-  POSIX,
-  type Ranges,
+  PERL_CLASSES,
+  POSIX_CLASSES,
+  type RuneRanges,
   unicodeClass,
   withCaseVariants,
 } from "./ranges.js";
@@ -22,8 +22,8 @@ export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word"
  * `place` is a zero-width assertion.
  */
 export type RegExpNode =
-  | { readonly op: "class"; readonly ranges: Ranges }
-  | { readonly op: "place"; readonly place: RegExpAssertion }
+  | { readonly op: "class"; readonly ranges: RuneRanges }
+  | { readonly op: "place"; readonly assertion: RegExpAssertion }
   | { readonly op: "concat" | "alternate"; readonly subs: readonly RegExpNode[] }
   /** `max` is Infinity for no limit. */
   | {
@@ -47,8 +47,8 @@ const MAX_REPEAT = 1000;
 /** The maximum number of instructions in a compiled pattern: 128 MiB at 40 bytes each. */
 const MAX_SIZE = Math.floor((128 << 20) / 40);
 
-const ANY: Ranges = [0, MAX_RUNE];
-const ANY_BUT_NEWLINE: Ranges = [0, 9, 11, MAX_RUNE];
+const ANY: RuneRanges = [0, MAX_RUNE];
+const ANY_BUT_NEWLINE: RuneRanges = [0, 9, 11, MAX_RUNE];
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, f: 12, n: 10, r: 13, t: 9, v: 11 };
 const ASSERTIONS: Readonly<Record<string, RegExpAssertion>> = { A: "begin", z: "end", b: "word", B: "notWord" };
 
@@ -132,7 +132,7 @@ class RegExpParser {
   }
 
   /** Adds the case variants of a set's characters, if the `i` flag is on. */
-  private applyCaseFlag(ranges: Ranges): Ranges {
+  private applyCaseFlag(ranges: RuneRanges): RuneRanges {
     return this.flags.fold ? withCaseVariants(ranges) : ranges;
   }
 
@@ -140,7 +140,7 @@ class RegExpParser {
    * Returns the characters of a named class, such as `\d`, `\pL` or `[:alpha:]`. Case variants are added before
    * negating.
    */
-  private namedClass(ranges: Ranges, isNegated: boolean): Ranges {
+  private namedClass(ranges: RuneRanges, isNegated: boolean): RuneRanges {
     const foldedRanges = this.applyCaseFlag(ranges);
     return isNegated ? negateRanges(foldedRanges) : foldedRanges;
   }
@@ -148,11 +148,11 @@ class RegExpParser {
   private addLiteral(rune: number): void {
     this.addClass(this.applyCaseFlag([rune, rune]));
   }
-  private addClass(ranges: Ranges): void {
+  private addClass(ranges: RuneRanges): void {
     this.group.items.push({ op: "class", ranges });
   }
-  private consumeAssertion(place: RegExpAssertion, length: number): void {
-    this.group.items.push({ op: "place", place });
+  private consumeAssertion(assertion: RegExpAssertion, length: number): void {
+    this.group.items.push({ op: "place", assertion });
     this.position += length;
   }
 
@@ -345,20 +345,20 @@ class RegExpParser {
   }
 
   /** Reads a class such as `\pL` or `\d`. */
-  private parseEscapedClass(): Ranges | undefined {
+  private parseEscapedClass(): RuneRanges | undefined {
     if (this.text[this.position] !== "\\") return undefined;
     const letter = this.text[this.position + 1] ?? "";
-    if (letter in PERL) {
+    if (letter in PERL_CLASSES) {
       this.position += 2;
       // An uppercase letter, as in `\D`, negates the class.
       const isNegated = letter < "a";
-      return this.namedClass(PERL[letter.toLowerCase()], isNegated);
+      return this.namedClass(PERL_CLASSES[letter.toLowerCase()], isNegated);
     }
     return letter === "p" || letter === "P" ? this.parseUnicodeClass(letter) : undefined;
   }
 
   /** Reads a class such as `\pL` or `\P{Greek}`. Returns undefined if the pattern ends before the name. */
-  private parseUnicodeClass(letter: "p" | "P"): Ranges | undefined {
+  private parseUnicodeClass(letter: "p" | "P"): RuneRanges | undefined {
     const from = this.position;
     if (from + 2 >= this.text.length) return undefined;
     this.position += 2;
@@ -429,7 +429,7 @@ class RegExpParser {
   }
 
   /** Reads a class in brackets. */
-  private parseBracketClass(): Ranges {
+  private parseBracketClass(): RuneRanges {
     const from = this.position++;
     const isNegated = this.text[this.position] === "^";
     if (isNegated) this.position++;
@@ -447,7 +447,7 @@ class RegExpParser {
   }
 
   /** Reads one character, or a range such as `a-z`, in the bracket class that starts at `from`. */
-  private parseClassRange(from: number): Ranges {
+  private parseClassRange(from: number): RuneRanges {
     const start = this.position;
     const low = this.parseClassRune(from);
     let high = low;
@@ -469,13 +469,13 @@ class RegExpParser {
   }
 
   /** Reads a class such as `[:alpha:]` or its negation `[:^alpha:]`, if one comes next. */
-  private parsePosixClass(): Ranges | undefined {
+  private parsePosixClass(): RuneRanges | undefined {
     if (!this.text.startsWith("[:", this.position)) return undefined;
     const end = this.text.indexOf(":]", this.position + 2);
     if (end < 0) return undefined;
     const name = this.text.slice(this.position + 2, end);
     const baseName = name.replace(/^\^/, "");
-    const ranges = Object.hasOwn(POSIX, baseName) ? POSIX[baseName] : undefined;
+    const ranges = Object.hasOwn(POSIX_CLASSES, baseName) ? POSIX_CLASSES[baseName] : undefined;
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.position, end + 2));
     this.position = end + 2;
     return this.namedClass(ranges, name.startsWith("^"));

@@ -7,7 +7,7 @@ import type { ClusterOptions } from "../../cluster/index.js";
 import { readUserFile } from "../../cluster/options/text-file.js";
 import { externalAddresses, isLocal, resolveClassAddress } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";
-import { type Handouts, table, writeHandouts } from "../../labs/class/handouts.js";
+import { formatLinksTable, type Handouts, writeHandouts } from "../../labs/class/handouts.js";
 import { assertClassFits } from "../../labs/class/limits.js";
 import { decodeList } from "../../labs/class/list/encoding.js";
 import { readClassList } from "../../labs/class/list/index.js";
@@ -15,8 +15,8 @@ import { numberedNames } from "../../labs/class/names.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { dim, print, printStderr, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
-import { spinner } from "../spinner.js";
-import { localSandbox } from "./sandbox.js";
+import { createSpinner } from "../spinner.js";
+import { createLocalSandboxFactory } from "./sandbox.js";
 
 export interface ClassFlags {
   readonly learners?: number;
@@ -36,7 +36,7 @@ export interface ClassFlags {
 const INTERRUPTED_EXIT_CODE = 130;
 
 async function readNamesFile(file: string, columns: readonly string[] | undefined): Promise<readonly string[]> {
-  const { text, guessed: guessedEncoding } = decodeList(await readUserFile(file), file);
+  const { text, guessedCodePage: guessedEncoding } = decodeList(await readUserFile(file), file);
   const { names, headings } = readClassList(text, file, columns);
   assertClassFits(names.length);
 
@@ -76,25 +76,25 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   const { lab, again, port, language, isLanguageSet, pace } = flags;
   const names = await resolveNames(flags);
 
-  const progress = await spinner();
+  const progress = await createSpinner();
   const onProgress = (ready: number, total: number): void =>
     progress.step(`Starting: ${ready} of ${total} clusters are ready`);
   // This is a string with the reason if no sandbox is available.
-  const sandbox = await localSandbox();
+  const openSandbox = await createLocalSandboxFactory();
   const labClass = await openClass({
     ...{ folder, address, names, lab, again, port, language, isLanguageSet, pace, onProgress },
-    ...(typeof sandbox === "string" ? {} : { sandbox }),
+    ...(typeof openSandbox === "string" ? {} : { openSandbox }),
   }).finally(() => progress.fail());
   isStarting = false;
 
   try {
     const handouts = await writeHandouts(folder, labClass.learners);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-    print(...table(labClass.learners), "", ...formatSummary(labClass, handouts, seconds));
+    print(...formatLinksTable(labClass.learners), "", ...formatSummary(labClass, handouts, seconds));
     for (const { name, error } of labClass.failed)
       warn(`the cluster of ${name} did not start: ${describeError(error)}`);
-    if (typeof sandbox === "string")
-      warn(`the web UI has no terminal, so learners need kubectl on their own machines: ${sandbox}`);
+    if (typeof openSandbox === "string")
+      warn(`the web UI has no terminal, so learners need kubectl on their own machines: ${openSandbox}`);
     if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${suggestHostFlags()}`);
 
     releaseMemoryWhenIdle();
@@ -111,7 +111,7 @@ const suggestHostFlags = (): string =>
     .join(" or ") || "--host ADDRESS";
 
 function formatSummary(
-  { lab, url, link, learners }: LabClass,
+  { lab, url, boardLink, learners }: LabClass,
   { links, kubeconfigs }: Handouts,
   seconds: string,
 ): readonly string[] {
@@ -119,7 +119,7 @@ function formatSummary(
   const ports = learners.map(({ port }) => port).sort((a, b) => a - b);
   return [
     `mockube is ready (${learners.length} ${learners.length === 1 ? "learner" : "learners"}, ${seconds} s)`,
-    line("board", link),
+    line("board", boardLink),
     line("", "keep it private: it opens every learner's web UI"),
     line("address", `${url} (learners enter their code here)`),
     line("lab", lab.name),

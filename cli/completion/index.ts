@@ -1,7 +1,7 @@
 import { Argument, Command } from "commander";
 import { printFile } from "../print.js";
 import { completeWords } from "./candidates.js";
-import { SCRIPTS } from "./scripts.js";
+import { COMPLETION_SCRIPTS } from "./scripts.js";
 
 const EXAMPLES = `
 Add the line for your shell to ~/.bashrc, ~/.zshrc (after compinit) or
@@ -16,9 +16,9 @@ Examples:
 export const completionCommand = (): Command =>
   new Command("completion")
     .description("print a script that completes mockube's commands and flags in a shell")
-    .addArgument(new Argument("<shell>", "your shell").choices(Object.keys(SCRIPTS)))
+    .addArgument(new Argument("<shell>", "your shell").choices(Object.keys(COMPLETION_SCRIPTS)))
     .addHelpText("after", EXAMPLES)
-    .action((shell: keyof typeof SCRIPTS) => printFile(SCRIPTS[shell]));
+    .action((shell: keyof typeof COMPLETION_SCRIPTS) => printFile(COMPLETION_SCRIPTS[shell]));
 
 /** Implements `mockube __complete WORD...`, which the completion scripts call. */
 export function printCandidates(program: Command, words: readonly string[]): void {

@@ -30,20 +30,22 @@ Examples:
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
   await assertMockube(api, `kubectl apply -R -f ${paths[0]}`);
-  const { importInto, readObjects, readPath, createJsonApiClient } = await import(
+  const { importInto, parseManifests, readManifestsAtPath, createJsonApiClient } = await import(
     "../../cluster/copies/import-export/index.js"
   );
   const manifests = [];
   for (const path of paths)
-    manifests.push(path === "-" ? await readObjects(await readStdin(), "standard input") : await readPath(path));
+    manifests.push(
+      path === "-" ? await parseManifests(await readStdin(), "standard input") : await readManifestsAtPath(path),
+    );
   const client = createJsonApiClient(api.access);
   try {
-    const { created, changed, unchanged, namespaces, refused } = await importInto(client, manifests.flat(), {
+    const { created, changed, unchanged, createdNamespaces, errors } = await importInto(client, manifests.flat(), {
       namespace: flags.namespace || api.namespace,
     });
-    for (const name of namespaces) print(`created namespace ${name}, which no file defines`);
+    for (const name of createdNamespaces) print(`created namespace ${name}, which no file defines`);
     print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} unchanged`);
-    if (refused.length > 0) throw new UserError([`${formatCount(refused.length, "object")} refused:`, ...refused]);
+    if (errors.length > 0) throw new UserError([`${formatCount(errors.length, "object")} refused:`, ...errors]);
   } finally {
     client.close();
   }

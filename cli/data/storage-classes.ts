@@ -6,7 +6,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from "../../api/kinds/sc
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { TypedResource } from "../../client/api.js";
-import { CLAIMS, STATEFUL_SETS, STORAGE_CLASSES, VOLUMES } from "../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STATEFUL_SETS, STORAGE_CLASSES } from "../../client/api.js";
 import type { Cluster } from "../../cluster/index.js";
 
 const classOf = ({ spec }: PersistentVolumeClaim | PersistentVolume): string => spec?.storageClassName ?? "";
@@ -30,7 +30,7 @@ function describeAvailableClasses(classes: readonly StorageClass[]): string {
  * Returns a message for each missing StorageClass, listing the existing classes. A class name that a PersistentVolume
  * uses counts as existing, because claims can bind to that volume without a StorageClass object.
  */
-export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
+export function describeMissingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
   // An empty class name requests no class, so it is never missing.
   const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
 
@@ -58,10 +58,10 @@ export async function findMissingClasses({ client }: Pick<Cluster, "client">): P
   const list = async <T extends ApiObject>(resource: TypedResource<T>): Promise<readonly T[]> =>
     (await client.resource<T>(resource).list("")).items;
   const [claims, sets, volumes, classes] = await Promise.all([
-    list(CLAIMS),
+    list(PERSISTENT_VOLUME_CLAIMS),
     list(STATEFUL_SETS),
-    list(VOLUMES),
+    list(PERSISTENT_VOLUMES),
     list(STORAGE_CLASSES),
   ]);
-  return missingClasses({ claims, sets, volumes, classes });
+  return describeMissingClasses({ claims, sets, volumes, classes });
 }

@@ -4,10 +4,16 @@ export const formatCount = (count: number, singular: string, plural = `${singula
   `${count} ${count === 1 ? singular : plural}`;
 
 /** Summarizes an export for the terminal. */
-export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {
+export function describeExport({
+  fileCount,
+  changedCount,
+  removedCount,
+  keptFiles,
+  readFailures,
+}: ExportResult): readonly string[] {
   return [
-    `${formatCount(files, "object")}: ${formatCount(changed, "file")} written, ${removed} removed`,
-    ...kept.map((file) => `kept ${file}: its object is gone, but the file was edited`),
-    ...unread.map(({ what, why }) => `skipped ${what}: ${why}`),
+    `${formatCount(fileCount, "object")}: ${formatCount(changedCount, "file")} written, ${removedCount} removed`,
+    ...keptFiles.map((file) => `kept ${file}: its object is gone, but the file was edited`),
+    ...readFailures.map(({ resource, reason }) => `skipped ${resource}: ${reason}`),
   ];
 }

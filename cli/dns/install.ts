@@ -14,7 +14,7 @@ export interface ResolverMachine extends MachineFiles {
 }
 
 /** Accesses the machine's files under `root`. Commands run only if `root` is the real file system root. */
-export function machineAt(root: string): ResolverMachine {
+export function createResolverMachine(root: string): ResolverMachine {
   const underRoot = (file: string): string => path.join(root, file);
   return {
     read: (file) => {
@@ -94,7 +94,7 @@ export function assertNoForeignFiles(machine: ResolverMachine, { files }: Pick<R
  * Writes the files that are missing or outdated, then runs the setup's commands. If all files are up to date, no
  * command runs. Returns the messages to print, and throws a UserError on failure.
  */
-export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
+export function installResolverSetup(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
   assertNoForeignFiles(machine, setup);
   const outdated = files.filter(({ file, text }) => machine.read(file) !== text);
@@ -121,13 +121,17 @@ export function findInstalled(
  * Runs the `stop` commands, deletes mockube's files, then runs the `removed` commands. Returns one line per action.
  * Throws a UserError on failure.
  */
-export function remove(
+export function removeResolverSetup(
   machine: ResolverMachine,
-  { files, stop, removed }: Omit<ResolverRemoval, "resolver">,
+  { files, preRemoveCommands, postRemoveCommands }: Omit<ResolverRemoval, "resolver">,
   retryCommand: string,
 ): string[] {
-  const stopMessages = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${retryCommand})`);
+  const stopMessages = runAll(
+    machine,
+    preRemoveCommands,
+    `nothing was removed (this may need sudo: sudo ${retryCommand})`,
+  );
   for (const file of files) changeFile("remove", file, retryCommand, () => machine.remove(file));
-  const cleanupMessages = runAll(machine, removed, `removed ${files.join(" and ")}`);
+  const cleanupMessages = runAll(machine, postRemoveCommands, `removed ${files.join(" and ")}`);
   return [...stopMessages, ...files.map((file) => `removed ${file}`), ...cleanupMessages];
 }

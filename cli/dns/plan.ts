@@ -3,7 +3,7 @@ export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;
 export type ResolverName = (typeof RESOLVERS)[number];
 
 /** The address and domain of the cluster's DNS server. */
-export interface Responder {
+export interface DnsServerTarget {
   readonly address: string;
   readonly port: number;
   readonly domain: string;
@@ -16,9 +16,9 @@ export interface ResolverRemoval {
   readonly resolver: ResolverName;
   readonly files: readonly string[];
   /** The commands to run before the files are removed. */
-  readonly stop: CommandLines;
+  readonly preRemoveCommands: CommandLines;
   /** The commands to run after the files are removed. */
-  readonly removed: CommandLines;
+  readonly postRemoveCommands: CommandLines;
 }
 
 /** The files and commands that point a resolver at the cluster. */
@@ -38,7 +38,7 @@ export const isWrittenByMockube = (text: string): boolean => text.startsWith("# 
 interface ResolverMethod {
   readonly resolver: ResolverName;
   /** Returns the lines of each file to write, by path. `folder` is dnsmasq's configuration directory. */
-  readonly files: (responder: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;
+  readonly files: (responder: DnsServerTarget, folder?: string) => Readonly<Record<string, readonly string[]>>;
   readonly commands: CommandLines;
   /** The commands to run before the files are removed. */
   readonly stop?: CommandLines;
@@ -55,7 +55,7 @@ const SYSTEMD_UNIT = "mockube-dns.service";
  */
 const LINK_ADDRESS = "192.0.2.53/32";
 
-const formatHostPort = ({ address, port }: Responder): string =>
+const formatHostPort = ({ address, port }: DnsServerTarget): string =>
   `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 const RESOLVER_METHODS = {
@@ -149,10 +149,15 @@ export function installLocations(domain: string, folder?: string): readonly Reso
   // Only the file paths are used, and they do not depend on the address or port.
   const responder = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(RESOLVER_METHODS).map(
-    ({ resolver, files, commands, stop = [], removed = commands }) => {
+    ({ resolver, files, commands, stop: preRemoveCommands = [], removed: postRemoveCommands = commands }) => {
       const inDetectedFolder = files(responder, folder);
       const inDefaultFolder = files(responder);
-      return { resolver, files: Object.keys({ ...inDetectedFolder, ...inDefaultFolder }), stop, removed };
+      return {
+        resolver,
+        files: Object.keys({ ...inDetectedFolder, ...inDefaultFolder }),
+        preRemoveCommands,
+        postRemoveCommands,
+      };
     },
   );
 }
@@ -160,7 +165,7 @@ export function installLocations(domain: string, folder?: string): readonly Reso
 const joinLines = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** Returns the setup that sends only queries for the cluster's domain to the cluster. */
-export function planSetup({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
+export function planSetup({ method, folder }: ResolverChoice, responder: DnsServerTarget): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
   const renderedFiles = Object.entries(files(responder, folder)).map(([file, lines]) => ({
     file,
@@ -174,7 +179,7 @@ const shellQuote = (word: string): string =>
 const formatCommand = (command: readonly string[]): string => command.map(shellQuote).join(" ");
 
 /** Returns a shell script that is equivalent to `install --yes`. */
-export function installScript({ resolver, files, commands }: ResolverSetup): string {
+export function renderInstallScript({ resolver, files, commands }: ResolverSetup): string {
   const writeCommands = files.flatMap(({ file, text }) => [
     `mkdir -p ${shellQuote(file.slice(0, file.lastIndexOf("/")))}`,
     `cat > ${shellQuote(file)} <<'END'`,
@@ -184,7 +189,17 @@ export function installScript({ resolver, files, commands }: ResolverSetup): str
 }
 
 /** Returns a shell script that is equivalent to `remove --yes`. */
-export function removeScript({ resolver, files, stop, removed }: ResolverRemoval): string {
+export function renderRemoveScript({
+  resolver,
+  files,
+  preRemoveCommands,
+  postRemoveCommands,
+}: ResolverRemoval): string {
   const deleteCommands = files.map((file) => `rm ${shellQuote(file)}`);
-  return joinLines([`# ${resolver}`, ...stop.map(formatCommand), ...deleteCommands, ...removed.map(formatCommand)]);
+  return joinLines([
+    `# ${resolver}`,
+    ...preRemoveCommands.map(formatCommand),
+    ...deleteCommands,
+    ...postRemoveCommands.map(formatCommand),
+  ]);
 }

@@ -35,7 +35,7 @@ Examples:
 async function doQuery(name: string, type: string, flags: QueryFlags, command: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
   const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace });
-  const result = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
+  const result = (await requireSuccess(api.request("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
   if (flags.output === "json") printJson(JSON.stringify(result, undefined, 2));
   else print(...formatDnsQuery(result));
   if (result.answers.length === 0) process.exitCode = 1;

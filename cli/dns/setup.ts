@@ -7,16 +7,22 @@ import { integerParser } from "../flags.js";
 import { print, printFile, printStderr } from "../print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { detectMethod, detectResolver, dnsmasqFolder } from "./detect.js";
-import { assertNoForeignFiles, findInstalled, install, machineAt, remove } from "./install.js";
 import {
+  assertNoForeignFiles,
+  createResolverMachine,
+  findInstalled,
+  installResolverSetup,
+  removeResolverSetup,
+} from "./install.js";
+import {
+  type DnsServerTarget,
   installLocations,
-  installScript,
   isWrittenByMockube,
   planSetup,
   RESOLVERS,
   type ResolverName,
-  type Responder,
-  removeScript,
+  renderInstallScript,
+  renderRemoveScript,
 } from "./plan.js";
 
 interface SetupFlags extends TargetFlags {
@@ -83,7 +89,7 @@ const formatRootFlag = (root: string): string => (root === "/" ? "" : ` --root $
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);
   const responder = await resolveDnsAddress(command, flags);
-  const machine = machineAt(root);
+  const machine = createResolverMachine(root);
   const resolver = flags.for ?? detectResolver(process.platform, machine);
   if (!resolver) {
     throw new UserError(
@@ -102,22 +108,22 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
     (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),
   );
   if (!flags.yes) {
-    for (const script of [...obsolete.map(removeScript), installScript(setup)]) printFile(script);
+    for (const script of [...obsolete.map(renderRemoveScript), renderInstallScript(setup)]) printFile(script);
     return;
   }
 
   const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${formatRootFlag(root)}`;
-  const removalMessages = obsolete.flatMap((location) => remove(machine, location, retryCommand));
-  const installMessages = install(machine, setup, retryCommand);
+  const removalMessages = obsolete.flatMap((location) => removeResolverSetup(machine, location, retryCommand));
+  const installMessages = installResolverSetup(machine, setup, retryCommand);
   print(...removalMessages, ...installMessages);
 }
 
 /** Returns the address of the cluster's DNS: from the flags, else from the running cluster. */
-async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise<Responder> {
+async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise<DnsServerTarget> {
   if (flags.dnsPort) return { address: "127.0.0.1", port: flags.dnsPort, domain: DEFAULT_COREFILE.domain };
   try {
     const api = await connect(resolveKubeconfig(command, flags));
-    return (await requireSuccess(api.ask("GET", "/mockube/dns"))) as Responder;
+    return (await requireSuccess(api.request("GET", "/mockube/dns"))) as DnsServerTarget;
   } catch (error) {
     throw new UserError(`${(error as Error).message}; or specify its DNS port with --dns-port`);
   }
@@ -125,7 +131,7 @@ async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise
 
 function doRemove(flags: SetupFlags): void {
   const root = rootOf(flags);
-  const machine = machineAt(root);
+  const machine = createResolverMachine(root);
   const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
@@ -139,7 +145,7 @@ function doRemove(flags: SetupFlags): void {
   if (installed.length === 0) printStderr("there is nothing to remove");
   const retryCommand = `mockube dns remove --yes${formatRootFlag(root)}`;
   for (const location of installed) {
-    if (flags.yes) print(...remove(machine, location, retryCommand));
-    else printFile(removeScript(location));
+    if (flags.yes) print(...removeResolverSetup(machine, location, retryCommand));
+    else printFile(renderRemoveScript(location));
   }
 }

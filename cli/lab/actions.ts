@@ -5,26 +5,26 @@ import { UserError } from "../../client/user-error.js";
 import {
   checkStep,
   finishExam,
-  goTo,
+  goToTask,
   hasPassedAll,
   isAtEnd,
-  labAfter,
   loadSession,
   nextHint,
   nextStep,
+  nextUnfinishedLab,
   restartStep,
   solutions,
   solveStep,
 } from "../../labs/engine/course.js";
-import { isDone } from "../../labs/engine/done.js";
+import { isLabDone } from "../../labs/engine/done.js";
 import { describeFailures } from "../../labs/engine/evidence.js";
-import { builtInLabs, inLanguage, textsAt } from "../../labs/engine/format.js";
+import { builtInLabs, textsAt, textsInLanguage } from "../../labs/engine/format.js";
 import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
-import { type LabSession, stepAt } from "../../labs/engine/steps.js";
+import { currentStep, type LabSession } from "../../labs/engine/steps.js";
 import { bold, print, printJson } from "../print.js";
 import { resolveKubeconfig, type TargetFlags } from "../target.js";
-import { codeText, renderMarkdown } from "./markdown.js";
+import { formatCodeBlock, renderMarkdown } from "./markdown.js";
 import { failureText, formatLabTable, lastTaskText, recapText, resultText, stepText } from "./text.js";
 
 export { startLab } from "./start.js";
@@ -34,12 +34,12 @@ export async function listLabs(language: string, asJson = false): Promise<void> 
   if (asJson) {
     const rows = labs.map((lab) => {
       const { name, level, minutes } = lab;
-      return { name, title: inLanguage(lab, language).title, level, minutes, done: isDone(lab) };
+      return { name, title: textsInLanguage(lab, language).title, level, minutes, done: isLabDone(lab) };
     });
     return printJson(JSON.stringify(rows));
   }
-  print(...formatLabTable(labs, language, isDone));
-  const next = labs.find((lab) => !isDone(lab));
+  print(...formatLabTable(labs, language, isLabDone));
+  const next = labs.find((lab) => !isLabDone(lab));
   if (next) print("", `next: mockube lab start ${next.name}`);
 }
 
@@ -64,7 +64,7 @@ export async function check(session: LabSession): Promise<void> {
   await requireStepDone(session);
   const { lab, progress } = session;
   const isLastStep = !lab.exam && progress.step === lab.steps.length - 1;
-  if (isLastStep) print(`✓ ${phrasesFor(progress).done}`, ...recapText(lab, progress, await labAfter(lab)));
+  if (isLastStep) print(`✓ ${phrasesFor(progress).done}`, ...recapText(lab, progress, await nextUnfinishedLab(lab)));
   else print(...renderMarkdown(`✓ ${phrasesFor(progress).goOn}`));
 }
 
@@ -77,8 +77,8 @@ function whyText({ lab, progress }: LabSession): readonly string[] {
 /** Prints the current step, or the closing text if the lab is finished. */
 async function printStep(session: LabSession): Promise<void> {
   const { lab, progress } = session;
-  const isFinished = !stepAt(session);
-  const nextLab = isFinished ? await labAfter(lab) : undefined;
+  const isFinished = !currentStep(session);
+  const nextLab = isFinished ? await nextUnfinishedLab(lab) : undefined;
   print(...stepText(lab, progress, nextLab));
 }
 
@@ -88,8 +88,8 @@ export async function hint(session: LabSession): Promise<void> {
 }
 
 async function solve(session: LabSession): Promise<LabSession> {
-  const { solved: solvedSession, ran: commands } = await solveStep(session);
-  const commandLines = commands ? [phrasesFor(session.progress).solvedBy, ...codeText(commands)] : [];
+  const { solved: solvedSession, executedCommands: commands } = await solveStep(session);
+  const commandLines = commands ? [phrasesFor(session.progress).solvedBy, ...formatCodeBlock(commands)] : [];
   print(...commandLines, ...whyText(solvedSession));
   return solvedSession;
 }
@@ -107,14 +107,14 @@ export async function next(session: LabSession, { anyway }: { readonly anyway?: 
   return printStep(await nextStep(completedSession));
 }
 
-export async function step(session: LabSession, { number }: { readonly number: number }): Promise<void> {
-  await printStep(await goTo(session, number));
+export async function goToStep(session: LabSession, { number }: { readonly number: number }): Promise<void> {
+  await printStep(await goToTask(session, number));
 }
 
 export async function solution(session: LabSession): Promise<void> {
   for (const { title, commands } of solutions(session)) {
     const heading = session.lab.exam ? ["", bold(title)] : [];
-    print(...heading, ...codeText(commands));
+    print(...heading, ...formatCodeBlock(commands));
   }
 }
 
@@ -125,7 +125,7 @@ export async function finish(session: LabSession): Promise<void> {
 export async function reset(session: LabSession): Promise<void> {
   const restarted = await restartStep(session);
   // Skip the notice for an exam task with its own namespace, because resetting it does not affect other containers.
-  print(...(stepAt(restarted)?.namespace ? [] : renderMarkdown(phrasesFor(restarted.progress).isReset)));
+  print(...(currentStep(restarted)?.namespace ? [] : renderMarkdown(phrasesFor(restarted.progress).isReset)));
   await printStep(restarted);
 }
 

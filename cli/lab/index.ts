@@ -58,8 +58,8 @@ const stepCommand = (): Command =>
   addTargetFlags(
     new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
   ).action(async (task: string, flags: TargetFlags, self: Command) => {
-    const { connectToLab, step } = await loadActions();
-    await step(await connectToLab(flags, self), { number: Number(task) });
+    const { connectToLab, goToStep } = await loadActions();
+    await goToStep(await connectToLab(flags, self), { number: Number(task) });
   });
 
 const newLabCommand = (): Command =>

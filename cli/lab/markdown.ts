@@ -1,7 +1,7 @@
 /** Formats Markdown for a terminal: headings stand out, and commands can be copied. */
 import { codeOf, type MarkdownNode, parseMarkdown, urlOf } from "../../ui/lab/markdown-tree.js";
 import { bold, cyan, linesOf } from "../print.js";
-import { widthOf, wrap } from "./wrap.js";
+import { displayWidth, wrap } from "./wrap.js";
 
 /**
  * Temporarily replaces literal backticks until a line has been wrapped. Otherwise `wrap` would mistake them for the
@@ -39,7 +39,7 @@ const highlightCode = (line: string): string =>
   line.replace(/`([^`]+)`/g, (_, code) => cyan(code)).replaceAll(LITERAL_BACKTICK, "`");
 
 /** Formats a block of code so that it can be copied. */
-export function codeText(code: string): readonly string[] {
+export function formatCodeBlock(code: string): readonly string[] {
   const lines = linesOf(code.replaceAll("\t", "    "));
   // Indenting would change the meaning of a here-document or of YAML.
   const isIndentSensitive = lines.some((line) => line.startsWith(" ") || line.includes("<<"));
@@ -48,8 +48,8 @@ export function codeText(code: string): readonly string[] {
 
 function tableLines(table: MarkdownNode): string[] {
   const rows = table.children.flatMap((section) => section.children).map((row) => row.children.map(inlineText));
-  const widths = rows[0].map((_, column) => Math.max(...rows.map((cells) => widthOf(cells[column]))));
-  const pad = (cell: string, column: number): string => cell + " ".repeat(widths[column] - widthOf(cell));
+  const widths = rows[0].map((_, column) => Math.max(...rows.map((cells) => displayWidth(cells[column]))));
+  const pad = (cell: string, column: number): string => cell + " ".repeat(widths[column] - displayWidth(cell));
   const [heading, ...body] = rows.map((cells) => highlightCode(cells.map(pad).join("  ").trimEnd()));
   return [bold(heading), ...body];
 }
@@ -81,7 +81,7 @@ function renderBlock(node: MarkdownNode, width: number): RenderedLine[] {
   switch (token.type) {
     case "fence":
     case "code_block":
-      return codeText(codeOf(token)).map((text) => ({ text, isCode: true }));
+      return formatCodeBlock(codeOf(token)).map((text) => ({ text, isCode: true }));
     case "bullet_list_open":
       return children.flatMap((item) => renderNested(item, "- ", "  ", width));
     case "ordered_list_open":

@@ -1,6 +1,6 @@
-import { hasPassedAll, labAfter } from "../../labs/engine/course.js";
+import { hasPassedAll, nextUnfinishedLab } from "../../labs/engine/course.js";
 import { computeExamResult } from "../../labs/engine/exam.js";
-import { inLanguage, type Lab } from "../../labs/engine/format.js";
+import { type Lab, textsInLanguage } from "../../labs/engine/format.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
 import { type LabOptions, openLab } from "../../labs/engine/start.js";
@@ -16,7 +16,9 @@ export type StartFlags = Omit<LabOptions, "executable">;
 /** Returns the current step, the closing text after the last step, or the result of an exam. */
 async function progressText(lab: Lab, progress: Progress): Promise<readonly string[]> {
   if (progress.score) return resultText(lab, progress, computeExamResult(lab, progress));
-  return hasPassedAll({ lab, progress }) ? recapText(lab, progress, await labAfter(lab)) : stepText(lab, progress);
+  return hasPassedAll({ lab, progress })
+    ? recapText(lab, progress, await nextUnfinishedLab(lab))
+    : stepText(lab, progress);
 }
 
 /** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */
@@ -30,12 +32,12 @@ export async function startLab(name: string, command: readonly string[], flags: 
   });
   try {
     const { lab, progress } = running;
-    if (running.isNew) print("", ...renderMarkdown(inLanguage(lab, flags.language).intro));
+    if (running.isNew) print("", ...renderMarkdown(textsInLanguage(lab, flags.language).intro));
     print(...(await progressText(lab, progress)), "", `mockube ui: ${running.pageUrl}`);
     if (!(await findProgram("kubectl"))) warn(phrasesFor(progress).noKubectl);
 
-    const { words, env } = command.length > 0 ? { words: command, env: running.env } : running.shell;
-    process.exitCode = await runInTerminal(words, env, progress.desk);
+    const { argv, env } = command.length > 0 ? { argv: command, env: running.env } : running.shell;
+    process.exitCode = await runInTerminal(argv, env, progress.desk);
   } finally {
     await running.stop();
   }

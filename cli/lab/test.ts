@@ -4,7 +4,7 @@ import { builtInLabs, findLab } from "../../labs/engine/format.js";
 import { playAll } from "../../labs/play/index.js";
 import type { ClassConditions } from "../../labs/play/stage.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
-import { localSandbox } from "../class/sandbox.js";
+import { createLocalSandboxFactory } from "../class/sandbox.js";
 import { linesOf, print, warn } from "../print.js";
 
 export interface LabTestFlags {
@@ -14,18 +14,18 @@ export interface LabTestFlags {
 }
 
 async function localClassConditions(): Promise<ClassConditions> {
-  const sandbox = await localSandbox();
-  if (typeof sandbox !== "string") return { sandbox };
-  warn(`testing for a class without terminals: ${sandbox}`);
+  const openSandbox = await createLocalSandboxFactory();
+  if (typeof openSandbox !== "string") return { openSandbox };
+  warn(`testing for a class without terminals: ${openSandbox}`);
   return {};
 }
 
 export async function testLabs(names: readonly string[], flags: LabTestFlags): Promise<void> {
   requirePosixShell("mockube lab test");
   const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await builtInLabs();
-  const inClass = flags.class ? await localClassConditions() : undefined;
+  const classConditions = flags.class ? await localClassConditions() : undefined;
   let failed = 0;
-  for (const [i, report] of playAll(labs, { isQuick: flags.solutions, inClass }).entries()) {
+  for (const [i, report] of playAll(labs, { isQuick: flags.solutions, classConditions }).entries()) {
     const { problems, warnings } = await report;
     if (problems.length > 0) failed++;
     const findings = [...problems, ...warnings.map((warning) => `warning: ${warning}`)];

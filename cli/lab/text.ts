@@ -1,7 +1,7 @@
 /** Formats labs for the terminal. */
 
 import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
-import { inLanguage, type Lab, labReference, textsAt } from "../../labs/engine/format.js";
+import { type Lab, labReference, textsAt, textsInLanguage } from "../../labs/engine/format.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
 import type { CheckMessage } from "../../ui/lab/state.js";
@@ -15,9 +15,9 @@ const COMMANDS_AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | sol
 /** Formats the end of a finished lab: its steps, and what to do next. */
 export function recapText(lab: Lab, progress: Progress, nextLab?: Lab): readonly string[] {
   const phrases = phrasesFor(progress);
-  const { title, steps } = inLanguage(lab, progress.language);
+  const { title, steps } = textsInLanguage(lab, progress.language);
   const next = nextLab
-    ? renderMarkdown(phrases.nextLab(nextLab.name, inLanguage(nextLab, progress.language).title))
+    ? renderMarkdown(phrases.nextLab(nextLab.name, textsInLanguage(nextLab, progress.language).title))
     : [];
   return [
     "",
@@ -103,7 +103,7 @@ export function formatLabTable(
       lab.level.padEnd(12),
       `${String(lab.minutes).padStart(3)} min`,
       isDone(lab) ? green("✓") : " ",
-      inLanguage(lab, language).title,
+      textsInLanguage(lab, language).title,
     ].join("  "),
   );
 }

@@ -10,7 +10,7 @@ import os from "node:os";
 import path from "node:path";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
-import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
+import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { linesOf, printStderr, sanitizeLine, warn } from "../print.js";
 import { errorLines } from "../print-error.js";
 import { untilSignal } from "../signals.js";
@@ -28,13 +28,13 @@ const INTERRUPTED_EXIT_CODE = 130;
 /** The background process's link to the command that started it. */
 export interface Launcher {
   /** The path of the log file. */
-  readonly log: string;
+  readonly logPath: string;
   /** The settings that the command read from a config file. */
   readonly config?: FlagValues;
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
-  readonly abandoned: Promise<void>;
+  readonly whenAbandoned: Promise<void>;
   /** Tells the command that the cluster is ready. */
-  report(report: StartReport): void;
+  reportReady(report: StartReport): void;
   /** Sends a fatal error to the launcher and rethrows it. The log alone is not enough, because the disk may be full. */
   fail(error: unknown): Promise<never>;
 }
@@ -45,14 +45,14 @@ interface StartFailure {
 
 /** Returns the link to the launching command, or undefined if this is not a background process. */
 export function findLauncher(): Launcher | undefined {
-  const log = process.env[LOG_VARIABLE];
-  if (log === undefined || !process.send) return undefined;
+  const logPath = process.env[LOG_VARIABLE];
+  if (logPath === undefined || !process.send) return undefined;
   delete process.env[LOG_VARIABLE];
   const config = process.env[CONFIG_VARIABLE];
   delete process.env[CONFIG_VARIABLE];
 
   let isReported = false;
-  const abandoned = new Promise<void>((resolve) => {
+  const whenAbandoned = new Promise<void>((resolve) => {
     if (!process.connected) resolve();
     process.once("disconnect", () => {
       if (!isReported) resolve();
@@ -64,10 +64,10 @@ export function findLauncher(): Launcher | undefined {
     });
   });
   return {
-    log,
+    logPath,
     config: config === undefined ? undefined : JSON.parse(config),
-    abandoned,
-    report(report) {
+    whenAbandoned,
+    reportReady(report) {
       isReported = true;
       // The empty callback ignores a failed send. Without it, sending on a closed channel would crash the process.
       process.send?.(report, () => {});
@@ -113,7 +113,7 @@ export async function startDetached(
     printStderr(...errors.filter((line) => !logText.includes(sanitizeLine(line).trim())));
     closeSync(logFd);
     rmSync(startLog, { force: true });
-    await removeEmpty(createdFolders);
+    await removeEmptyFolders(createdFolders);
     return result;
   }
 

@@ -7,7 +7,14 @@ import { readProcessFile } from "../../cluster/state/process-file.js";
 import { confirm, isInteractive } from "../confirm.js";
 import { print } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
-import { controlRequest, type FoundCluster, findAt, findCluster, findInMemory, isFolderInUse } from "./find.js";
+import {
+  controlRequest,
+  type FoundCluster,
+  findCluster,
+  findClusterAtServer,
+  findInMemory,
+  isFolderInUse,
+} from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
 import { unregisterCluster } from "./registry.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "./wait.js";
@@ -131,7 +138,8 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
 
   const hasStopped = async (): Promise<boolean> => {
-    if (state === undefined) return (await findAt(access).catch(() => undefined))?.status.status === "stopped";
+    if (state === undefined)
+      return (await findClusterAtServer(access).catch(() => undefined))?.status.status === "stopped";
     // A different PID also counts as stopped: a supervisor has already restarted the cluster in a new process.
     const holderPid = readProcessFile(state)?.pid;
     return (holderPid !== undefined && holderPid !== pid) || !isFolderInUse(state);
@@ -146,7 +154,7 @@ async function deleteAndReport(state: string): Promise<void> {
   const { deleteCluster } = await import("../../cluster/state/delete.js");
   // Also clean the default kubeconfigs, because older versions did not record which kubeconfigs they wrote to.
   const defaultKubeconfigs = [...kubeconfigFiles(process.env.KUBECONFIG), path.join(homedir(), ".kube/config")];
-  const { kubeconfigs, kept } = await deleteCluster(
+  const { kubeconfigs, keptEntries } = await deleteCluster(
     state,
     defaultKubeconfigs.map((file) => path.resolve(file)),
   );
@@ -154,6 +162,6 @@ async function deleteAndReport(state: string): Promise<void> {
   print(
     ...kubeconfigs.map(({ file, contexts }) => `removed ${contexts.join(", ")} from ${file}`),
     `deleted the cluster in ${state}`,
-    ...(kept.length > 0 ? [`kept other files there: ${kept.join(", ")}`] : []),
+    ...(keptEntries.length > 0 ? [`kept other files there: ${keptEntries.join(", ")}`] : []),
   );
 }

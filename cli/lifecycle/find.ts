@@ -57,10 +57,10 @@ export async function findCluster(command: Command, flags: LifecycleFlags): Prom
   const access = await readKubeconfig(file).catch((error: Error) => {
     throw prefixError(`${file} cannot be read as a kubeconfig`, error);
   });
-  return findAt(access);
+  return findClusterAtServer(access);
 }
 
-export async function findAt(access: ServerAccess): Promise<FoundCluster> {
+export async function findClusterAtServer(access: ServerAccess): Promise<FoundCluster> {
   const { url } = access;
   const response = await requestStatus(access).catch((error: NodeJS.ErrnoException) => error);
   if (response instanceof Error)
@@ -84,7 +84,7 @@ export async function findInMemory(
   ];
   const clusters = candidates.map(async ({ name }) => {
     const cluster = await readKubeconfig(file, name)
-      .then(findAt)
+      .then(findClusterAtServer)
       .catch(() => undefined);
     return cluster?.access ? [{ ...cluster, context: name }] : [];
   });

@@ -4,7 +4,7 @@ import { isSameFolder } from "../../client/local-machine.js";
 import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
-import { DEFAULT_STATE } from "../flags.js";
+import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import { print, printJson, printStderr, warn } from "../print.js";
 import { findInFolder, findInMemory } from "./find.js";
 import { listFolder, pruneRegistry } from "./registry.js";
@@ -26,7 +26,7 @@ async function findAllClusters(): Promise<ClusterStatus[]> {
   const registered = pruneRegistry();
   const candidates = [
     ...listFolder(namedClustersFolder()),
-    path.resolve(DEFAULT_STATE),
+    path.resolve(DEFAULT_STATE_FOLDER),
     mockubeHome(),
     ...registered.flatMap(({ state }) => state ?? []).sort(),
   ].filter(hasCluster);

@@ -3,7 +3,7 @@ import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
 import { formatCount } from "../data/summary.js";
-import { print, printJson, printStderr, progress } from "../print.js";
+import { print, printJson, printProgress, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { formatSummary } from "./summary.js";
@@ -65,18 +65,18 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
   const { confirmTarget } = await import("./confirm.js");
   await confirmTarget(api, flags.yes === true);
 
-  const { describedSource, recordedSource } = await import("../../testing/load/source.js");
+  const { sourceFromDescription, sourceFromAuditLog } = await import("../../testing/load/source.js");
   const errorCount = await run(api, flags, (target) =>
     description
-      ? describedSource(description, target)
-      : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
+      ? sourceFromDescription(description, target)
+      : Promise.resolve(sourceFromAuditLog(auditLog as string, speed ?? 1, target)),
   );
   if (errorCount > 0) process.exitCode = 1;
 }
 
 const REFRESH_MS = 250;
 
-const clearProgress = (): void => progress();
+const clearProgress = (): void => printProgress();
 
 /** Generates the load, prints a summary, and returns the number of failed requests. */
 async function run(
@@ -94,7 +94,7 @@ async function run(
   const abortController = new AbortController();
   const { signal } = abortController;
   void untilSignal().then(() => abortController.abort());
-  const source = await openSource({ api, isCleaned: clean, signal });
+  const source = await openSource({ api, shouldCleanUp: clean, signal });
   const pods = await watchPods(api, server, source.namespaces);
   const report = new LoadReport((warning) => {
     clearProgress();
@@ -104,15 +104,25 @@ async function run(
   const startedAt = performance.now();
   const secondsSinceStart = (): number => (performance.now() - startedAt) / 1000;
   const showProgress = (): void => {
-    const podCounts = pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : "";
-    progress(`${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${podCounts}`);
+    const podCounts = pods
+      ? `, ${pods.times.createToRun.count} pods have started, ${pods.times.pendingCount} wait`
+      : "";
+    printProgress(
+      `${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${podCounts}`,
+    );
   };
   const progressTimer = setInterval(showProgress, REFRESH_MS);
 
   try {
-    await play(source.requests, { server, report, signal, prepare: source.prepare, created: source.created });
+    await play(source.requests, {
+      server,
+      report,
+      signal,
+      beforeRequest: source.beforeRequest,
+      onCreated: source.onCreated,
+    });
     const elapsedSeconds = secondsSinceStart();
-    await pods?.settled(signal);
+    await pods?.whenSettled(signal);
     const summary = report.summary(elapsedSeconds, pods?.times);
     pods?.close();
 
@@ -125,8 +135,8 @@ async function run(
     clearInterval(progressTimer);
     clearProgress();
     if (clean) {
-      progress("deleting the objects that this run created");
-      const owned = await source.owned();
+      printProgress("deleting the objects that this run created");
+      const owned = await source.listOwned();
       // If Ctrl-C ended the run, only a second Ctrl-C aborts the cleanup.
       const cleanupSignal = signal.aborted ? new AbortController().signal : signal;
       const count = await removeOwned(api, owned, cleanupSignal);

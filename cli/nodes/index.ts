@@ -11,10 +11,10 @@ import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";
-import { createLog, LEVELS } from "../log.js";
+import { createLog, LOG_LEVELS } from "../log.js";
 import { dim, print, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
-import { spinner } from "../spinner.js";
+import { createSpinner } from "../spinner.js";
 import { parseTaintFlag } from "./taint.js";
 import { confirmRealNodes, connectTo, removeNodes } from "./target.js";
 
@@ -90,7 +90,7 @@ export const nodesCommand = (): Command =>
     .addOption(flagOption("containers"))
     .option("--remove", "remove all simulated nodes from the cluster and exit")
     .option("--yes", "do not ask before writing to a cluster that has real nodes")
-    .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LEVELS).default("warn"))
+    .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LOG_LEVELS).default("warn"))
     .addHelpText(
       "after",
       `
@@ -136,7 +136,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   if (flags.remove) return print(`${await removeNodes(target)} simulated nodes removed`);
   await confirmRealNodes(target, flags.yes === true);
 
-  const progress = await spinner();
+  const progress = await createSpinner();
   // Import the cluster code lazily, so that it does not slow down `--help`.
   const { joinCluster } = await import("../../cluster/remote-nodes/index.js");
   const joined = await joinCluster({
@@ -160,7 +160,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
 
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
   const describeCounts = (): string =>
-    `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
+    `${joined.countNodes().own} of ${joined.countNodes().all} simulated nodes run in this process`;
   const counts = describeCounts();
   progress.done(`${counts} (${((performance.now() - startedAt) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));

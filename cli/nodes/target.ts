@@ -29,8 +29,8 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
   const isInProcess = false;
   const api = await connect(files, isInProcess, context);
   // Kubernetes clusters have no ID. By convention, the UID of the kube-system namespace is used instead.
-  const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
-  const { items } = await requireSuccess(api.ask("GET", NODES));
+  const { metadata } = await requireSuccess(api.request("GET", "/api/v1/namespaces/kube-system"));
+  const { items } = await requireSuccess(api.request("GET", NODES));
   return { ...api, id: metadata.uid, nodes: items };
 }
 
@@ -50,14 +50,14 @@ export async function confirmRealNodes(
 }
 
 /** Deletes the simulated Node objects and returns their count. The cluster's controllers clean up their pods. */
-export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
+export async function removeNodes({ request, nodes }: NodesTarget): Promise<number> {
   const [{ isSimulated }, { forEachConcurrently }] = await Promise.all([
     import("../../cluster/remote-nodes/simulated.js"),
     import("../../client/concurrently.js"),
   ]);
   const simulated = nodes.filter(isSimulated);
   await forEachConcurrently(simulated, async ({ metadata }) => {
-    const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
+    const { code, body } = await request("DELETE", `${NODES}/${metadata.name}`);
     // Ignore a node that is already gone. Check the reason rather than the code, because a gateway can also respond
     // with 404.
     if (code >= 300 && body?.reason !== "NotFound")

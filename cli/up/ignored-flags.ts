@@ -2,14 +2,14 @@ import { DEPLOYMENTS, NODES, SERVICE_CIDRS, STORAGE_CLASSES } from "../../api/ki
 import type { Cluster, NodePool } from "../../cluster/index.js";
 import { platformOf } from "../../cluster/options/index.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
-import { POOL } from "../../kubelet/node/pools.js";
+import { NODE_POOL_LABEL } from "../../kubelet/node/pools.js";
 import { formatStateFlag } from "../flags.js";
 import type { UpFlags, UpPlan } from "./plan.js";
 
 /** Returns warnings for flags that have no effect with --memory. */
-export function ignoredInMemory({ specified }: UpPlan): string[] {
+export function ignoredInMemory({ specifiedFlags }: UpPlan): string[] {
   return (["state", "fsync"] as const)
-    .filter((flag) => specified[flag])
+    .filter((flag) => specifiedFlags[flag])
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
 }
 
@@ -25,7 +25,8 @@ async function nodePoolsWarning(
   pools: readonly NodePool[] = [],
 ): Promise<string | undefined> {
   const { items } = await client.resource(NODES).list("");
-  const countNodes = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
+  const countNodes = (pool: string): number =>
+    items.filter(({ metadata }) => metadata.labels?.[NODE_POOL_LABEL] === pool).length;
   if (pools.every(({ name, count = 1 }) => countNodes(name) === count)) return undefined;
   const option = typeof flags.nodePools === "string" ? `--node-pools ${flags.nodePools}` : "nodePools";
   return `${option} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`;
@@ -59,7 +60,7 @@ async function serviceRangeWarning({ client }: Cluster, flags: UpFlags): Promise
 
 /** Returns warnings for creation-time flags whose values differ from the existing cluster's. */
 export async function ignoredByExistingCluster(
-  { flags, specified }: UpPlan,
+  { flags, specifiedFlags }: UpPlan,
   cluster: Cluster,
   pools: readonly NodePool[] | undefined,
 ): Promise<string[]> {
@@ -67,13 +68,13 @@ export async function ignoredByExistingCluster(
   if (isNewCluster) return [];
 
   const results: (string | undefined)[] = [];
-  if ("nodes" in specified) results.push(await nodeCountWarning(cluster, flags));
-  if ("nodePools" in specified) results.push(await nodePoolsWarning(cluster, flags, pools));
-  if ("environment" in specified) {
+  if ("nodes" in specifiedFlags) results.push(await nodeCountWarning(cluster, flags));
+  if ("nodePools" in specifiedFlags) results.push(await nodePoolsWarning(cluster, flags, pools));
+  if ("environment" in specifiedFlags) {
     results.push(await storageClassesWarning(cluster, flags));
     results.push(await systemPodsWarning(cluster, flags));
   }
-  if ("serviceClusterIpRange" in specified) results.push(await serviceRangeWarning(cluster, flags));
+  if ("serviceClusterIpRange" in specifiedFlags) results.push(await serviceRangeWarning(cluster, flags));
   const warnings = results.filter((warning) => warning !== undefined);
   if (warnings.length === 0) return [];
 

@@ -15,22 +15,22 @@ import { FLAG_DEFAULTS } from "../../cluster/options/flags/definitions.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
-import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
+import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../cluster/state/process-file.js";
 import { writeUpOptions } from "../../cluster/state/up-options.js";
 import { StorageError } from "../../storage/index.js";
-import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
+import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";
 import { probePipe } from "../broken-pipe.js";
 import { addClusterFlags, anonymousAccessWarning } from "../cluster-flags.js";
 import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "../default-class-notice.js";
-import { DEFAULT_STATE } from "../flags.js";
+import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import { findLauncher, type Launcher, startDetached } from "../lifecycle/detach.js";
 import { pruneRegistry, registerCluster, unregisterCluster } from "../lifecycle/registry.js";
 import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
 import { createLog } from "../log.js";
 import { print, printJson, printStderr, warn } from "../print.js";
-import { type Spinner, spinner } from "../spinner.js";
+import { createSpinner, type Spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { readUpRequest } from "./request.js";
@@ -41,7 +41,7 @@ export function upCommand(): Command {
   const command = new Command("up")
     .description("start a cluster, and run it until Ctrl-C or `mockube down`")
     .optionsGroup("Process:");
-  return addClusterFlags(command, { ...FLAG_DEFAULTS, state: DEFAULT_STATE })
+  return addClusterFlags(command, { ...FLAG_DEFAULTS, state: DEFAULT_STATE_FOLDER })
     .helpOption(true)
     .addHelpText(
       "after",
@@ -84,7 +84,7 @@ async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launc
   if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
 
   if (isLocked) throw new UserError(describeLocked(flags));
-  const resumed = formatFlags(plan.resumed);
+  const resumed = formatFlags(plan.resumedFlags);
   if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
   throw error;
 }
@@ -100,7 +100,7 @@ async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boole
   const { reportIfRunning } = await import("./running.js");
   const report = await reportIfRunning(plan, wasLocked);
   if (!report) return false;
-  if (launcher) launcher.report(report);
+  if (launcher) launcher.reportReady(report);
   else printReport(report, plan.flags);
   return true;
 }
@@ -109,7 +109,7 @@ async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promi
   const startedAt = performance.now();
   if (flags.memory && !flags.kubeconfig)
     throw new UserError("--detach with --memory requires --kubeconfig FILE, for `mockube down --kubeconfig FILE`");
-  const progress = await spinner(flags.json);
+  const progress = await createSpinner(flags.json);
   const result = await startDetached(flags.memory ? undefined : path.resolve(flags.state), config, progress.fail);
   if (typeof result === "number") process.exitCode = result;
   else printReport(result, flags, progress, startedAt);
@@ -142,7 +142,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   if (flags.memory) warn(...ignoredInMemory(plan));
   const createdFolders = await createRequiredFolders(flags);
   const audit = await openAuditLog(flags, warn);
-  const progress = await spinner(flags.json);
+  const progress = await createSpinner(flags.json);
   // Import the cluster code lazily, so that it does not slow down `--help`.
   const { startCluster } = await import("../../cluster/index.js");
 
@@ -169,7 +169,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   } catch (error) {
     progress.fail();
     warn(...notices);
-    await removeEmpty(createdFolders);
+    await removeEmptyFolders(createdFolders);
     await audit.close();
     throw error;
   }
@@ -180,14 +180,14 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
       const { writeInternalKubeconfig } = await import("../internal-kubeconfig.js");
       await writeInternalKubeconfig(flags.internalKubeconfig, cluster.kubeconfig, flags.san[0]);
     }
-    if (flags.page) page = await openPage(cluster, pageAddress);
+    if (flags.page) page = await serveClusterPage(cluster, pageAddress);
   } catch (error) {
     progress.fail();
     await cluster.stop();
     throw error;
   }
 
-  const status = buildStatus(cluster, plan, page, launcher?.log);
+  const status = buildStatus(cluster, plan, page, launcher?.logPath);
   if (!flags.memory || launcher) registerCluster(status);
   shutdown.markReady(cluster, status);
   const report = { status, summary: await formatSummary(cluster, plan, status) };
@@ -195,7 +195,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   warn(...notices, ...anonymousAccessWarning(flags));
   await warnAboutContents(plan, cluster, options);
   if (launcher && flags.memory) await warnOfOtherClusters(flags, status);
-  launcher?.report(report);
+  launcher?.reportReady(report);
 
   releaseMemoryWhenIdle();
   probePipe();
@@ -213,7 +213,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   if (!launcher || !flags.memory) return;
   unregisterCluster(status);
   // The log of a cluster in memory is a temporary file.
-  await rm(launcher.log, { force: true });
+  await rm(launcher.logPath, { force: true });
 }
 
 /** Creates the folders that the flags refer to. Returns the new ones, so that a failed start can remove them. */

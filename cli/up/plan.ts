@@ -12,7 +12,7 @@ import {
   resolveFlagPaths,
 } from "../../cluster/options/flags/values.js";
 import type { UpOptionsRecord } from "../../cluster/state/up-options.js";
-import { quote } from "../../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 
 export type UpFlags = DefaultedFlags & { readonly state: string };
 
@@ -31,13 +31,13 @@ export interface UpPlan {
   /** The effective options, including the defaults. */
   readonly flags: UpFlags;
   /** The options from the command line and the config file. */
-  readonly specified: FlagValues;
+  readonly specifiedFlags: FlagValues;
   /** The saved options of a named cluster that this start uses. */
-  readonly resumed: FlagValues;
+  readonly resumedFlags: FlagValues;
   /** Options that the previous start had, but this start lacks. */
-  readonly dropped: FlagValues;
+  readonly droppedFlags: FlagValues;
   /** The specified options that differ from those of the last start. */
-  readonly changed: FlagValues;
+  readonly changedFlags: FlagValues;
   /** Whether the options are known to be those of the last start. */
   readonly isUnchanged: boolean;
   /** What to record in the state folder for the next start. */
@@ -60,10 +60,10 @@ const recordable = (values: FlagValues): FlagValues =>
 export function planUp({ commandLine, config, state, name, exists, previous }: UpRequest): UpPlan {
   // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
   const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));
-  const specified = overrideFlags(fromFile, commandLine);
+  const specifiedFlags = overrideFlags(fromFile, commandLine);
   const isNamed = name !== undefined;
   const saved = isNamed && !config ? previous?.saved : undefined;
-  const options = overrideFlags(recordable(saved ?? {}), specified);
+  const options = overrideFlags(recordable(saved ?? {}), specifiedFlags);
   const defaults: DefaultedFlags = { ...FLAG_DEFAULTS, ...(isNamed ? FREE_PORTS : {}) };
 
   const current = recordable(options);
@@ -74,10 +74,10 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
 
   return {
     flags: { ...defaults, ...options, state, name },
-    specified,
-    resumed: filterFlags(current, (key) => !(key in specified)),
-    dropped: filterFlags(last, (key) => !(key in specified) && differsFromLastStart(key)),
-    changed: filterFlags(current, (key) => key in specified && differsFromLastStart(key)),
+    specifiedFlags,
+    resumedFlags: filterFlags(current, (key) => !(key in specifiedFlags)),
+    droppedFlags: filterFlags(last, (key) => !(key in specifiedFlags) && differsFromLastStart(key)),
+    changedFlags: filterFlags(current, (key) => key in specifiedFlags && differsFromLastStart(key)),
     isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differsFromLastStart),
     record: { lastStart: current, saved: isNamed ? (saved ?? current) : undefined },
   };
@@ -97,7 +97,7 @@ function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {
   if (typeof value === "boolean") return [`--${value ? "" : "no-"}${flagName(key)}`];
   const items = formatItems(key, value);
   const args = COMMA_SEPARATED.includes(key) ? [items.join(",")] : items;
-  return args.map((arg) => `--${flagName(key)} ${quote(arg)}`);
+  return args.map((arg) => `--${flagName(key)} ${quoteForHostShell(arg)}`);
 }
 
 /** Formats options as a command line. Returns "" if there are none. */

@@ -8,7 +8,7 @@ import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { overrideFlags } from "../../cluster/options/flags/values.js";
 import { hasCluster, readUpOptions, UP_OPTIONS_FILE } from "../../cluster/state/up-options.js";
 import { commandLineFlags } from "../cluster-flags.js";
-import { DEFAULT_STATE } from "../flags.js";
+import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import type { Launcher } from "../lifecycle/detach.js";
 import type { UpRequest } from "./plan.js";
 
@@ -22,7 +22,7 @@ export async function readUpRequest(command: Command, launcher: Launcher | undef
   const commandLine = commandLineFlags(command);
   const config = launcher?.config ?? (await readConfig(command.opts().config));
   const flags = overrideFlags(config ?? {}, commandLine);
-  const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE) : namedClusterFolder(flags.name);
+  const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE_FOLDER) : namedClusterFolder(flags.name);
   if (flags.memory) return { commandLine, config, state, exists: false };
 
   const name = clusterNameOf(state);

@@ -18,7 +18,10 @@ import { downCommandLine } from "./summary.js";
  * Returns the report of a running cluster, first waiting for a start or stop to finish. `wasLocked` means that another
  * process has locked the state folder, even if it has not written its status yet.
  */
-export async function reportIfRunning({ flags, changed }: UpPlan, wasLocked = false): Promise<StartReport | undefined> {
+export async function reportIfRunning(
+  { flags, changedFlags }: UpPlan,
+  wasLocked = false,
+): Promise<StartReport | undefined> {
   const status = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags, wasLocked);
   if (!status) return undefined;
 
@@ -28,7 +31,7 @@ export async function reportIfRunning({ flags, changed }: UpPlan, wasLocked = fa
   const hasOtherGates =
     !flags.memory && !hasOtherVersion && resolveRelease(flags.state, { featureGates }) !== resolveRelease(flags.state);
   const unapplied = formatFlags({
-    ...changed,
+    ...changedFlags,
     ...(hasOtherVersion && { kubernetesVersion }),
     ...(hasOtherGates && { featureGates }),
   });

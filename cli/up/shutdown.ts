@@ -61,7 +61,7 @@ export class UpShutdown {
     const stopRequested = Promise.race([
       this.signalled,
       this.internalStop.promise,
-      ...(launcher ? [launcher.abandoned] : []),
+      ...(launcher ? [launcher.whenAbandoned] : []),
     ]);
     // A broken pipe or a dead parent also stops the cluster, but without a message.
     const wasRequested = await Promise.race([stopRequested.then(() => true), this.brokenPipe, this.orphaned]);

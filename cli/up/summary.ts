@@ -6,22 +6,22 @@ import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { kubeconfigDestinations } from "../../cluster/identity/kubeconfig-file.js";
 import type { Cluster } from "../../cluster/index.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
-import { sqliteName } from "../../storage/index.js";
-import { quote, setVariableCommands } from "../../testing/process/shell-quote.js";
+import { sqliteDriverName } from "../../storage/index.js";
+import { quoteForHostShell, setVariableCommands } from "../../testing/process/shell-quote.js";
 import type { ClusterPage } from "../../ui/server/index.js";
-import { DEFAULT_STATE, formatStateFlag } from "../flags.js";
+import { DEFAULT_STATE_FOLDER, formatStateFlag } from "../flags.js";
 import type { ClusterStatus } from "../lifecycle/types.js";
 import { dim } from "../print.js";
 import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
 
 export function downCommandLine({ memory, kubeconfig = "", state }: UpFlags): string {
-  if (memory) return `mockube down --kubeconfig ${quote(kubeconfig)}`;
-  return state === DEFAULT_STATE ? "mockube down" : `mockube down ${formatStateFlag(state)}`;
+  if (memory) return `mockube down --kubeconfig ${quoteForHostShell(kubeconfig)}`;
+  return state === DEFAULT_STATE_FOLDER ? "mockube down" : `mockube down ${formatStateFlag(state)}`;
 }
 
 export function buildStatus(
   cluster: Cluster,
-  { flags, dropped }: UpPlan,
+  { flags, droppedFlags }: UpPlan,
   page: ClusterPage | undefined,
   log?: string,
 ): ClusterStatus {
@@ -42,7 +42,7 @@ export function buildStatus(
     kubeconfig: kubeconfigDestinations({ kubeconfig: flags.kubeconfig, state }).at(0),
     context: cluster.context?.context,
     log,
-    droppedOptions: formatFlags(dropped) || undefined,
+    droppedOptions: formatFlags(droppedFlags) || undefined,
   };
 }
 
@@ -58,7 +58,7 @@ export async function formatSummary(
   const lines = [...addressLines(cluster, flags, page), ...storageAndLogLines(flags, log)];
 
   lines.push(line("cluster", `${await describeContents(cluster, plan)}, pace ${flags.pace}`));
-  const resumed = formatFlags(plan.resumed);
+  const resumed = formatFlags(plan.resumedFlags);
   if (resumed) lines.push(line("", `with its saved options: ${resumed}`));
   if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
   return [...lines, ...kubeconfigLines(cluster, flags)];
@@ -83,7 +83,7 @@ function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefi
   if (cluster.etcd) {
     lines.push(
       line("etcd", `https://${displayHost}:${cluster.etcd.port}`),
-      line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`),
+      line("", `for etcdctl: . ${quoteForHostShell(path.join(cluster.etcd.folder, "env"))}`),
     );
   }
   if (cluster.ingress) lines.push(line("ingress", `http://localhost:${cluster.ingress.port}`));
@@ -96,7 +96,7 @@ function storageAndLogLines(flags: UpFlags, log: string | undefined): string[] {
   const lines = [line("state", flags.memory ? "in memory" : flags.state)];
   if (log) lines.push(line("log", log), line("process", `${process.pid}, stop it with: ${downCommandLine(flags)}`));
   if (flags.auditLogPath && flags.auditLogPath !== "-") lines.push(line("audit log", flags.auditLogPath));
-  if (!flags.memory && sqliteName() === "node:sqlite") {
+  if (!flags.memory && sqliteDriverName() === "node:sqlite") {
     lines.push(line("", "using Node's built-in SQLite, because better-sqlite3 does not run here"));
   }
   return lines;
@@ -114,14 +114,16 @@ function kubeconfigLines({ context }: Cluster, flags: UpFlags): string[] {
   lines.push("");
 
   // KUBECONFIG is a list, so a path that contains the list separator must be passed with a flag.
-  if (file.includes(path.delimiter)) lines.push(`  kubectl --kubeconfig ${quote(file)}`);
+  if (file.includes(path.delimiter)) lines.push(`  kubectl --kubeconfig ${quoteForHostShell(file)}`);
   else lines.push(...setVariableCommands("KUBECONFIG", file).map((command) => `  ${command}`));
 
   if (previous) {
     // If the file has several mockube clusters, the suggested command needs --state.
     const needsStateFlag = (flags.name || previous.startsWith("mockube")) && !flags.memory;
     const stateFlag = needsStateFlag ? ` ${formatStateFlag(path.resolve(flags.state))}` : "";
-    lines.push(`  mockube kubeconfig --remove${stateFlag} --kubeconfig ${quote(file)}   # back to ${previous}`);
+    lines.push(
+      `  mockube kubeconfig --remove${stateFlag} --kubeconfig ${quoteForHostShell(file)}   # back to ${previous}`,
+    );
   }
   return lines;
 }

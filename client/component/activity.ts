@@ -68,10 +68,10 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       deferred.add(entry);
       releaseDeferred();
     },
-    get busy() {
+    get isBusy() {
       return count > 0;
     },
-    idle() {
+    whenIdle() {
       onWait();
       return new Promise((resolve) => {
         idleWaiters.push(resolve);

@@ -13,20 +13,20 @@ const MAX_OBJECTS = 100;
 
 /** Remembers the garbage collector's latest deletions, which leave no other trace in the cluster. */
 export class CollectedObjects {
-  private readonly objects = new Map<string, CollectedObject & { readonly times: number }>();
+  private readonly objects = new Map<string, CollectedObject & { readonly deletionCount: number }>();
 
   add(object: CollectedObject): void {
     const key = `${object.kind}/${object.namespace}/${object.name}`;
-    const times = (this.objects.get(key)?.times ?? 0) + 1;
+    const deletionCount = (this.objects.get(key)?.deletionCount ?? 0) + 1;
     // Delete the entry first, so that it moves to the end of the Map's order.
     this.objects.delete(key);
-    this.objects.set(key, { ...object, times });
+    this.objects.set(key, { ...object, deletionCount });
     const [oldest] = this.objects.keys();
     if (this.objects.size > MAX_OBJECTS) this.objects.delete(oldest);
   }
 
   /** Returns the objects, oldest first. `times` counts how often an object of that name was deleted. */
-  list(): (CollectedObject & { readonly times: number })[] {
+  list(): (CollectedObject & { readonly deletionCount: number })[] {
     return [...this.objects.values()];
   }
 }

@@ -31,13 +31,13 @@ interface ControllerContextDeps {
   /** Resolves once the cluster has started. Events are not written until then. */
   readonly whenReady?: Promise<void> | undefined;
   readonly eventNames?: EventNameGenerator;
-  readonly longestRetryMs?: number;
+  readonly maxRetryDelayMs?: number;
 }
 
 /** Creates the context that all controllers share. They also share one generator of Event names. */
 export function createControllerContext(deps: ControllerContextDeps): ControllerContext {
   const { client, informers, clock, log, random } = deps;
-  const { isResumed, hasWriteBacklog, isInitialSync, whenReady, longestRetryMs } = deps;
+  const { isResumed, hasWriteBacklog, isInitialSync, whenReady, maxRetryDelayMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNameGenerator();
   // Each component calls this with its name to get its own Event recorder.
@@ -55,11 +55,11 @@ export function createControllerContext(deps: ControllerContextDeps): Controller
     heartbeats: deps.heartbeats ?? new Heartbeats(),
     journal: deps.journal ?? createJournal(clock),
     // Every work queue reports its metrics here, and /metrics serves them.
-    queues: new WorkQueueMetrics(),
+    queueMetrics: new WorkQueueMetrics(),
     isResumed,
     hasWriteBacklog,
     isInitialSync,
-    longestRetryMs,
+    maxRetryDelayMs,
   };
 }
 

@@ -8,7 +8,7 @@
 export interface HeartbeatSource {
   isBeating(node: string): boolean;
   /** Renews the Leases that are due. */
-  renew(): Promise<void>;
+  renewLeases(): Promise<void>;
 }
 
 export class Heartbeats {
@@ -29,8 +29,8 @@ export class Heartbeats {
   }
 
   /** Renews the Leases that are due. Call it before a client reads Leases. */
-  renew(): Promise<void> {
-    return this.source?.renew() ?? Promise.resolve();
+  renewLeases(): Promise<void> {
+    return this.source?.renewLeases() ?? Promise.resolve();
   }
 
   get isWatched(): boolean {
@@ -38,7 +38,7 @@ export class Heartbeats {
   }
 
   /** Registers a client's watch on Leases. Returns a function that unregisters it. */
-  watch(): () => void {
+  registerWatch(): () => void {
     this.watchers++;
     return () => {
       this.watchers--;

@@ -21,7 +21,7 @@ export interface NamedObject {
 export interface DecisionStatement {
   readonly about: NamedObject;
   /** The object whose controller makes the statement. Defaults to the queried object. */
-  readonly of?: NamedObject;
+  readonly reconciledObject?: NamedObject;
   /** The object's state, worded to follow its name, such as `is not created`. */
   readonly state: Phrase;
   /** The cause of that state, such as `web-0 is not Ready`. */
@@ -30,7 +30,7 @@ export interface DecisionStatement {
    * Set if `because` describes a part of the object. It is then rendered as `its container nginx is …`, or as `web-0's
    * container nginx is …` when explaining another object.
    */
-  readonly part?: true;
+  readonly isAboutPart?: true;
   /** The name of the responsible policy, field or plugin, or a phrase if the rule has no name. */
   readonly rule?: string | Phrase;
   /** The objects being waited for, whose own statements continue the explanation. */
@@ -48,7 +48,7 @@ export interface ControllerDecision extends DecisionStatement {
   /** The component's name, as it appears in Events. */
   readonly by: string;
   /** The object that the component reconciled. */
-  readonly of: NamedObject;
+  readonly reconciledObject: NamedObject;
 }
 
 /** Records one component's explanations for its objects. */
@@ -62,14 +62,14 @@ export interface DecisionJournal {
    * Creates a component's recorder for objects of `kind`. `by` is the component's name in Events. Call it once at
    * startup.
    */
-  notes(by: string, kind: string): DecisionNotes;
+  createNotes(by: string, kind: string): DecisionNotes;
   /** Registers a callback that computes statements on demand. Returns a function that unregisters it. */
-  source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
+  registerSource(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
   /** Returns the decisions about an object, or made while reconciling it, in component start order. */
-  about(object: NamedObject): ControllerDecision[];
+  decisionsAbout(object: NamedObject): ControllerDecision[];
   /** Forgets all recorded statements. Call it when the components that made them have stopped. */
   clearNotes(): void;
-  readonly collected: CollectedObjects;
+  readonly garbageCollected: CollectedObjects;
 }
 
 /**
@@ -142,7 +142,7 @@ class ComponentNotes implements DecisionNotes {
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? previous?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       // Use Object.assign, because with a spread, Node 20 would create a separate V8 hidden class for each decision.
-      return Object.assign({}, statement, { by: this.by, of: reconciledObject, since });
+      return Object.assign({}, statement, { by: this.by, reconciledObject, since });
     });
 
     if (!previous && this.decisions.size >= this.maxKeys) {
@@ -171,8 +171,8 @@ export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal
   const sources: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
   const allNotes: ComponentNotes[] = [];
   return {
-    collected: new CollectedObjects(),
-    notes(by, kind) {
+    garbageCollected: new CollectedObjects(),
+    createNotes(by, kind) {
       const notes = new ComponentNotes(clock, by, kind, maxKeys);
       sources.push((object) => notes.about(object));
       allNotes.push(notes);
@@ -181,14 +181,14 @@ export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal
     clearNotes() {
       for (const notes of allNotes) notes.clear();
     },
-    source(by, decide) {
+    registerSource(by, decide) {
       const source = (object: NamedObject): ControllerDecision[] =>
         decide(object)
           .slice(0, MAX_STATEMENTS)
-          .map((statement) => ({ ...statement, by, of: statement.of ?? object }));
+          .map((statement) => ({ ...statement, by, reconciledObject: statement.reconciledObject ?? object }));
       sources.push(source);
       return () => void sources.splice(sources.indexOf(source), 1);
     },
-    about: (object) => sources.flatMap((source) => [...source(object)]),
+    decisionsAbout: (object) => sources.flatMap((source) => [...source(object)]),
   };
 }

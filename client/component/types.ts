@@ -84,9 +84,9 @@ export interface ControllerContext {
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: ActivityTracker;
   /** The metrics of all work queues, served at /metrics. */
-  readonly queues: WorkQueueMetrics;
+  readonly queueMetrics: WorkQueueMetrics;
   /** The maximum retry backoff in milliseconds. Defaults to client-go's 1000 seconds. */
-  readonly longestRetryMs?: number;
+  readonly maxRetryDelayMs?: number;
 }
 
 /** Tracks queued and running work. Pending timers do not count. */
@@ -94,9 +94,9 @@ export interface ActivityTracker {
   /** Counts one piece of work as being in progress, until the matching call of `end`. */
   begin(): void;
   end(): void;
-  readonly busy: boolean;
+  readonly isBusy: boolean;
   /** Resolves in the next turn in which nothing is queued or running. */
-  idle(): Promise<void>;
+  whenIdle(): Promise<void>;
   /**
    * Calls `run` when only deferred work remains, or after `withinMs` of real time. The caller must call `begin` before,
    * and `end` when the work is done.
@@ -113,7 +113,7 @@ export type ReconcileResult =
 
 /**
  * Reconciles one key (`namespace/name` or `name`). If it throws, the key is retried with client-go's exponential
- * backoff, from 5 ms up to `longestRetryMs`.
+ * backoff, from 5 ms up to `maxRetryDelayMs`.
  */
 export type Reconcile = (key: string) => Promise<ReconcileResult>;
 
@@ -143,7 +143,7 @@ export interface QueueOptions {
    * Returns the number of pods that reconciling a key reads. Keys with hundreds of pods are delayed, so that one
    * reconcile covers many changes.
    */
-  sizeOf?(key: string): number;
+  podCountOf?(key: string): number;
   readonly reconcile: Reconcile;
 }
 
@@ -159,6 +159,6 @@ export interface Controller {
    * Set if the controller reads every kind at startup. In a large cluster, it starts only after the other controllers
    * have handled new work.
    */
-  readonly readsAll?: true | undefined;
+  readonly readsAllKinds?: true | undefined;
   start(ctx: ControllerContext): RunningController;
 }

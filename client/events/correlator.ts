@@ -1,5 +1,5 @@
 import type { Event } from "../api.js";
-import { timestamp } from "../helpers/time.js";
+import { formatTimestamp } from "../helpers/time.js";
 import { type Digest, DigestLruCache, digest } from "./digest-lru-cache.js";
 
 /** Sources: client-go tools/record/events_cache.go. */
@@ -42,8 +42,8 @@ function toAggregatedEvent(event: Event, name: string, now: number): Event {
     metadata: { name, namespace: event.metadata.namespace },
     message: `(combined from similar events): ${event.message}`,
     count: 1,
-    firstTimestamp: timestamp(now),
-    lastTimestamp: timestamp(now),
+    firstTimestamp: formatTimestamp(now),
+    lastTimestamp: formatTimestamp(now),
     reportingComponent: "",
     reportingInstance: "",
   };
@@ -103,7 +103,7 @@ export class EventCorrelator {
       eventToWrite = {
         ...eventToWrite,
         metadata: { ...eventToWrite.metadata, name: eventName(previousOccurrence.value) },
-        firstTimestamp: timestamp(previousOccurrence.time),
+        firstTimestamp: formatTimestamp(previousOccurrence.time),
         count,
       };
       patch = { count, lastTimestamp: eventToWrite.lastTimestamp ?? "", message: eventToWrite.message ?? "" };

@@ -2,7 +2,7 @@ import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client, ResourceClient } from "../client.js";
 import type { ActivityTracker, Clock, EventRecorder, Logger } from "../component/types.js";
 import { isNamespaceTerminating, isNotFound } from "../errors.js";
-import { timestamp } from "../helpers/time.js";
+import { formatTimestamp } from "../helpers/time.js";
 import { describeError } from "../user-error.js";
 import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
 import type { Digest } from "./digest-lru-cache.js";
@@ -154,8 +154,8 @@ function makeEvent(
     reason,
     message,
     source: { component, ...(host ? { host } : {}) },
-    firstTimestamp: timestamp(now),
-    lastTimestamp: timestamp(now),
+    firstTimestamp: formatTimestamp(now),
+    lastTimestamp: formatTimestamp(now),
     count: 1,
     type,
     reportingComponent: component,

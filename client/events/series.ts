@@ -7,7 +7,7 @@ import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client, ResourceClient } from "../client.js";
 import type { ControllerContext } from "../component/types.js";
 import { isNotFound } from "../errors.js";
-import { microTimestamp } from "../helpers/time.js";
+import { formatMicroTimestamp } from "../helpers/time.js";
 import { describeError } from "../user-error.js";
 import { type Digest, digest } from "./digest-lru-cache.js";
 import { createEvent } from "./names.js";
@@ -125,7 +125,7 @@ class EventSeriesWriter {
   private turnIntoSeries(occurrence: SeriesOccurrence, record: SeriesRecord, now: number): void {
     record.isSeries = true;
     const namespace = namespaceOf(occurrence);
-    const series = { count: 2, lastObservedTime: microTimestamp(now) };
+    const series = { count: 2, lastObservedTime: formatMicroTimestamp(now) };
     void this.writeInBackground(async () => {
       const name = await record.name;
       try {
@@ -153,7 +153,7 @@ class EventSeriesWriter {
       message: note,
       source: {},
       type,
-      eventTime: microTimestamp(since),
+      eventTime: formatMicroTimestamp(since),
       action,
       reportingComponent: component,
       reportingInstance: `${component}-control-plane`,

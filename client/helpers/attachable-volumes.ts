@@ -2,7 +2,7 @@
  * Pure helpers that name attachable volumes, shared by the attach/detach controller and the kubelet. Sources:
  * k8s.io/csi-translation-lib, pkg/volume/util (GetUniqueVolumeName, GetVolumesInUse), pkg/volume/csi csi_plugin.go.
  */
-import { BETA_ZONE, ZONE } from "../../api/kinds/core/node/labels.js";
+import { BETA_ZONE_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { CSIDriver, Node, PersistentVolume } from "../api.js";
 
 /** The Node annotation that makes the controller, rather than the kubelet, attach volumes. */
@@ -39,7 +39,7 @@ const translateInTree = (plugin: string, handle: string): AttachableVolume | und
 function gceHandle(volume: PersistentVolume, disk: string): string {
   const labels = volume.metadata.labels ?? {};
   // A regional disk has several zones, joined by `__`. Its region is a zone's name without the last segment.
-  const zones = (labels[ZONE] ?? labels[BETA_ZONE] ?? "").split("__");
+  const zones = (labels[ZONE_LABEL] ?? labels[BETA_ZONE_LABEL] ?? "").split("__");
   if (zones.length === 1) return `projects/UNSPECIFIED/zones/${zones[0] || "UNSPECIFIED"}/disks/${disk}`;
   return `projects/UNSPECIFIED/regions/${zones[0].replace(/-[^-]*$/, "")}/disks/${disk}`;
 }

@@ -59,7 +59,7 @@ export function withClaimStatus(
 }
 
 /** Returns status.allocatedResourceStatuses with `storage` set to `state`, or removed if `state` is undefined. */
-export function resizeStates(claim: PersistentVolumeClaim, state: ResizeState | undefined): Record<string, string> {
+export function withResizeState(claim: PersistentVolumeClaim, state: ResizeState | undefined): Record<string, string> {
   const { storage: _, ...others } = claim.status?.allocatedResourceStatuses ?? {};
   return state ? { ...others, storage: state } : others;
 }
@@ -71,10 +71,10 @@ export function resizeStates(claim: PersistentVolumeClaim, state: ResizeState | 
 export const markResizeFinished = (claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     capacity: { ...claim.status?.capacity, storage: size },
-    allocatedResourceStatuses: resizeStates(claim, undefined),
+    allocatedResourceStatuses: withResizeState(claim, undefined),
     conditions: mergeResizeConditions(claim.status?.conditions, [], false),
   });
 
 /** Returns the claim with node expansion marked as in progress. Source: MarkNodeExpansionInProgress. */
 export const markNodeResizeInProgress = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
-  withClaimStatus(claim, { allocatedResourceStatuses: resizeStates(claim, "NodeResizeInProgress") });
+  withClaimStatus(claim, { allocatedResourceStatuses: withResizeState(claim, "NodeResizeInProgress") });

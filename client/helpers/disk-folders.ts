@@ -12,7 +12,7 @@
 import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../api.js";
-import { type DiskIdentity, digest, hasUserPath, identifyDisk } from "./disk-identity.js";
+import { type DiskIdentity, hasUserPath, identifyDisk, sha256Hex } from "./disk-identity.js";
 
 /**
  * Whether a string looks like a PersistentVolume name or `disk_<hash>`. Such a folder name cannot escape `volumes/`.
@@ -68,7 +68,7 @@ function writeRecordIfMissing(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-const hashOf = (key: string): string => digest(key).slice(0, 32);
+const hashOf = (key: string): string => sha256Hex(key).slice(0, 32);
 
 const folderNameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
   isDiskFolderName(name) ? name : undefined;

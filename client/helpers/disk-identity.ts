@@ -10,22 +10,22 @@ import { translateToCsi } from "./attachable-volumes.js";
 /** The PersistentVolume annotation that names its provisioner. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
-export const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
+export const sha256Hex = (text: string): string => createHash("sha256").update(text).digest("hex");
 /**
  * Derives a deterministic UID from a string: its hash, formatted as a UUID with the version digit 4 and variant digit
  * a.
  */
-export const uidOf = (text: string): string =>
-  digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
+export const deriveUid = (text: string): string =>
+  sha256Hex(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
 
 /**
  * Derives a volume handle from the volume's name, for drivers whose handles do not contain the name. The result must
  * never change, because it is the only link from a retained disk to its folder.
  */
 export function provisionedHandle(driver: string, name: string): string {
-  if (driver === "ebs.csi.aws.com") return `vol-0${digest(name).slice(0, 16)}`;
-  if (driver === "efs.csi.aws.com") return `fs-${digest("efs").slice(0, 17)}::fsap-${digest(name).slice(0, 17)}`;
-  return uidOf(`${driver}/${name}`);
+  if (driver === "ebs.csi.aws.com") return `vol-0${sha256Hex(name).slice(0, 16)}`;
+  if (driver === "efs.csi.aws.com") return `fs-${sha256Hex("efs").slice(0, 17)}::fsap-${sha256Hex(name).slice(0, 17)}`;
+  return deriveUid(`${driver}/${name}`);
 }
 
 /** Patterns that extract the provisioned volume's name from a handle, by driver. */

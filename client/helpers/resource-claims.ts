@@ -21,13 +21,13 @@ export type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice }
  * The resolved claim of a pod's `resourceClaims` entry. `own` means that it was generated for the pod, "missing" that
  * it has not been generated yet, and "unneeded" that no claim is required.
  */
-type PodClaimReference = { readonly name: string; readonly own: boolean } | "missing" | "unneeded";
+type PodClaimReference = { readonly name: string; readonly isGenerated: boolean } | "missing" | "unneeded";
 
 export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
-  if (entry.resourceClaimName) return { name: entry.resourceClaimName, own: false };
+  if (entry.resourceClaimName) return { name: entry.resourceClaimName, isGenerated: false };
   const claimStatus = pod.status?.resourceClaimStatuses?.find((status) => status.name === entry.name);
   if (!claimStatus) return "missing";
-  return claimStatus.resourceClaimName ? { name: claimStatus.resourceClaimName, own: true } : "unneeded";
+  return claimStatus.resourceClaimName ? { name: claimStatus.resourceClaimName, isGenerated: true } : "unneeded";
 }
 
 /** Whether a pod declares ResourceClaims, or has a scheduler-generated claim for extended resources. */

@@ -1,8 +1,8 @@
 /** Formats epoch milliseconds as a metav1.Time, such as `2024-01-02T03:04:05Z`. */
-export const timestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
+export const formatTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 
 /** Formats epoch milliseconds as a metav1.MicroTime, such as `2024-01-02T03:04:05.678000Z`. */
-export const microTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 23)}000Z`;
+export const formatMicroTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 23)}000Z`;
 
 /**
  * Parses a timestamp to epoch milliseconds. Returns undefined, the equivalent of Go's zero time, if it is absent or

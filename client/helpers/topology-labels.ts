@@ -2,7 +2,7 @@
  * Derives CSI topology labels for simulated nodes from the standard zone label. A real kubelet copies each driver's
  * topology to the node's labels (pkg/volume/csi/nodeinfomanager).
  */
-import { ZONE } from "../../api/kinds/core/node/labels.js";
+import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 
 type NodeLabelSet = Readonly<Record<string, string>>;
 
@@ -21,7 +21,7 @@ const cache = new WeakMap<NodeLabelSet, NodeLabelSet>();
  * overwritten.
  */
 export function withDriverZones(labels: NodeLabelSet): NodeLabelSet {
-  const zone = labels[ZONE];
+  const zone = labels[ZONE_LABEL];
   if (zone === undefined) return labels;
   let all = cache.get(labels);
   if (!all) {

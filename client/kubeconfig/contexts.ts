@@ -31,6 +31,6 @@ export const useContext = (file: string, context: string): Promise<void> =>
   modifyKubeconfig(file, (text) => {
     const document = openKubeconfig(text);
     if (document.config().current === context) return text;
-    document.setCurrent(context);
+    document.setCurrentContext(context);
     return document.text();
   });

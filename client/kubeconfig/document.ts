@@ -12,7 +12,7 @@ export interface KubeconfigDocument {
   remove(section: KubeconfigSection, name: string): void;
   /** Sets the server URL of an existing cluster. */
   setServer(cluster: string, server: string): void;
-  setCurrent(context: string): void;
+  setCurrentContext(context: string): void;
   text(): string;
 }
 
@@ -71,7 +71,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       const index = indexByName(getOrCreateSection("clusters"), cluster);
       root.setIn(["clusters", index, "cluster", "server"], createNode(server));
     },
-    setCurrent: (context) => root.set("current-context", createNode(context)),
+    setCurrentContext: (context) => root.set("current-context", createNode(context)),
     text() {
       const serialized = document.toString({
         lineWidth: 0,

@@ -22,7 +22,7 @@ import {
   adminFields,
   clusterFields,
   type KubeconfigOwner,
-  NAME,
+  MOCKUBE_ENTRY_NAME,
   type OwnerExtension,
 } from "./render.js";
 import { isUserOf } from "./user.js";
@@ -66,17 +66,17 @@ export function putCluster(
     user,
     extensions: withOwnerExtension(isSameCluster ? oldContext : undefined, { ...owner, previousContext: previous }),
   });
-  document.setCurrent(context);
+  document.setCurrentContext(context);
   return { text: document.text(), context, previous };
 }
 
 /** Returns the extensions of a context, with mockube's extension added or replaced. */
 function withOwnerExtension(context: KubeconfigItem | undefined, ownerExtension: OwnerExtension): KubeconfigItem[] {
-  const otherExtensions = contextExtensions(context).filter((extension) => extension.name !== NAME);
+  const otherExtensions = contextExtensions(context).filter((extension) => extension.name !== MOCKUBE_ENTRY_NAME);
   const fields = Object.entries(ownerExtension)
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => [key, String(value)]);
-  return [...otherExtensions, { name: NAME, extension: Object.fromEntries(fields) }];
+  return [...otherExtensions, { name: MOCKUBE_ENTRY_NAME, extension: Object.fromEntries(fields) }];
 }
 
 /** The contexts that were removed, and the context that is current now. */
@@ -120,7 +120,7 @@ export function removeClusters(
   removeUsers(document, removedUserContexts);
   repairPreviousContextLinks(document, removal);
   const current = chooseCurrentContext(config.current, removal);
-  if (current !== config.current) document.setCurrent(current ?? "");
+  if (current !== config.current) document.setCurrentContext(current ?? "");
   return {
     text: document.text(),
     contexts: [...removedAdminContexts, ...removedUserContexts].map((context) => String(context.name)),

@@ -3,7 +3,13 @@
  * contexts by an "owner extension": an item of `extensions` with the cluster's state folder or PID.
  */
 import { X509Certificate } from "node:crypto";
-import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension, preferredContextName } from "./render.js";
+import {
+  adminUserName,
+  type KubeconfigOwner,
+  MOCKUBE_ENTRY_NAME,
+  type OwnerExtension,
+  preferredContextName,
+} from "./render.js";
 
 /** A cluster, user or context entry. Scalars are parsed as strings (see document.ts). */
 export interface KubeconfigItem {
@@ -41,7 +47,7 @@ export const contextExtensions = (context: KubeconfigItem | undefined): readonly
 
 /** Reads mockube's extension from a context. Returns undefined if the context has none. */
 export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
-  const ownerExtension = contextExtensions(context).find((item) => item?.name === NAME);
+  const ownerExtension = contextExtensions(context).find((item) => item?.name === MOCKUBE_ENTRY_NAME);
   if (!ownerExtension) return undefined;
   const { state, pid, previousContext } = itemFields(ownerExtension, "extension") as Partial<
     Record<keyof OwnerExtension, string>
@@ -86,7 +92,7 @@ export function chooseEntryNames(
 export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
   const { cluster, user } = itemFields(context, "context");
   if (typeof cluster !== "string" || user !== adminUserName(cluster)) return undefined;
-  const names = [NAME, preferredContextName(readOwnerExtension(context)?.state)];
+  const names = [MOCKUBE_ENTRY_NAME, preferredContextName(readOwnerExtension(context)?.state)];
   const withoutSuffix = cluster.replace(/-\d+$/, "");
   if (!names.includes(cluster) && !names.includes(withoutSuffix)) return undefined;
   return { context: String(context.name), cluster, user };

@@ -4,7 +4,7 @@
  */
 import { isatty } from "node:tty";
 import spawn from "cross-spawn";
-import { LinesError } from "../../api/kinds/text.js";
+import { MultilineError } from "../../api/kinds/text.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { KubeconfigError } from "./error.js";
 import type { ExecConfig, KubeconfigCluster } from "./fields.js";
@@ -34,7 +34,7 @@ export interface ExecPlugin {
 }
 
 /** Thrown when a plugin yields no credentials. The request has not been sent. */
-class CredentialError extends LinesError {
+class CredentialError extends MultilineError {
   constructor(message: string, hint = "") {
     super([`getting credentials: ${message}`, ...(hint ? ["", ...hint.split("\n")] : [])]);
   }
@@ -50,7 +50,7 @@ To learn more about this feature, consult the documentation available at:
       https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins`;
 
 /** Creates an exec plugin, which does not run until credentials are needed. Throws KubeconfigError. */
-export function execPlugin(
+export function createExecPlugin(
   config: ExecConfig,
   cluster: KubeconfigCluster,
   ca: Buffer | undefined,

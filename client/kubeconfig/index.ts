@@ -67,9 +67,9 @@ export async function writeKubeconfig(
  * KubeconfigError or a system error.
  */
 export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
-  const { hasCurrent, putUser } = await import("./user.js");
+  const { hasCurrentContext, putUser } = await import("./user.js");
   const file =
-    files.find((candidate) => existsSync(candidate) && hasCurrent(readFileSync(candidate, "utf8"))) ?? files[0];
+    files.find((candidate) => existsSync(candidate) && hasCurrentContext(readFileSync(candidate, "utf8"))) ?? files[0];
   let context = "";
   await modifyKubeconfig(file, (text) => {
     const result = withFileInError(file, () => putUser(text, user, namespace));

@@ -17,7 +17,7 @@ export interface MergedKubeconfig {
   readonly clusters: ReadonlyMap<string, KubeconfigCluster>;
   readonly users: ReadonlyMap<string, KubeconfigUser>;
   readonly contexts: ReadonlyMap<string, KubeconfigContext>;
-  readonly current: string;
+  readonly currentContext: string;
 }
 
 /**
@@ -43,7 +43,7 @@ function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
     clusters: new Map(reversed.flatMap(({ clusters }) => clusters.map(({ name, cluster }) => [name, cluster]))),
     users: new Map(reversed.flatMap(({ users }) => users.map(({ name, user }) => [name, user]))),
     contexts: new Map(reversed.flatMap(({ contexts }) => contexts.map(({ name, context }) => [name, context]))),
-    current: configs.map((config) => config["current-context"]).find(Boolean) ?? "",
+    currentContext: configs.map((config) => config["current-context"]).find(Boolean) ?? "",
   };
 }
 

@@ -29,12 +29,13 @@ export interface OwnerExtension extends KubeconfigOwner {
 }
 
 /** The name of mockube's kubeconfig extension. It is also the default name of the cluster and context entries. */
-export const NAME = "mockube";
+export const MOCKUBE_ENTRY_NAME = "mockube";
 /**
  * Returns the first choice of name for a cluster's kubeconfig entries: `mockube`, or `mockube-NAME` for a named
  * cluster.
  */
-export const preferredContextName = (state?: string): string => [NAME, clusterNameOf(state)].filter(Boolean).join("-");
+export const preferredContextName = (state?: string): string =>
+  [MOCKUBE_ENTRY_NAME, clusterNameOf(state)].filter(Boolean).join("-");
 export const adminUserName = (name: string): string => `${name}-admin`;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -76,7 +77,7 @@ function renderExtension(extension: OwnerExtension): string {
   const fields = Object.entries(extension)
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `        ${key}: ${JSON.stringify(value)}\n`);
-  return `    extensions:\n    - name: ${NAME}\n      extension:\n${fields.join("")}`;
+  return `    extensions:\n    - name: ${MOCKUBE_ENTRY_NAME}\n      extension:\n${fields.join("")}`;
 }
 
 /** The server URL and CA of a cluster. */
@@ -108,11 +109,11 @@ export function renderUserKubeconfig(
 ): string {
   const { "client-certificate-data": cert, "client-key-data": key } = userFields(user);
   const name = JSON.stringify(user.name);
-  const context = JSON.stringify(contextName(user.name, NAME));
+  const context = JSON.stringify(contextName(user.name, MOCKUBE_ENTRY_NAME));
   return `apiVersion: v1
 kind: Config
 clusters:
-- name: ${NAME}
+- name: ${MOCKUBE_ENTRY_NAME}
   cluster:
     server: ${server}
     ${ca === undefined ? "insecure-skip-tls-verify: true" : `certificate-authority-data: ${base64(ca)}`}
@@ -124,7 +125,7 @@ users:
 contexts:
 - name: ${context}
   context:
-    cluster: ${NAME}
+    cluster: ${MOCKUBE_ENTRY_NAME}
     user: ${name}
 ${namespace ? `    namespace: ${JSON.stringify(namespace)}\n` : ""}current-context: ${context}
 preferences: {}

@@ -16,10 +16,10 @@ export interface KubeconfigSelection {
 
 /** Returns the chosen context, or the current one by default. Throws KubeconfigError. */
 export function selectContext(
-  { contexts, clusters, users, current }: MergedKubeconfig,
+  { contexts, clusters, users, currentContext }: MergedKubeconfig,
   requestedName?: string,
 ): KubeconfigSelection {
-  const name = requestedName || current;
+  const name = requestedName || currentContext;
   if (!name && contexts.size + clusters.size + users.size === 0)
     throw invalidConfigError(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");

@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { KubeconfigError } from "./error.js";
-import { type ExecPlugin, execPlugin } from "./exec-credential.js";
+import { createExecPlugin, type ExecPlugin } from "./exec-credential.js";
 import type { KubeconfigCluster, KubeconfigUser } from "./fields.js";
 import { loadKubeconfigs } from "./load.js";
 import { type KubeconfigSelection, selectContext } from "./select-context.js";
@@ -20,7 +20,7 @@ export interface ServerAccess {
   /** A token file, which is reloaded periodically. `token` is the fallback if it cannot be read. */
   readonly tokenFile?: string;
   /** The credentials for HTTP basic authentication. */
-  readonly login?: { readonly username: string; readonly password: string };
+  readonly basicAuth?: { readonly username: string; readonly password: string };
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
   /**
@@ -29,9 +29,9 @@ export interface ServerAccess {
    */
   readonly certificateFiles?: { readonly cert: string; readonly key: string };
   /** A command that prints the user's credentials. */
-  readonly plugin?: ExecPlugin;
+  readonly execPlugin?: ExecPlugin;
   /** The user that requests impersonate. */
-  readonly as?: ImpersonationConfig;
+  readonly impersonate?: ImpersonationConfig;
   /** The name in the server's certificate, if it is not the host of the URL. */
   readonly servername?: string;
   /** The proxy URL, or false for none. Default: from the environment. */
@@ -59,7 +59,7 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
   const url = parseServerUrl(cluster.server);
   const access: ServerAccess = {
     url,
-    as: user?.as
+    impersonate: user?.as
       ? { user: user.as, uid: user["as-uid"], groups: user["as-groups"], extra: user["as-user-extra"] }
       : undefined,
     proxy: cluster["proxy-url"] || undefined,
@@ -120,19 +120,19 @@ async function loadUserCredentials(
 
   const token = user.token || (tokenFile && (await readFile(tokenFile, "utf8")).trim());
   if (tokenFile && !token) throw new KubeconfigError(`read empty token from file "${tokenFile}"`);
-  const login = username || password ? { username, password } : undefined;
-  if (token && login) throw new KubeconfigError("username/password or bearer token may be set, but not both");
+  const basicAuth = username || password ? { username, password } : undefined;
+  if (token && basicAuth) throw new KubeconfigError("username/password or bearer token may be set, but not both");
 
   const { cert, key, certificateFiles } = await loadClientCertificate(user);
-  const plugin = user.exec && execPlugin(user.exec, cluster, ca);
+  const plugin = user.exec && createExecPlugin(user.exec, cluster, ca);
   return {
     token: token || undefined,
     tokenFile: tokenFile || undefined,
-    login,
+    basicAuth,
     cert,
     key,
     certificateFiles,
     // The exec plugin is used only if there are no other credentials.
-    plugin: token || login || cert ? undefined : plugin,
+    execPlugin: token || basicAuth || cert ? undefined : plugin,
   };
 }

@@ -5,7 +5,7 @@ import { KubeconfigError } from "./error.js";
 import { contextName, type UserCertificate, userFields } from "./render.js";
 
 /** Whether the kubeconfig has a current context. */
-export const hasCurrent = (text: string): boolean => Boolean(openKubeconfig(text).config().current);
+export const hasCurrentContext = (text: string): boolean => Boolean(openKubeconfig(text).config().current);
 
 /**
  * Adds a user, and a context that pairs the user with the current context's cluster. Does not switch to the new

@@ -23,7 +23,7 @@ import { createRequestSender, type RestClientOptions, realSleep, type SendReques
  */
 export interface ObjectCache {
   /** Returns the object, if an informer of its resource has it. */
-  cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
+  getCached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
   cacheWriteResult(ref: ResourceRef, object: ApiObject): void;
 }
 
@@ -45,7 +45,7 @@ export function createRemoteClient(
   const shared: RemoteClientState = {
     send: createRequestSender(server, options),
     informers,
-    pause: options.pause ?? realSleep,
+    pause: options.sleep ?? realSleep,
     locks: new Map(),
   };
   return clientAs(shared, fieldManager);
@@ -111,7 +111,7 @@ class RemoteResourceClient implements ResourceClient {
       method,
       path,
       body,
-      type,
+      contentType: type,
       ref,
       name,
       userAgent: manager,
@@ -173,7 +173,7 @@ class RemoteResourceClient implements ResourceClient {
     ...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>
   ): Promise<ApiObject> {
     const { subresource = "" } = options;
-    let current = this.shared.informers?.cached(this.ref, namespace, name) ?? (await this.get(namespace, name));
+    let current = this.shared.informers?.getCached(this.ref, namespace, name) ?? (await this.get(namespace, name));
     for (let tries = 1; ; tries++) {
       const next = change(current);
       if (!next || sameJson(next, current)) return current;

@@ -1,5 +1,5 @@
 /** A small JSON client for a running cluster, whose errors are worded for users. Commands and labs use it. */
-import { LinesError } from "../../api/kinds/text.js";
+import { MultilineError } from "../../api/kinds/text.js";
 import type { ServerAccess } from "../kubeconfig/server-access.js";
 import { prefixError, UserError } from "../user-error.js";
 import type { RestTransport } from "./transport.js";
@@ -18,9 +18,9 @@ export interface ClusterApi {
    * Sends a request, and returns the response whatever its status. Throws a UserError if the server is unreachable.
    * `type` and `accept` are the media types of the request and the response, JSON by default.
    */
-  ask(method: string, path: string, body?: unknown, type?: string, accept?: string): Promise<ApiResponse>;
+  request(method: string, path: string, body?: unknown, type?: string, accept?: string): Promise<ApiResponse>;
   /** Streams the lines of a response. Throws like `requireSuccess`. */
-  lines(path: string): AsyncIterable<string>;
+  streamLines(path: string): AsyncIterable<string>;
 }
 
 /** Connects using `context`, or the current context. `isInProcess` bypasses proxies for a cluster in this process. */
@@ -38,7 +38,7 @@ export async function connect(
   const transport = createTransport(isInProcess ? { ...access, proxy: false } : access);
   const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
     transport.request(...args).catch((error: NodeJS.ErrnoException) => {
-      if (error instanceof LinesError) throw new UserError(error.lines);
+      if (error instanceof MultilineError) throw new UserError(error.lines);
       throw new UserError(
         `cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${fileNames}`,
       );
@@ -46,9 +46,9 @@ export async function connect(
   return {
     namespace: access.namespace ?? "default",
     access,
-    ask: (method, route, body, type = "application/json", accept = "application/json") =>
+    request: (method, route, body, type = "application/json", accept = "application/json") =>
       requestJson(send, access, { method, route, body, type, accept }),
-    lines: (route) => streamLines(send, route),
+    streamLines: (route) => streamLines(send, route),
   };
 }
 

@@ -23,7 +23,7 @@ export interface ReceivedResponse {
   readonly type?: string;
   readonly text: string;
   /** The header Retry-After, in seconds. */
-  readonly retryAfter?: number;
+  readonly retryAfterSeconds?: number;
 }
 
 /**
@@ -49,7 +49,7 @@ export const hasServerStatus = (error: unknown): error is ApiError =>
  * message.
  */
 export function errorFromResponse(
-  { code, type, text, retryAfter }: ReceivedResponse,
+  { code, type, text, retryAfterSeconds: retryAfter }: ReceivedResponse,
   { method, ref, name = "" }: RequestSubject,
 ): ApiError {
   const status = parseStatus(text);

@@ -120,21 +120,21 @@ export class RemoteInformer extends IndexedInformer {
     this.handlers.clear();
   }
 
-  #store(object: ApiObject, before: ApiObject | undefined): void {
+  #store(object: ApiObject, oldObject: ApiObject | undefined): void {
     const { namespace = "", name = "" } = object.metadata;
     const byName = this.#objects.get(namespace) ?? new Map<string, ApiObject>();
     byName.set(name, object);
     this.#objects.set(namespace, byName);
-    this.#changed({ key: keyOf(object), before, object, isDeleted: false });
+    this.#changed({ key: keyOf(object), oldObject, object, isDeleted: false });
   }
 
   #drop(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const byName = this.#objects.get(namespace);
-    const before = byName?.get(name);
+    const oldObject = byName?.get(name);
     byName?.delete(name);
     if (byName?.size === 0) this.#objects.delete(namespace);
-    this.#changed({ key: keyOf(object), before, object, isDeleted: true });
+    this.#changed({ key: keyOf(object), oldObject, object, isDeleted: true });
   }
 
   #changed(change: InformerChange): void {

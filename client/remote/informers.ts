@@ -11,7 +11,7 @@ export interface RemoteInformersOptions extends RestClientOptions {
   /** The User-Agent header. Defaults to "mockube". */
   readonly userAgent?: string;
   /** Called when a list or watch fails, before it is retried. */
-  report?(error: Error, ref: ResourceRef): void;
+  onError?(error: Error, ref: ResourceRef): void;
   readonly random?: () => number;
 }
 
@@ -20,7 +20,7 @@ export interface RemoteInformers extends Informers, ObjectCache {
    * Resolves when these resources' informers have synced, waiting through any outage. A resource that is not served
    * syncs as empty. Rejects with an ApiError if the server rejects a list.
    */
-  ready(refs: readonly ResourceRef[]): Promise<void>;
+  waitForSync(refs: readonly ResourceRef[]): Promise<void>;
   /**
    * Immediately resumes all watches on new connections. This is useful after an outage, when a watch may be in a long
    * backoff or on a connection that has died silently.
@@ -34,17 +34,17 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
   const {
     selections = [],
     userAgent = "mockube",
-    report = () => {},
+    onError = () => {},
     random = Math.random,
-    pause = realSleep,
+    sleep = realSleep,
   } = options;
   const shared: InformerOptions = {
     server,
     send: createRequestSender(server, options),
     userAgent,
-    report,
+    onError,
     random,
-    pause,
+    sleep,
   };
 
   const informers = new Map<string, ReflectedInformer>();
@@ -55,7 +55,7 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     const informer = new ReflectedInformer(
       shared,
       selection,
-      selection.beside && getOrStartInformer(selection.beside.ref),
+      selection.inNamespacesOf && getOrStartInformer(selection.inNamespacesOf.ref),
     );
     informers.set(gvrKey(ref), informer);
     return informer;
@@ -63,10 +63,10 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
 
   return {
     informer: <T extends ApiObject>(ref: ResourceRef) => getOrStartInformer(ref).informer as unknown as Informer<T>,
-    async ready(refs) {
-      await Promise.all(refs.map(getOrStartInformer).map((informer) => informer.synced));
+    async waitForSync(refs) {
+      await Promise.all(refs.map(getOrStartInformer).map((informer) => informer.whenSynced));
     },
-    cached: (ref, namespace, name) => informers.get(gvrKey(ref))?.informer.get(namespace, name),
+    getCached: (ref, namespace, name) => informers.get(gvrKey(ref))?.informer.get(namespace, name),
     cacheWriteResult: (ref, object) => informers.get(gvrKey(ref))?.cacheWriteResult(object),
     reconnect() {
       for (const informer of informers.values()) informer.reconnect();

@@ -14,18 +14,18 @@ export interface InformerSelection extends ClientListOptions {
    * primary object is cached only after this informer has synced its namespace. Each namespace has its own watch and
    * connection.
    */
-  readonly beside?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
+  readonly inNamespacesOf?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
   /**
    * Drops `fieldsV1` from the managedFields of cached objects, where it can take half of the memory. Writing such an
    * object back does not change the server's managedFields.
    */
-  readonly isLean?: boolean;
+  readonly dropsFieldsV1?: boolean;
 }
 
-export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send" | "pause" | "random"> {
+export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send" | "sleep" | "random"> {
   readonly userAgent: string;
   /** Called when a list or watch fails, before it is retried. */
-  report(error: Error, ref: ResourceRef): void;
+  onError(error: Error, ref: ResourceRef): void;
 }
 
 /** How long a namespace stays watched after its last primary object is deleted, because a replacement often follows. */
@@ -58,7 +58,7 @@ export class ReflectedInformer {
     private readonly primary: ReflectedInformer | undefined,
   ) {
     this.informer = new RemoteInformer(selection.ref.resource);
-    this.#transform = selection.isLean ? stripManagedFieldSets : identity;
+    this.#transform = selection.dropsFieldsV1 ? stripManagedFieldSets : identity;
     if (!primary) {
       this.#startReflector(selection.namespace ?? "");
       return;
@@ -69,9 +69,9 @@ export class ReflectedInformer {
   }
 
   /** Resolves when the initial list has been cached. */
-  get synced(): Promise<unknown> {
-    const waitForReflectors = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
-    return this.primary ? this.primary.synced.then(waitForReflectors) : waitForReflectors();
+  get whenSynced(): Promise<unknown> {
+    const waitForReflectors = () => Promise.all([...this.#reflectors.values()].map(({ whenSynced }) => whenSynced));
+    return this.primary ? this.primary.whenSynced.then(waitForReflectors) : waitForReflectors();
   }
 
   /** Caches the result of a write, which often arrives before its watch event. */
@@ -101,14 +101,15 @@ export class ReflectedInformer {
   }
 
   #startReflector(namespace: string): Reflector {
-    const { userAgent, report, ...options } = this.options;
+    const { userAgent, onError, ...options } = this.options;
     const { ref, labelSelector, fieldSelector } = this.selection;
     const reflector = new Reflector({
       ...options,
       request: { ref, namespace, labelSelector, fieldSelector, userAgent, transform: this.#transform },
       informer: this.informer,
-      prepare: (objects) => Promise.all(this.#dependents.map((dependent) => dependent.#openNamespacesOf(objects))),
-      report: (error) => report(error, ref),
+      beforeCaching: (objects) =>
+        Promise.all(this.#dependents.map((dependent) => dependent.#openNamespacesOf(objects))),
+      onError: (error) => onError(error, ref),
     });
     this.#reflectors.set(namespace, reflector);
     return reflector;
@@ -119,23 +120,23 @@ export class ReflectedInformer {
    * server.
    */
   async #openNamespacesOf(objects: readonly ApiObject[]): Promise<void> {
-    const { counts = () => true } = this.selection.beside ?? {};
+    const { counts = () => true } = this.selection.inNamespacesOf ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
     const reflectors = [...namespaces].map(
       (namespace) => this.#reflectors.get(namespace) ?? this.#startReflector(namespace),
     );
-    await Promise.all(reflectors.map(({ synced }) => synced.catch(() => {})));
+    await Promise.all(reflectors.map(({ whenSynced }) => whenSynced.catch(() => {})));
   }
 
   /** Stops watching a namespace some time after its last primary object is deleted. */
   async #closeWhenUnused(namespace: string): Promise<void> {
-    const { counts = () => true } = this.selection.beside ?? {};
+    const { counts = () => true } = this.selection.inNamespacesOf ?? {};
     const isNeeded = (): boolean => this.primary?.informer.list(namespace).some(counts) === true;
     if (!this.#reflectors.has(namespace) || this.#closing.has(namespace) || isNeeded()) return;
 
     const closing = new AbortController();
     this.#closing.set(namespace, closing);
-    await this.options.pause(NAMESPACE_LINGER_MS, closing.signal);
+    await this.options.sleep(NAMESPACE_LINGER_MS, closing.signal);
     this.#closing.delete(namespace);
     if (closing.signal.aborted || isNeeded()) return;
 

@@ -16,10 +16,10 @@ export interface ReflectorOptions {
   readonly request: ListRequest & Required<Pick<ListRequest, "transform">>;
   readonly informer: RemoteInformer;
   /** Called with new and changed objects, which are added to the cache only after the promise resolves. */
-  prepare(objects: readonly ApiObject[]): Promise<unknown> | undefined;
+  beforeCaching(objects: readonly ApiObject[]): Promise<unknown> | undefined;
   /** Called when a list or watch fails, before it is retried. */
-  report(error: Error): void;
-  readonly pause: Sleep;
+  onError(error: Error): void;
+  readonly sleep: Sleep;
   readonly random: () => number;
 }
 
@@ -48,7 +48,7 @@ export class Reflector {
   /**
    * Resolves after the initial list. Rejects if the server rejects that list, although the reflector keeps retrying.
    */
-  readonly synced: Promise<void>;
+  readonly whenSynced: Promise<void>;
   /** Resolves or rejects `synced`. */
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The resourceVersion to watch from. Undefined if a list is needed. */
@@ -64,11 +64,11 @@ export class Reflector {
   #attemptAbort = new AbortController();
 
   constructor(private readonly options: ReflectorOptions) {
-    this.synced = new Promise((resolve, reject) => {
+    this.whenSynced = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
     // Avoid an unhandled rejection if no caller awaits `synced`.
-    this.synced.catch(() => {});
+    this.whenSynced.catch(() => {});
     void this.#run();
   }
 
@@ -111,7 +111,7 @@ export class Reflector {
 
   /** Handles a failed list or watch. The cache is kept, unless discovery confirms that the resource is not served. */
   async #handleFailure(error: Error): Promise<void> {
-    const { informer, request, report } = this.options;
+    const { informer, request, onError } = this.options;
     // An error without a status means that the connection broke.
     if (!hasServerStatus(error)) this.#mayHaveReset = true;
     else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#resumeVersion = undefined;
@@ -122,7 +122,7 @@ export class Reflector {
       informer.clear(request.namespace);
       this.#settle.resolve();
     } else if (!isExpired(error) && !this.#attemptAbort.signal.aborted) {
-      report(error);
+      onError(error);
       if (hasServerStatus(error) && error.code !== 404) this.#settle.reject(error);
     }
     await this.#backOff();
@@ -146,7 +146,7 @@ export class Reflector {
     this.#failedAt = now;
     const delay = this.#delay * (1 + this.options.random());
     this.#delay = Math.min(this.#delay * 2, BACKOFF_MAX_MS);
-    await this.options.pause(delay, this.#attemptAbort.signal);
+    await this.options.sleep(delay, this.#attemptAbort.signal);
   }
 
   /** Whether the server's resourceVersion is older than the last one seen. A resumed watch would then get no events. */
@@ -168,7 +168,7 @@ export class Reflector {
   async #list(): Promise<string> {
     const { send, request, informer } = this.options;
     const { items, resourceVersion } = await listAll(send, request);
-    await this.options.prepare(items);
+    await this.options.beforeCaching(items);
     if (this.#isStopped) return resourceVersion;
     const hasServerReset = isNewerResourceVersion(this.#lastVersion, resourceVersion);
     runHandlers(() => informer.replace(request.namespace, items, resourceVersion, hasServerReset));
@@ -208,13 +208,13 @@ export class Reflector {
   }
 
   async #handleEvents(receivedEvents: readonly ReceivedEvent[]): Promise<void> {
-    const { informer, prepare, request } = this.options;
+    const { informer, beforeCaching, request } = this.options;
     const events = receivedEvents.map(({ type, object }) => ({
       type,
       object: type === "ERROR" || type === "BOOKMARK" ? object : request.transform(object),
     }));
     const addedOrModified = events.filter(({ type }) => type === "ADDED" || type === "MODIFIED");
-    await prepare(addedOrModified.map(({ object }) => object));
+    await beforeCaching(addedOrModified.map(({ object }) => object));
 
     for (const { type, object } of events) {
       if (this.#isStopped) return;

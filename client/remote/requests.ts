@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { jsonText } from "../../api/machinery/exact.js";
+import { serializeJson } from "../../api/machinery/exact.js";
 import { parseJson } from "../../server/codec/json.js";
 import { createLimiter } from "../limiter.js";
 import type { ApiConnection, Sleep } from "./connection.js";
@@ -13,7 +13,7 @@ export interface RestRequest extends RequestSubject {
   readonly path: string;
   readonly body?: unknown;
   /** The media type of the body. */
-  readonly type?: string;
+  readonly contentType?: string;
   readonly userAgent?: string;
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -28,7 +28,7 @@ export interface RestClientOptions {
   /** Called when a request has ended: with its error, or with undefined after a success. */
   onResult?(error: Error | undefined): void;
   /** Replaces the retry delay in tests. */
-  readonly pause?: Sleep;
+  readonly sleep?: Sleep;
 }
 
 const DEFAULT_CONCURRENCY = 50;
@@ -45,13 +45,13 @@ export const realSleep: Sleep = async (ms, signal) => {
 export type SendRequest = <T>(request: RestRequest) => Promise<T>;
 
 async function sendOnce(server: ApiConnection, request: RestRequest): Promise<ReceivedResponse> {
-  const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
+  const { method, path, body, contentType = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
   const headers = {
     accept: "application/json",
     ...(userAgent && { "user-agent": userAgent }),
-    ...(body !== undefined && { "content-type": type }),
+    ...(body !== undefined && { "content-type": contentType }),
   };
-  const text = body === undefined ? undefined : jsonText(body).text;
+  const text = body === undefined ? undefined : serializeJson(body).text;
   return readResponse(await server.request(method, path, { headers, body: text, timeoutMs, signal }));
 }
 
@@ -72,7 +72,7 @@ function retryDelayOrThrow(response: ReceivedResponse, request: RestRequest, isL
 /** Returns a function that sends a request and decodes the response. It rejects with an ApiError or a network error. */
 export function createRequestSender(
   server: ApiConnection,
-  { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {},
+  { atOnce = DEFAULT_CONCURRENCY, sleep = realSleep, onResult }: RestClientOptions = {},
 ): SendRequest {
   const limiter = createLimiter(atOnce);
   // Events get a separate limit, so that the Events of thousands of starting pods do not delay Lease renewals.
@@ -89,7 +89,7 @@ export function createRequestSender(
       if (response && response.code < 300) return decodeResponse(response, request);
 
       const delayMs = response ? retryDelayOrThrow(response, request, isLastAttempt) : CONNECTION_RESET_DELAY_MS;
-      await pause(delayMs, request.signal);
+      await sleep(delayMs, request.signal);
     }
   };
 
@@ -101,8 +101,8 @@ export function createRequestSender(
 }
 
 /** Returns the Retry-After delay in seconds, if the response is retryable. Source: with_retry.go checkWait. */
-const retryAfterSeconds = ({ code, retryAfter }: ReceivedResponse): number | undefined =>
-  code === 429 || code >= 500 ? retryAfter : undefined;
+const retryAfterSeconds = ({ code, retryAfterSeconds }: ReceivedResponse): number | undefined =>
+  code === 429 || code >= 500 ? retryAfterSeconds : undefined;
 
 export async function readResponse(response: IncomingMessage): Promise<ReceivedResponse> {
   let text = "";
@@ -113,7 +113,7 @@ export async function readResponse(response: IncomingMessage): Promise<ReceivedR
     code,
     type: headers["content-type"],
     text,
-    retryAfter: after && /^\d+$/.test(after) ? Number(after) : undefined,
+    retryAfterSeconds: after && /^\d+$/.test(after) ? Number(after) : undefined,
   };
 }
 

@@ -18,7 +18,7 @@ import {
   proxyHeaders,
   type Target,
 } from "../../server/egress/proxy.js";
-import { escapedKey } from "../../server/proxy/headers.js";
+import { escapeExtraKey } from "../../server/proxy/headers.js";
 import type { ExecCredential } from "../kubeconfig/exec-credential.js";
 import type { ImpersonationConfig, ServerAccess } from "../kubeconfig/server-access.js";
 
@@ -125,11 +125,11 @@ class ApiServerDialer {
 }
 
 function authenticationHeaders(access: ServerAccess, token: string | undefined): RemoteHeaders {
-  const { username, password } = access.login ?? {};
+  const { username, password } = access.basicAuth ?? {};
   return {
     ...(token && { authorization: `Bearer ${token}` }),
-    ...(access.login && { authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` }),
-    ...(access.as && impersonationHeaders(access.as)),
+    ...(access.basicAuth && { authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` }),
+    ...(access.impersonate && impersonationHeaders(access.impersonate)),
   };
 }
 
@@ -183,7 +183,8 @@ export function createTransport(
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
   // Returns the current credential from the exec plugin or the certificate files.
-  const getCredential = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
+  const getCredential = (): Promise<ExecCredential | undefined> =>
+    access.execPlugin?.getCredential() ?? getCertificate();
   const headersFor = async (credential: ExecCredential | undefined): Promise<RemoteHeaders> => {
     const token = (await getToken()) ?? credential?.token;
     return authenticationHeaders(access, token);
@@ -217,11 +218,12 @@ export function createTransport(
       };
       const response = await sendRequest(agent, access.url, options, { body, signal });
       // Renew the credentials for the next request. If renewal fails, that request reports the error.
-      if (response.statusCode === 401 && credential) await access.plugin?.reportRejected(credential).catch(() => {});
+      if (response.statusCode === 401 && credential)
+        await access.execPlugin?.reportRejected(credential).catch(() => {});
       return response;
     },
     connect: async () => dialer.connect(await getCredential(), { forcesTunnel: true }),
-    headers: async () => headersFor(await access.plugin?.getCredential()),
+    headers: async () => headersFor(await access.execPlugin?.getCredential()),
     close: () => agent.destroy(),
   };
 }
@@ -317,5 +319,7 @@ const impersonationHeaders = ({ user, uid, groups, extra }: ImpersonationConfig)
   "impersonate-user": user,
   ...(uid && { "impersonate-uid": uid }),
   ...(groups.length > 0 && { "impersonate-group": groups }),
-  ...Object.fromEntries(Object.entries(extra).map(([key, values]) => [`impersonate-extra-${escapedKey(key)}`, values])),
+  ...Object.fromEntries(
+    Object.entries(extra).map(([key, values]) => [`impersonate-extra-${escapeExtraKey(key)}`, values]),
+  ),
 });

@@ -1,7 +1,7 @@
 /** Computes retry delays from each key's consecutive failures. */
 interface Backoff {
   /** Counts a failure of `key`, and returns the milliseconds to wait. */
-  next(key: string): number;
+  nextDelayMs(key: string): number;
   forget(key: string): void;
   failures(key: string): number;
 }
@@ -13,7 +13,7 @@ interface Backoff {
 export function exponentialBackoff(base = 5, max = 1_000_000): Backoff {
   const counts = new Map<string, number>();
   return {
-    next(key) {
+    nextDelayMs(key) {
       const count = counts.get(key) ?? 0;
       counts.set(key, count + 1);
       return Math.min(base * 2 ** count, max);

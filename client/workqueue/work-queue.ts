@@ -27,7 +27,7 @@ export const canStartWork = (ctx: Pick<ControllerContext, "hasWriteBacklog">, st
   startedCount < 2 || !ctx.hasWriteBacklog?.();
 
 /** Creates a `QueueOptions.sizeOf` callback, which looks up the key's object and passes it to `size`. */
-export const sizeBy =
+export const podCountBy =
   <T extends ApiObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
   (key: string): number => {
     const { namespace, name } = splitKey(key);
@@ -75,14 +75,14 @@ class RequeueTimers {
  */
 export function createWorkQueue(
   ctx: Pick<ControllerContext, "clock" | "log" | "activity"> &
-    Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "hasWriteBacklog" | "isInitialSync">>,
+    Partial<Pick<ControllerContext, "queueMetrics" | "maxRetryDelayMs" | "hasWriteBacklog" | "isInitialSync">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
-  const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
+  const backoff = exponentialBackoff(undefined, ctx.maxRetryDelayMs);
   const { batchDelayMs } = options;
   const isBatched = batchDelayMs !== undefined;
-  const metrics = (ctx.queues ?? new WorkQueueMetrics()).forQueue(options.name);
+  const metrics = (ctx.queueMetrics ?? new WorkQueueMetrics()).forQueue(options.name);
 
   /**
    * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
@@ -127,7 +127,7 @@ export function createWorkQueue(
 
   /** Queues a key. The key of a large workload is delayed first, so that one reconcile covers many changes. */
   const enqueue = (key: string): void => {
-    const size = options.sizeOf?.(key) ?? 0;
+    const size = options.podCountOf?.(key) ?? 0;
     if (size < LARGE_WORKLOAD_PODS) {
       markWaiting(key);
       return;
@@ -142,7 +142,7 @@ export function createWorkQueue(
   };
 
   const retryWithBackoff = (key: string, error: unknown): void => {
-    const delay = backoff.next(key);
+    const delay = backoff.nextDelayMs(key);
     ctx.log.debug(
       { queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) },
       "reconcile failed, will retry",
@@ -223,7 +223,7 @@ export function createWorkQueue(
 }
 
 /** Combines stop functions, which run in order, into a running controller. */
-export const stoppable = (...cleanups: readonly (() => void)[]): RunningController => ({
+export const toRunningController = (...cleanups: readonly (() => void)[]): RunningController => ({
   stop() {
     for (const stop of cleanups) stop();
   },

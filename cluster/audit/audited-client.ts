@@ -18,8 +18,12 @@ type Annotate = NonNullable<WriteOptions["annotate"]>;
  * Creates an in-process client whose requests appear in the audit log, so that changes by controllers can be traced
  * too. Watches are not logged, because in-process informers send no requests. The events have no sourceIPs.
  */
-export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user: string, agent: string): Client =>
-  interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
+export const createAuditedClient = (
+  inner: Client,
+  broadcaster: AuditBroadcaster,
+  user: string,
+  agent: string,
+): Client => interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
 
 /** Builds the path that the call would have as an HTTP request. */
 function requestPath({ ref }: ClientScope, { verb, namespace, name = "", subresource = "" }: ClientCall): string {
@@ -49,25 +53,25 @@ async function runAudited<R>(
     auditID: randomUUID(),
     requestURI: requestPath(scope, call),
     sourceIPs: [],
-    userAgent: scope.agent,
+    userAgent: scope.userAgent,
     getAttributes: () => ({
       attributes: { user: identity, verb, group, resource, subresource, namespace, name },
       version,
     }),
   });
-  recording.authenticated(identity);
+  recording.logUser(identity);
   if (body !== undefined) recording.logRequestObject((body as Partial<ApiObject>).metadata, () => goJson(body));
 
   try {
     const result = await run({ annotate: (...annotation) => recording.annotate(...annotation) });
     if (result !== undefined) recording.logResponseObject(undefined, () => goJson(result));
-    recording.started(verb === "create" ? 201 : 200);
+    recording.onResponseStarted(verb === "create" ? 201 : 200);
     return result;
   } catch (error) {
     // The cluster has stopped, so record no response.
     if (error instanceof StorageError && error.code === "closed") throw error;
     if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
-    recording.started(error instanceof ApiError ? error.code : 500);
+    recording.onResponseStarted(error instanceof ApiError ? error.code : 500);
     throw error;
   }
 }
@@ -78,14 +82,14 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       return broadcaster.isEmpty;
     },
     async intercept(scope, call, run) {
-      if (!call.written) return runAudited(broadcaster, scope, call, run);
+      if (!call.writtenObject) return runAudited(broadcaster, scope, call, run);
 
       // The body of a `modify` call is known only after it has run. So run the call first and buffer its annotations.
       // If it wrote anything, replay its result through the audit log.
       const annotations: Parameters<Annotate>[] = [];
       const result = run({ annotate: (...annotation) => annotations.push(annotation) });
       await result.catch(() => {});
-      const body = call.written();
+      const body = call.writtenObject();
       if (body === undefined) return result;
       return runAudited(broadcaster, scope, { ...call, body }, ({ annotate } = {}) => {
         for (const annotation of annotations) annotate?.(...annotation);

@@ -1,5 +1,5 @@
 import type { Logger } from "../../client/component/types.js";
-import { type AuditRecord, sorted } from "../../server/audit/event.js";
+import { type AuditRecord, sortMapKeys } from "../../server/audit/event.js";
 import {
   type AuditEvent,
   type AuditPolicy,
@@ -63,7 +63,7 @@ export const createForkAuditLog = (
   now,
   emit({ tail, ...event }) {
     // An event from a fork of this fork already has the annotation, and keeps it.
-    const annotations = sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations });
+    const annotations = sortMapKeys({ [FORK_ANNOTATION]: url(), ...tail.annotations });
     emit({ ...event, tail: { ...tail, annotations } });
   },
 });

@@ -17,7 +17,7 @@ export class RecentRequests {
    */
   private readonly unfinishedSizes = new Map<AuditRecord, number>();
   /** The number of events that were dropped to stay within the limits. */
-  dropped = 0;
+  droppedCount = 0;
 
   constructor(private readonly maxEvents: number) {}
 
@@ -44,7 +44,7 @@ export class RecentRequests {
     this.events = [];
     this.oldestIndex = 0;
     this.bytes = 0;
-    this.dropped = 0;
+    this.droppedCount = 0;
     this.unfinishedSizes.clear();
   }
 
@@ -54,7 +54,7 @@ export class RecentRequests {
     this.oldestIndex++;
     this.bytes -= this.unfinishedSizes.get(oldest) ?? bodySize(oldest);
     this.unfinishedSizes.delete(oldest);
-    this.dropped++;
+    this.droppedCount++;
 
     // Compact the array only when more than half of it is unused, so that dropping an event takes amortized constant
     // time.

@@ -14,7 +14,7 @@ import {
   checkSelection,
   compileRequestSelection,
   type RequestSelection,
-  SELECTION,
+  SELECTION_OPTIONS,
 } from "../../server/faults/selection.js";
 import { RecentRequests } from "./recent-requests.js";
 
@@ -55,7 +55,7 @@ const DEFAULT_KEEP = 10_000;
 
 interface AuditSources {
   /** Receives all requests, including those of built-in controllers. */
-  readonly all: AuditBroadcaster;
+  readonly fullAudit: AuditBroadcaster;
   /** Receives only the requests of clients. */
   readonly externalAudit: AuditBroadcaster;
 }
@@ -64,7 +64,7 @@ interface AuditSources {
 export function recordRequests(
   settings: RequestRecordingOptions | false,
   kinds: KindCatalogue,
-  { all, externalAudit }: AuditSources,
+  { fullAudit, externalAudit }: AuditSources,
   now: () => number,
 ): RequestRecorder {
   const { keep = DEFAULT_KEEP, objects = false, controllers = false } = settings || {};
@@ -77,7 +77,7 @@ export function recordRequests(
   let isRecording = false;
   const startRecording = (): void => {
     if (isRecording) return;
-    const source = controllers ? all : externalAudit;
+    const source = controllers ? fullAudit : externalAudit;
     source.subscribe({
       ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
       readsLazily: true,
@@ -92,7 +92,7 @@ export function recordRequests(
       throw badRequest(
         "this cluster is not recording requests: to start, call clear() or POST /mockube/requests/recorded",
       );
-    checkOptionNames(selection, SELECTION);
+    checkOptionNames(selection, SELECTION_OPTIONS);
     return recentRequests.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);
   };
   return Object.defineProperties(queryRequests as RequestRecorder, {
@@ -102,7 +102,7 @@ export function recordRequests(
         startRecording();
       },
     },
-    dropped: { get: () => recentRequests.dropped },
+    dropped: { get: () => recentRequests.droppedCount },
     isRecording: { get: () => isRecording },
   });
 }

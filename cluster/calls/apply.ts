@@ -125,7 +125,7 @@ export function createApplyCall(context: CallContext): Apply {
       }
       if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
       // Wait for a controller to create the namespace's default service account, which its pods need.
-      if (object.kind === "Namespace") await context.idle();
+      if (object.kind === "Namespace") await context.whenIdle();
     }
     return manifests.map((item) => applied.get(item) as T);
   };

@@ -22,7 +22,7 @@ import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import { badRequest } from "../../server/errors.js";
 
 /** True if the object is in the desired state. Otherwise the reason, with `never` set if the state is unreachable. */
-export type WaitVerdict = true | { readonly because: string; readonly never?: true };
+export type WaitVerdict = true | { readonly because: string; readonly isUnreachable?: true };
 type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T], WaitVerdict>;
 
 /**
@@ -88,7 +88,7 @@ const firstFailure = (...verdicts: readonly WaitVerdict[]): WaitVerdict =>
 const checkDeployment = requireCurrentGeneration<Deployment>((object) => {
   const { spec, status = {} } = object;
   if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded")
-    return { because: "it exceeded its progress deadline", never: true };
+    return { because: "it exceeded its progress deadline", isUnreachable: true };
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
   return firstFailure(
     checkPodCount(updatedReplicas, spec.replicas ?? 1, "updated"),
@@ -123,7 +123,8 @@ const replicaCountCheck = (field: "readyReplicas" | "availableReplicas", state: 
 
 const checkJobComplete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
-  if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
+  if (failed?.status === "True")
+    return { because: `it failed (${failed.reason}): ${failed.message}`, isUnreachable: true };
   if (conditionCheck("Complete")(job) === true) return true;
   return notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`);
 };

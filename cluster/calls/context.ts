@@ -15,17 +15,17 @@ export interface CallContext extends Stoppable {
   readonly informers: Informers;
   readonly clock: Clock;
   /** Undefined unless the cluster's clock is advanced manually. */
-  readonly time: ManualTime | undefined;
+  readonly manualTime: ManualTime | undefined;
   /** Explains what an object is waiting for, like `mockube why`. */
   readonly why: Why;
   /** What the rules of `mockube check` need to inspect objects. */
   readonly checkContext: CheckContext;
   /** Provides the logs, exec and port forwarding of pods. Undefined if no kubelet runs. */
-  readonly pods: StreamingRuntime | undefined;
+  readonly streamingRuntime: StreamingRuntime | undefined;
   /** Functions that describe the waits in progress. */
   readonly pendingWaits: Set<() => string>;
   /** Returns the recorded requests, or none if recording is off. */
   recordedRequests(): readonly AuditEvent[];
   /** Resolves when no controller has work to do. */
-  idle(): Promise<void>;
+  whenIdle(): Promise<void>;
 }

@@ -45,7 +45,7 @@ export const createExecCall = (context: CallContext): Exec =>
     validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN_RULE });
     if (!Array.isArray(command) || command.length === 0)
       throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
-    if (!context.pods) throw badRequest("exec: no kubelet runs in this cluster");
+    if (!context.streamingRuntime) throw badRequest("exec: no kubelet runs in this cluster");
 
     const { pod, target } = await findContainer(context, reference, options.namespace, options.container);
     if (!isRunning(pod, target.container))
@@ -57,12 +57,12 @@ export const createExecCall = (context: CallContext): Exec =>
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
-    const session = await context.pods.exec(target, command, streams, terminalSize);
+    const session = await context.streamingRuntime.exec(target, command, streams, terminalSize);
 
     // If the output overflows before the command exits, there is no exit code.
     const code = await Promise.race([overflow.promise, session.exited]);
     if (typeof code !== "number") {
-      session.end();
+      session.disconnect();
       throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT_BYTES / 1024 / 1024} MiB of output`);
     }
     return {

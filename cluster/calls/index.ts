@@ -14,7 +14,7 @@ import { createLogsCall, type LogsCall } from "./logs.js";
 import { createPatchCall, createScaleCall, type PatchCall, type ScaleCall } from "./patch.js";
 import { createPortForwardCall, type PortForwardCall } from "./port-forward.js";
 import { createGetCall, createListCall, type Get, type ListCall } from "./read.js";
-import { abortedByStop, whileRunning } from "./stopped.js";
+import { abortedByStop, guardMethods } from "./stopped.js";
 import { createWaitCall, type Wait } from "./wait.js";
 
 /**
@@ -153,25 +153,25 @@ export interface ClusterMethods {
 }
 
 export function createClusterMethods(plane: ControlPlane, hostAccess = createHostAccess(plane)): ClusterMethods {
-  const { libraryClient, informers, clock, time, why, pods, server, context } = plane;
+  const { libraryClient, informers, clock, manualTime, why, pods, server, controllerContext } = plane;
   const callContext: CallContext = {
     kinds: server.services.kinds,
     client: libraryClient,
     informers,
     clock,
     // A skipping clock advances by itself, so calls such as `wait` do not need to advance it.
-    time: isSkipping(clock) ? undefined : time,
+    manualTime: isSkipping(clock) ? undefined : manualTime,
     why,
     checkContext: plane.checkContext,
-    pods: pods?.serving,
+    streamingRuntime: pods?.streamingRuntime,
     pendingWaits: plane.pendingWaits,
-    recordedRequests: () => (plane.requests.isRecording ? plane.requests() : []),
+    recordedRequests: () => (plane.requestRecorder.isRecording ? plane.requestRecorder() : []),
     childForks: plane.childForks,
-    idle: () => context.activity.idle(),
+    whenIdle: () => controllerContext.activity.whenIdle(),
   };
   return {
     // Both wrappers fail calls to a stopped cluster. `abortedByStop` also rejects as soon as shutdown begins.
-    ...whileRunning(plane, {
+    ...guardMethods(plane, {
       apply: createApplyCall(callContext),
       wait: createWaitCall(callContext),
       get: createGetCall(callContext),

@@ -1,5 +1,5 @@
 import type { ApiObject } from "../../api/kinds/object.js";
-import { oneLine } from "../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
 
 const MAX_FIELD_LENGTH = 2000;
@@ -9,7 +9,7 @@ const MAX_SPEC_LENGTH = 300;
 const hideValues = (data: object): object => Object.fromEntries(Object.keys(data).map((key) => [key, "(hidden)"]));
 
 function formatField(name: string, value: unknown): string {
-  const text = oneLine(`${name}: ${stringifyLossless(value)}`);
+  const text = escapeControlCharacters(`${name}: ${stringifyLossless(value)}`);
   const max = name === "spec" ? MAX_SPEC_LENGTH : MAX_FIELD_LENGTH;
   return `  ${text.length > max ? `${text.slice(0, max)} …` : text}`;
 }

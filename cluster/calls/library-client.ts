@@ -2,7 +2,7 @@ import type { Client } from "../../client/index.js";
 import type { AuditBroadcaster } from "../../server/audit/index.js";
 import { ADMIN } from "../../server/auth/tokens.js";
 import type { RequestFaults } from "../../server/faults/requests.js";
-import { auditedClient } from "../audit/audited-client.js";
+import { createAuditedClient } from "../audit/audited-client.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import { faultInjectingClient } from "../faults/fault-injecting-client.js";
 
@@ -29,5 +29,5 @@ export function createLibraryClient(
   // With the `calls` option, the library's calls are recorded like those of external clients.
   const isBuiltIn = false;
   const withFaults = faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, isBuiltIn);
-  return auditedClient(withFaults, externalAudit, name, AGENT);
+  return createAuditedClient(withFaults, externalAudit, name, AGENT);
 }

@@ -42,11 +42,17 @@ async function openLog(
   reference: string | ObjectLike,
   { namespace, container, tail, previous = false, timestamps, follow }: LogOptions,
 ): Promise<LogStream> {
-  if (!context.pods) throw badRequest("logs: no kubelet runs in this cluster");
+  if (!context.streamingRuntime) throw badRequest("logs: no kubelet runs in this cluster");
   const { pod, target } = await findContainer(context, reference, namespace, container);
   const errorMessage = validateContainerLogStatus(pod, target.container, previous);
   if (errorMessage) throw badRequest(errorMessage);
-  return context.pods.logs(target, { container: target.container, tailLines: tail, previous, timestamps, follow });
+  return context.streamingRuntime.logs(target, {
+    container: target.container,
+    tailLines: tail,
+    previous,
+    timestamps,
+    follow,
+  });
 }
 
 async function readLogText(log: LogStream): Promise<string> {

@@ -1,9 +1,9 @@
 /** Loads the input of `apply`: text, files, folders or objects. */
 import { fileURLToPath } from "node:url";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { jsonText } from "../../api/machinery/exact.js";
+import { serializeJson } from "../../api/machinery/exact.js";
 import { badRequest } from "../../server/errors.js";
-import { type ManifestObject, readObjects, readPath } from "../copies/import-export/read.js";
+import { type ManifestObject, parseManifests, readManifestsAtPath } from "../copies/import-export/read.js";
 import { toPlainJson } from "./plain-json.js";
 
 /**
@@ -15,7 +15,7 @@ export const isManifestText = (input: string): boolean => /[\r\n]/.test(input) |
 async function fromPath(filePath: string): Promise<ManifestObject[]> {
   if (/^https?:/.test(filePath)) throw badRequest(`apply: ${filePath} is not a local path. Save it to a file first`);
   try {
-    return await readPath(filePath);
+    return await readManifestsAtPath(filePath);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     throw badRequest(`apply: there is no file or folder ${JSON.stringify(filePath)} in ${process.cwd()}`);
@@ -31,7 +31,7 @@ function fromObject(input: unknown): Promise<ManifestObject[]> {
     throw badRequest(`apply takes text, files, folders and objects, not ${input === null ? "null" : typeof input}`);
   const { kind, metadata } = input as Partial<ApiObject>;
   const sourceName = kind && metadata?.name ? `${kind} ${metadata.name}` : "the object";
-  return readObjects(jsonText(toPlainJson(input)).text, sourceName);
+  return parseManifests(serializeJson(toPlainJson(input)).text, sourceName);
 }
 
 /** Loads the objects in these manifests, preserving their order. Errors include the source location. */
@@ -41,8 +41,8 @@ export async function loadManifests(input: unknown): Promise<ManifestObject[]> {
     for (const item of input) objects.push(...(await loadManifests(item)));
     return objects;
   }
-  if (typeof input === "string") return isManifestText(input) ? readObjects(input, "the text") : fromPath(input);
-  if (ArrayBuffer.isView(input)) return readObjects(input as Uint8Array, "the text");
+  if (typeof input === "string") return isManifestText(input) ? parseManifests(input, "the text") : fromPath(input);
+  if (ArrayBuffer.isView(input)) return parseManifests(input as Uint8Array, "the text");
   if (isUrl(input)) return fromPath(input.protocol === "file:" ? fileURLToPath(input) : input.href);
   return fromObject(input);
 }

@@ -1,4 +1,4 @@
-import { NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.js";
+import { NumberText, RawJson, setOwnProperty } from "../../api/machinery/exact.js";
 
 /**
  * Copies a value like a JSON round trip, but keeps bigints. This normalizes the objects of @kubernetes/client-node,
@@ -7,7 +7,7 @@ import { NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.j
 export function toPlainJson(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   // These wrappers hold exact JSON text, which must be preserved.
-  if (value instanceof RawText || value instanceof NumberText) return value;
+  if (value instanceof RawJson || value instanceof NumberText) return value;
   if (Array.isArray(value)) return value.map(toPlainJson);
   if ("toJSON" in value && typeof value.toJSON === "function") return toPlainJson(value.toJSON());
 

@@ -46,8 +46,8 @@ export const createPortForwardCall =
   (context: CallContext, { listen }: HostAccess): PortForwardCall =>
   async (reference, givenPort, options = {}) => {
     validateCallOptions("portForward", options, NAMESPACE_RULES);
-    const { pods, kinds } = context;
-    if (!pods) throw badRequest("portForward: no kubelet runs in this cluster");
+    const { streamingRuntime, kinds } = context;
+    if (!streamingRuntime) throw badRequest("portForward: no kubelet runs in this cluster");
     const port = parsePort(givenPort);
     const target = resolveTarget(kinds, reference, options.namespace);
 
@@ -70,6 +70,6 @@ export const createPortForwardCall =
     return listen(listenerKey, async () => {
       // Each connection looks the pod up again, so that a client can reconnect after the pod was replaced.
       const { podRef, portNumber } = await resolvePodAndPort();
-      return pods.forward(podRef, portNumber);
+      return streamingRuntime.portForward(podRef, portNumber);
     });
   };

@@ -1,7 +1,7 @@
 /** Explains why an object is not in the state that a test waits for. */
 
 import { PODS } from "../../api/kinds/resources.js";
-import { oneLine } from "../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { ApiError, isNotFound } from "../../client/index.js";
 import type { CallContext } from "./context.js";
 import { createLogsCall } from "./logs.js";
@@ -61,7 +61,7 @@ async function crashLogTail(context: CallContext, { reasons }: Explanation): Pro
       const log = await readLog(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(() => "");
       if (!log) continue;
       const lines = log.trimEnd().split("\n");
-      const indentedLog = lines.map((line) => `\n  ${oneLine(line)}`).join("");
+      const indentedLog = lines.map((line) => `\n  ${escapeControlCharacters(line)}`).join("");
       return `\nThe log of ${name} (${container}) ends with:${indentedLog}`;
     }
   }

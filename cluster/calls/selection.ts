@@ -55,7 +55,7 @@ export function resolveSelection(
   const kind = resolveKind(kinds, input);
   const namespace = kind.namespaced ? validateNamespaceSegment(options.namespace || "default") : "";
   const selector = parseLabels(text);
-  const labelsSuffix = selector.empty ? "" : ` with labels ${selector}`;
+  const labelsSuffix = selector.isEmpty ? "" : ` with labels ${selector}`;
   const namespaceSuffix = namespace ? ` in namespace ${namespace}` : "";
   return {
     kind,

@@ -48,7 +48,7 @@ export async function guardCall<T>(cluster: Stoppable, call: () => Promise<T>, g
 type AsyncMethod = (...args: never[]) => Promise<unknown>;
 
 /** Wraps each method in `guardCall`. */
-export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
+export const guardMethods = <T extends Record<keyof T, AsyncMethod>>(
   cluster: Stoppable,
   methods: T,
   graceMs?: number,
@@ -65,4 +65,4 @@ export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
  * command's exit code, would look like a normal result.
  */
 export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(cluster: Stoppable, methods: T): T =>
-  whileRunning(cluster, methods, 0);
+  guardMethods(cluster, methods, 0);

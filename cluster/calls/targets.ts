@@ -1,7 +1,7 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import { kindNamed } from "../../api/kinds/resource-name.js";
+import { findKindByResourceName } from "../../api/kinds/resource-name.js";
 import { validateNamespaceSegment, validateResourceName } from "../../client/paths.js";
 import { badRequest } from "../../server/errors.js";
 import type { ObjectLike } from "./types.js";
@@ -14,7 +14,7 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
  * unknown name, throws kubectl's error and suggests the most similar name.
  */
 export function resolveKind(kinds: KindCatalogue, name: string): Kind {
-  const kind = kindNamed(kinds.all, name);
+  const kind = findKindByResourceName(kinds.all, name);
   if (kind) return kind;
   // The suggestion is empty or starts with a space. Put a full stop before it.
   const suggestion = didYouMean(name, resourceNames(kinds.all)).replace(/^ /, ". ");

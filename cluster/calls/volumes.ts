@@ -3,7 +3,7 @@
  * because an EKS cluster has no default StorageClass.
  */
 
-import { CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
+import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { CallContext } from "./context.js";
 import { explainObject } from "./reasons.js";
@@ -24,7 +24,7 @@ export async function explainMissingClass(context: CallContext, target: ObjectTa
   const classes = informers.informer(STORAGE_CLASSES).list();
   if (classes.some(isDefaultClass)) return undefined;
   const { reasons } = await explainObject(context, target).catch(() => ({ reasons: [] }));
-  const claims = informers.informer(CLAIMS);
+  const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
   for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;

@@ -28,7 +28,7 @@ const MAX_NAMES = 5;
 /** Picks the object to report. An object that can never reach the goal takes priority over a pending object. */
 function findUnsatisfiedObject({ selection, progress }: WaitGoal): UnsatisfiedObject | undefined {
   const unsatisfied = progress.objects.filter(({ verdict }) => verdict !== true);
-  const blocker = unsatisfied.find(({ verdict }) => verdict !== true && verdict.never) ?? unsatisfied.at(0);
+  const blocker = unsatisfied.find(({ verdict }) => verdict !== true && verdict.isUnreachable) ?? unsatisfied.at(0);
   return blocker && { ...blocker, target: { ...selection, name: blocker.object.metadata.name ?? "" } };
 }
 

@@ -50,7 +50,7 @@ export function trackState(
     }
     unsatisfied.add(name);
     // `never` means that the object can no longer reach the goal.
-    if (verdict.never === true) hasFailed = true;
+    if (verdict.isUnreachable === true) hasFailed = true;
   };
   const forget = ({ metadata: { name = "" } }: ApiObject): void => {
     checked.delete(name);

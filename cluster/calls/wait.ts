@@ -226,15 +226,18 @@ function watchUntil(
 }
 
 /** Advances a manual clock from timer to timer. It yields between steps, so that the test's own operator can act. */
-async function advanceManualClock({ clock, time }: CallContext, isFinished: () => Promise<boolean>): Promise<void> {
-  if (!time) return;
+async function advanceManualClock(
+  { clock, manualTime }: CallContext,
+  isFinished: () => Promise<boolean>,
+): Promise<void> {
+  if (!manualTime) return;
   const manual = clock as ManualClock;
   const until = manual.now() + MAX_ADVANCE_MS;
-  await time.advance(0);
+  await manualTime.advance(0);
   for (;;) {
     const nextTimerAt = manual.wanted();
     if (await isFinished()) return;
     if (nextTimerAt === undefined || nextTimerAt > until) return;
-    await time.advance(Math.max(0, nextTimerAt - manual.now()));
+    await manualTime.advance(Math.max(0, nextTimerAt - manual.now()));
   }
 }

@@ -5,25 +5,25 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { isKind } from "../../api/kinds/conventions.js";
 import { apiVersionOf } from "../../api/kinds/kind.js";
-import { oneLine } from "../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
 import { formatPhraseValue, inEnglish, type Phrase, say } from "../../client/component/phrase.js";
 import type { Client } from "../../client/index.js";
-import { explain } from "../../controllers/why/explain.js";
+import { buildDecisionChains } from "../../controllers/why/explain.js";
 import {
   type DecisionChain,
   explainStoppedClock,
+  formatParagraph,
+  formatSentence,
+  objectPhrase,
   type PhraseTranslator,
-  paragraph,
-  sentence,
-  subject,
 } from "../../controllers/why/sentence.js";
 import { isNotFound } from "../../server/errors.js";
 import type { CheckContext } from "../check/context.js";
 import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "../check/finding.js";
-import { hasRules, inspect } from "../check/inspect.js";
+import { hasRules, runCheckRules } from "../check/inspect.js";
 import { findFailingLivenessProbes } from "../check/liveness.js";
-import type { Subject } from "../check/workloads.js";
+import type { CheckSubject } from "../check/workloads.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
@@ -109,7 +109,7 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
     ...(unblocks === undefined ? {} : { unblocks: translate(unblocks) }),
     ...(since === undefined ? {} : { since: formatTime(since) }),
     ...(next ? { next: { what: translate(next.what), at: formatTime(next.at) } } : {}),
-    sentence: oneLine(sentence(chain, now, translate)),
+    sentence: escapeControlCharacters(formatSentence(chain, now, translate)),
     below: chain.below.map((child) => toReason(child, now, translate)),
   };
 }
@@ -142,12 +142,12 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
  * Describes an object that is not waiting for anything. The sentence includes its phase or its number of ready pods.
  */
 function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
-  if (!EXPLAINED_KINDS.has(about.kind)) return say`${subject(about)} waits for nothing that is known here`;
+  if (!EXPLAINED_KINDS.has(about.kind)) return say`${objectPhrase(about)} waits for nothing that is known here`;
 
   const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
   const ready = (conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
-  const name = subject(about);
+  const name = objectPhrase(about);
   if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
   const describeReadyPods = (count: number, desired: number): Phrase =>
     say`${name} waits for nothing (${count} of ${desired} pods ready)`;
@@ -166,12 +166,12 @@ interface WhyDeps {
   readonly context: CheckContext;
   readonly client: Client;
   /** True if the cluster has a manual clock. */
-  readonly still?: boolean;
+  readonly hasManualClock?: boolean;
   /**
    * Connects to a Service's endpoints, and reports those that refuse the connection. There is no other way to tell
    * whether their ports are open.
    */
-  refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
+  probeEndpoints?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
 /** Everything that was found out about an object. */
@@ -191,7 +191,7 @@ interface WhyEvidence {
 function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): string[] {
   const { object, storedObject, reasonChains, problems, currentTime, hasManualClock } = evidence;
   if (reasonChains.length > 0) {
-    const lines = reasonChains.flatMap((chain) => paragraph(chain, currentTime, translate));
+    const lines = reasonChains.flatMap((chain) => formatParagraph(chain, currentTime, translate));
     if (hasManualClock) lines.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
     return lines;
   }
@@ -201,7 +201,7 @@ function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): st
 
 function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string {
   // Messages and names are untrusted input, and may contain line breaks.
-  const waitingLines = describeWaiting(evidence, translate).map(oneLine);
+  const waitingLines = describeWaiting(evidence, translate).map(escapeControlCharacters);
   // Indent the findings if they follow a reason or the "waits for nothing" sentence.
   const indent = waitingLines.length > 0 ? "  " : "";
   const problemLines = evidence.problems
@@ -210,15 +210,15 @@ function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string 
   return [...waitingLines, ...problemLines, ...evidence.skippedNotes].join("\n");
 }
 
-export function createWhy({ context, client, still: hasManualClock = false, refused: probeEndpoints }: WhyDeps): Why {
+export function createWhy({ context, client, hasManualClock = false, probeEndpoints }: WhyDeps): Why {
   const { kinds, journal, now } = context;
 
   const runChecks = async (
-    checkSubject: Subject,
+    checkSubject: CheckSubject,
     targetNamespace: string,
     translate: PhraseTranslator,
   ): Promise<RawFinding[]> => [
-    ...inspect(context, checkSubject, translate),
+    ...runCheckRules(context, checkSubject, translate),
     ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)),
   ];
 
@@ -229,7 +229,7 @@ export function createWhy({ context, client, still: hasManualClock = false, refu
     const { kind, name, namespace: targetNamespace } = resolveTarget(kinds, reference, namespace);
     const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
 
-    const recordedReasons = explain(object, (child) => journal.about(child));
+    const recordedReasons = buildDecisionChains(object, (child) => journal.decisionsAbout(child));
     const shouldProbePorts =
       probeEndpoints && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
     const reasonChains = shouldProbePorts

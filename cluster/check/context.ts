@@ -4,10 +4,10 @@ import type { KindHook } from "../../api/kinds/kind.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { Informers } from "../../client/index.js";
 import type { PhraseTranslator } from "../../controllers/why/sentence.js";
-import type { Skip } from "../../kubelet/logs/skipped.js";
+import type { SkippedCommand } from "../../kubelet/logs/skipped.js";
 import type { RawFinding } from "./finding.js";
 import type { SkipHistory } from "./skip-history.js";
-import type { Subject } from "./workloads.js";
+import type { CheckSubject } from "./workloads.js";
 
 /** The cluster state that the rules of `mockube check` read. */
 export interface CheckContext {
@@ -18,11 +18,11 @@ export interface CheckContext {
   readonly skipHistory: SkipHistory;
   now(): number;
   /** Lists the commands of a container that mockube skipped instead of running. */
-  skipped(podUid: string, container: string): readonly Skip[];
+  skippedCommands(podUid: string, container: string): readonly SkippedCommand[];
 }
 
 /** Inspects one object and returns its findings, without side effects. */
-export type Rule<T = ConventionalObject> = KindHook<
-  [context: CheckContext, subject: Subject<T>, translate: PhraseTranslator],
+export type CheckRule<T = ConventionalObject> = KindHook<
+  [context: CheckContext, subject: CheckSubject<T>, translate: PhraseTranslator],
   RawFinding[]
 >;

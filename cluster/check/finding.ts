@@ -1,4 +1,4 @@
-import { oneLine } from "../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { PhraseTranslator } from "../../controllers/why/sentence.js";
@@ -42,8 +42,8 @@ export const translateFinding = (
   code,
   object,
   field,
-  message: oneLine(translate(message)),
-  fix: oneLine(translate(fix)),
+  message: escapeControlCharacters(translate(message)),
+  fix: escapeControlCharacters(translate(fix)),
 });
 
 export const formatObject = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()}/${name}`;
@@ -64,7 +64,7 @@ export function formatFinding(
     `  ${translate(say`field: ${field}`)}`,
     `  ${translate(say`fix: ${fix}`)}`,
     ...log.map((line) => `  | ${line}`),
-  ].map(oneLine);
+  ].map(escapeControlCharacters);
 }
 
 const MAX_LISTED = 8;

@@ -8,7 +8,7 @@ import { inEnglish } from "../../client/component/phrase.js";
 import type { LogsCall } from "../calls/logs.js";
 import type { ControlPlane } from "../types.js";
 import { type Finding, type RawFinding, translateFinding } from "./finding.js";
-import { inspect, listSubjects } from "./inspect.js";
+import { listSubjects, runCheckRules } from "./inspect.js";
 import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { type CheckOptions, settle } from "./settle.js";
@@ -66,7 +66,7 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   const subjects = listSubjects(informers, namespace);
   const rawFindings = await findFailingLivenessProbes(checkContext, client, namespace);
   for (const [i, subject] of subjects.entries()) {
-    rawFindings.push(...inspect(checkContext, subject, inEnglish));
+    rawFindings.push(...runCheckRules(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
   }
   for (const { metadata } of informers.informer(NAMESPACES).list()) {

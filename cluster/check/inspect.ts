@@ -1,7 +1,7 @@
 /** The rules for each kind. `why` applies them to one object, and `check` to all. */
-import { CLAIMS, POD_DISRUPTION_BUDGETS, SECRETS, SERVICES } from "../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, POD_DISRUPTION_BUDGETS, SECRETS, SERVICES } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
-import type { Rule } from "./context.js";
+import type { CheckRule } from "./context.js";
 import { checkDataDirectories } from "./rules/data-directories.js";
 import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
 import { checkPlaceholder, checkUsedPlaceholders } from "./rules/placeholders.js";
@@ -11,9 +11,9 @@ import { checkRestarts } from "./rules/restarts.js";
 import { checkRoleBinding } from "./rules/role-bindings.js";
 import { checkGoverningService, checkServiceSelector } from "./rules/services.js";
 import { checkSkipped } from "./rules/skipped.js";
-import { ownerOf, type Subject, subjectOf, WORKLOADS } from "./workloads.js";
+import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
 
-const WORKLOAD_RULES: readonly Rule[] = [
+const WORKLOAD_RULES: readonly CheckRule[] = [
   checkReadiness,
   checkRestarts,
   checkProbePorts,
@@ -25,9 +25,9 @@ const WORKLOAD_RULES: readonly Rule[] = [
 
 const rbac = (resource: string): ResourceRef => ({ group: "rbac.authorization.k8s.io", version: "v1", resource });
 
-const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: readonly Rule[] }>([
+const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: readonly CheckRule[] }>([
   ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
-  ["PersistentVolumeClaim", { resource: CLAIMS, rules: [checkClaim] }],
+  ["PersistentVolumeClaim", { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim] }],
   ["Service", { resource: SERVICES, rules: [checkTargetPorts, checkServiceSelector] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
   ["Secret", { resource: SECRETS, rules: [checkPlaceholder] }],
@@ -43,7 +43,7 @@ export const hasRules = ({ group, kind }: { readonly group: string; readonly kin
   KINDS.get(kind)?.resource.group === group;
 
 /** Runs the rules for the object's kind. An object that is being deleted is only checked for skipped commands. */
-export const inspect: Rule = (context, subject, translate) => {
+export const runCheckRules: CheckRule = (context, subject, translate) => {
   const kindRules = KINDS.get(subject.ref.kind)?.rules ?? [];
   const rules = subject.object.metadata.deletionTimestamp ? [checkSkipped] : kindRules;
   return rules.flatMap((rule) => rule(context, subject, translate));
@@ -53,7 +53,7 @@ export const inspect: Rule = (context, subject, translate) => {
  * Lists the objects to check in one namespace, or in all. Objects managed by a workload are checked through that
  * workload.
  */
-export const listSubjects = (informers: Informers, namespace?: string): Subject[] =>
+export const listSubjects = (informers: Informers, namespace?: string): CheckSubject[] =>
   [...KINDS]
     .flatMap(([kind, { resource }]) =>
       informers

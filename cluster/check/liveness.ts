@@ -9,7 +9,7 @@ import { parseTime } from "../../client/helpers/time.js";
 import type { Client } from "../../client/index.js";
 import type { CheckContext } from "./context.js";
 import type { RawFinding } from "./finding.js";
-import { podSpecField, podsOf, type Subject, topWorkloadOf } from "./workloads.js";
+import { type CheckSubject, podSpecField, podsOf, topWorkloadOf } from "./workloads.js";
 
 const hasLivenessProbe = ({ spec }: Pod): boolean => spec.containers.some(({ livenessProbe }) => livenessProbe);
 
@@ -40,7 +40,7 @@ function recentLivenessFailure({ informers, now }: CheckContext, event: Event): 
 
 const trimTrailingColon = (message: string): string => message.replace(/[:\s]{1,8}$/, "");
 
-const toFinding = ({ ref }: Subject, { containerName, message, isKilled }: LivenessFailure): RawFinding => ({
+const toFinding = ({ ref }: CheckSubject, { containerName, message, isKilled }: LivenessFailure): RawFinding => ({
   severity: isKilled ? "error" : "warning",
   code: "LivenessProbeFails",
   object: ref,
@@ -57,7 +57,7 @@ export async function findFailingLivenessProbes(
   context: CheckContext,
   client: Client,
   namespace = "",
-  subject?: Subject,
+  subject?: CheckSubject,
 ): Promise<RawFinding[]> {
   const { informers } = context;
   const probedPods = subject && podsOf(informers, subject).filter(hasLivenessProbe);

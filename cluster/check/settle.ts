@@ -32,7 +32,7 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
   const subjects = listSubjects(informers, namespace);
   for (const subject of subjects) {
     const verdict = readinessOf(checkContext, subject);
-    const mayStillBecomeReady = verdict !== true && !verdict.never;
+    const mayStillBecomeReady = verdict !== true && !verdict.isUnreachable;
     if (mayStillBecomeReady) return false;
   }
 
@@ -51,13 +51,13 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
  * the timeout on that clock.
  */
 export async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
-  const { clock, context } = plane;
-  const manualTime = isSkipping(clock) ? undefined : plane.time;
+  const { clock, controllerContext } = plane;
+  const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
   const deadline = now() + options.timeoutMs;
   await plane.ensureStarted?.();
   for (;;) {
-    await Promise.race([context.activity.idle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
+    await Promise.race([controllerContext.activity.whenIdle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
     assertRunning(plane);
     const started = performance.now();
     if (now() >= deadline || (await isSettled(plane, options))) return;

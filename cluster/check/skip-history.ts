@@ -10,14 +10,14 @@ import { type ApiObject, NAMESPACES, PODS, type Pod, SECRETS } from "../../clien
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import type { Controller, Logger } from "../../client/component/types.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
-import { stoppable } from "../../client/workqueue/work-queue.js";
+import { toRunningController } from "../../client/workqueue/work-queue.js";
 import type { SecretCreators } from "../../controllers/placeholder-secrets/index.js";
 import { lacksRealData } from "../../controllers/placeholder-secrets/plan.js";
-import type { Skip } from "../../kubelet/logs/skipped.js";
+import type { SkippedCommand } from "../../kubelet/logs/skipped.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Authorizer } from "../../server/auth/authorizer.js";
 import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
-import { containerField, helmHooksOf, isHelmTest, type Subject, topWorkloadOf } from "./workloads.js";
+import { type CheckSubject, containerFieldPath, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
 
 export interface SkippedContainer {
   /** The pod's workload, or the pod itself if it has none. */
@@ -26,7 +26,7 @@ export interface SkippedContainer {
   readonly container: string;
   /** The container's path within the pod spec. */
   readonly field: string;
-  readonly skip: Skip;
+  readonly skip: SkippedCommand;
 }
 
 interface NamespaceHistory {
@@ -62,7 +62,7 @@ export class SkipHistory implements SecretCreators, Controller {
     const { informers } = this.deps;
     // Restoring a snapshot may have replaced the files.
     this.cache.clear();
-    return stoppable(
+    return toRunningController(
       informers.informer(NAMESPACES).handle({ delete: (namespace) => this.remove(namespace) }, CHANGES_ONLY),
       informers.informer<Pod>(PODS).handle(
         {
@@ -105,18 +105,18 @@ export class SkipHistory implements SecretCreators, Controller {
    * Records a skipped command. Call it as soon as the command is skipped, because it checks the pod's permissions, and
    * Helm deletes a hook's Role together with its Job.
    */
-  record(pod: Pod, container: string, skip: Skip): void {
+  record(pod: Pod, container: string, skip: SkippedCommand): void {
     if (!isMainProcess(skip)) return;
     const topWorkload = topWorkloadOf(this.deps.informers, pod);
     if (helmHooksOf(topWorkload.object).length > 0) this.recordHook(pod, container, skip, topWorkload);
     this.recordIfSecretCreator(pod, topWorkload.ref);
   }
 
-  private recordHook(pod: Pod, container: string, skip: Skip, { ref: workload, object }: Subject): void {
+  private recordHook(pod: Pod, container: string, skip: SkippedCommand, { ref: workload, object }: CheckSubject): void {
     const { namespace = "", name = "" } = pod.metadata;
     const { hooks } = this.forNamespace(namespace);
     if (hooks.some((hook) => hook.pod === name && hook.container === container)) return;
-    const field = containerField(pod.spec, container);
+    const field = containerFieldPath(pod.spec, container);
     const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
     this.save(namespace, { hooks: [...hooks, hook].slice(-MAX_HOOK_CONTAINERS) });
   }
@@ -195,5 +195,5 @@ export class SkipHistory implements SecretCreators, Controller {
 }
 
 /** Whether the skipped command is the container's main process, rather than a probe or lifecycle hook. */
-export const isMainProcess = ({ source }: Skip): boolean =>
+export const isMainProcess = ({ source }: SkippedCommand): boolean =>
   source === "image" || source === "opaque" || source === "command";

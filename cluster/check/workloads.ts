@@ -19,10 +19,10 @@ import {
 import type { NamedObject } from "../../client/component/journal.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
-import { addControllerIndex, ownedBy } from "../../controllers/runtime/adoption.js";
+import { addControllerIndex, listControlledBy } from "../../controllers/runtime/adoption.js";
 
 /** An object to check. `ref` holds its kind, because objects from informers may have no `kind` field. */
-export interface Subject<T = ConventionalObject> {
+export interface CheckSubject<T = ConventionalObject> {
   readonly ref: NamedObject;
   readonly object: T;
 }
@@ -43,13 +43,13 @@ const INTERMEDIATE_KINDS: Readonly<Partial<Record<string, string>>> = { CronJob:
 const childKindOf = (kind: string): string | undefined =>
   kind === "Pod" ? undefined : (INTERMEDIATE_KINDS[kind] ?? "Pod");
 
-export function subjectOf(kind: string, object: ApiObject): Subject {
+export function subjectOf(kind: string, object: ApiObject): CheckSubject {
   const { namespace, name = "" } = object.metadata;
   return { ref: { kind, ...(namespace ? { namespace } : {}), name }, object };
 }
 
 /** Returns the built-in workload that manages the object. */
-export function ownerOf(informers: Informers, { ref, object }: Subject): Subject | undefined {
+export function ownerOf(informers: Informers, { ref, object }: CheckSubject): CheckSubject | undefined {
   const reference = controllerOf(object);
   const resource = reference && WORKLOADS.get(reference.kind);
   if (!resource || childKindOf(reference.kind) !== ref.kind) return undefined;
@@ -58,29 +58,29 @@ export function ownerOf(informers: Informers, { ref, object }: Subject): Subject
 }
 
 /** Returns the workload that a user would edit to change the pod, or the pod itself. */
-export function topWorkloadOf(informers: Informers, pod: Pod): Subject {
+export function topWorkloadOf(informers: Informers, pod: Pod): CheckSubject {
   const subject = subjectOf("Pod", pod);
   const owner = ownerOf(informers, subject);
   return owner ? (ownerOf(informers, owner) ?? owner) : subject;
 }
 
-export function childrenOf(informers: Informers, { ref, object }: Subject): Subject[] {
+export function childrenOf(informers: Informers, { ref, object }: CheckSubject): CheckSubject[] {
   const kind = childKindOf(ref.kind) ?? "";
   const resource = WORKLOADS.get(kind);
   if (!resource || !WORKLOADS.has(ref.kind)) return [];
   const informer = informers.informer(resource);
   addControllerIndex(informer);
-  return ownedBy(informer, object.metadata.uid ?? "")
+  return listControlledBy(informer, object.metadata.uid ?? "")
     .map((child) => subjectOf(kind, child))
     .sort((a, b) => (a.ref.name < b.ref.name ? -1 : 1));
 }
 
-export const podsOf = (informers: Informers, subject: Subject): Pod[] =>
+export const podsOf = (informers: Informers, subject: CheckSubject): Pod[] =>
   subject.ref.kind === "Pod"
     ? [subject.object as Pod]
     : childrenOf(informers, subject).flatMap((child) => podsOf(informers, child));
 
-export function templateOf({ ref, object }: Subject): PodTemplateSpec | undefined {
+export function templateOf({ ref, object }: CheckSubject): PodTemplateSpec | undefined {
   if (isKind(object, "Pod", ref.kind)) return object;
   if (isKind(object, "CronJob", ref.kind)) return object.spec.jobTemplate.spec?.template;
   return WORKLOADS.has(ref.kind) ? object.spec?.template : undefined;
@@ -98,7 +98,7 @@ export function podSpecField({ kind }: NamedObject, field?: string): string {
 }
 
 /** Returns the path of a container within a pod spec, such as `initContainers[setup]`. */
-export function containerField(spec: PodSpec, container: string): string {
+export function containerFieldPath(spec: PodSpec, container: string): string {
   const lists = ["initContainers", "ephemeralContainers"] as const;
   const containingList = lists.find((list) => spec[list]?.some(({ name }) => name === container)) ?? "containers";
   return `${containingList}[${container}]`;

@@ -13,7 +13,7 @@ import {
   storageClassesFor,
 } from "../../controllers/volume/index.js";
 import { defaultNodes, type NodePool, poolNodes } from "../../kubelet/index.js";
-import { serviceAddress } from "../../server/pipeline/resources/service-ips.js";
+import { nthAddressOf } from "../../server/pipeline/resources/service-ips.js";
 import { publishClientCas } from "../identity/client-ca.js";
 import { ADMIN_BINDING, addonObjects } from "./addons.js";
 import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
@@ -29,15 +29,15 @@ interface BootstrapOptions {
   /** The number of identical nodes, or the node pools. */
   readonly nodes: number | readonly NodePool[];
   /** Whether to register the resource metrics API. */
-  readonly metrics: boolean;
+  readonly hasMetricsApi: boolean;
   /** If set, the cluster gets kubeadm's add-ons for this release, and the binding for its administrator. */
-  readonly kubeadm?: Release;
+  readonly kubeadmRelease?: Release;
   /** Whether imported files replace this node, class or driver. */
   readonly isOverridden?: (kind: string, name: string) => boolean;
   /** The port of the API server, for the endpoints of default/kubernetes. */
   readonly apiPort: number;
   /** The Service CIDR. The Service default/kubernetes gets its first address. */
-  readonly clusterIPs: string;
+  readonly serviceCidr: string;
   /** Certificate authorities for client certificates, in PEM. */
   readonly clientCa: string;
   /** The cluster's own certificate authority; "" if it has none. */
@@ -98,10 +98,10 @@ function createStorageAndNodes(client: Client, options: BootstrapOptions): Promi
 /** Creates the DNS objects, and those of kubeadm's add-ons and the metrics API if they are enabled. */
 async function createDnsAndAddons(client: Client, options: BootstrapOptions): Promise<void> {
   await ensureNamespace(client, "kube-system");
-  const addons = options.kubeadm ? addonObjects(options.kubeadm) : [];
-  const metricsObjects = options.metrics ? METRICS_SERVER_OBJECTS : [];
+  const addons = options.kubeadmRelease ? addonObjects(options.kubeadmRelease) : [];
+  const metricsObjects = options.hasMetricsApi ? METRICS_SERVER_OBJECTS : [];
   await Promise.all([
-    createIfMissing(client, "", "services", "kube-system", dnsService(options.clusterIPs)),
+    createIfMissing(client, "", "services", "kube-system", dnsService(options.serviceCidr)),
     createIfMissing(client, "", "configmaps", "kube-system", dnsConfig(options.corefile)),
     ...addons.map(({ group, resource, object }) => createIfMissing(client, group, resource, "kube-system", object)),
     ...metricsObjects.map(({ group, resource, object }) =>
@@ -119,14 +119,14 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   // so that they are not left missing if the start is interrupted.
   const firstStartWrites = options.isFirstStart ? createStorageAndNodes(client, options) : [];
   // The ServiceCIDR must exist before the first Service can get a cluster IP.
-  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...firstStartWrites]);
+  await Promise.all([ensureDefaultServiceCIDR(client, [options.serviceCidr], options.now), ...firstStartWrites]);
   if (options.isFirstStart && options.environment !== "none") await createDnsAndAddons(client, options);
 
   await Promise.all(SYSTEM_NAMESPACES.map((name) => ensureNamespace(client, name)));
   await Promise.all([
     createIfMissing(client, "", "services", "default", kubernetesService(options)),
     // This binding is recreated at every start if it is missing, because the administrator's permissions depend on it.
-    options.kubeadm &&
+    options.kubeadmRelease &&
       createIfMissing(client, "rbac.authorization.k8s.io", "clusterrolebindings", CLUSTER_SCOPED, ADMIN_BINDING),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
@@ -139,8 +139,8 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   ]);
 }
 
-const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) =>
-  typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs);
+const initialNodes = ({ nodes, serviceCidr }: BootstrapOptions) =>
+  typeof nodes === "object" ? poolNodes(nodes, serviceCidr) : defaultNodes(nodes, serviceCidr);
 
 /**
  * The API server's IP address as the simulated nodes see it. It cannot be 127.0.0.1, because Endpoints reject loopback
@@ -150,12 +150,12 @@ export const API_ADDRESS = "172.18.0.1";
 const LABELS = { component: "apiserver", provider: "kubernetes" };
 
 /** Source: pkg/controlplane/controller/kubernetesservice. */
-const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): Service => ({
+const kubernetesService = ({ apiPort, serviceCidr }: BootstrapOptions): Service => ({
   metadata: { name: "kubernetes", namespace: "default", labels: LABELS },
   spec: {
     type: "ClusterIP",
-    clusterIP: serviceAddress(clusterIPs, 1),
-    clusterIPs: [serviceAddress(clusterIPs, 1)],
+    clusterIP: nthAddressOf(serviceCidr, 1),
+    clusterIPs: [nthAddressOf(serviceCidr, 1)],
     ipFamilies: ["IPv4"],
     ipFamilyPolicy: "SingleStack",
     sessionAffinity: "None",
@@ -164,7 +164,7 @@ const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): Service =
 });
 
 /** Returns the cluster DNS address: the tenth address of the Service CIDR, as in kubeadm. */
-export const dnsAddress = (clusterIPs: string): string => serviceAddress(clusterIPs, 10);
+export const dnsAddress = (clusterIPs: string): string => nthAddressOf(clusterIPs, 10);
 
 /**
  * Builds the kube-dns Service. It needs no pods, because mockube's built-in DNS server handles its queries. Source:

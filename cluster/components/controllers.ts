@@ -1,9 +1,9 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { ALL_VERBS, groupOf, type Kind } from "../../api/kinds/kind.js";
 import type { Controller } from "../../client/component/types.js";
-import { stoppable } from "../../client/workqueue/work-queue.js";
+import { toRunningController } from "../../client/workqueue/work-queue.js";
 import { type AggregatedServers, createAvailabilityController } from "../../controllers/apiservice/index.js";
-import { createCertificatesController, type Sign } from "../../controllers/certificates/index.js";
+import { type CertificateSigner, createCertificatesController } from "../../controllers/certificates/index.js";
 import { podCertificateRequestCleaner } from "../../controllers/certificates/pod-request-cleaner.js";
 import { createTrustBundlePublisher } from "../../controllers/certificates/trust-bundle-publisher.js";
 import { clusterRoleAggregationController } from "../../controllers/clusterroleaggregation/index.js";
@@ -41,7 +41,7 @@ import { createTtlAfterFinishedController } from "../../controllers/ttlafterfini
 import { createPolicyStatusController } from "../../controllers/validatingadmissionpolicystatus/index.js";
 import { createAttachDetachController } from "../../controllers/volume/attachdetach/index.js";
 import { attributesClassProtectionController } from "../../controllers/volume/attributes-class/index.js";
-import type { Drivers } from "../../controllers/volume/driver/driver.js";
+import type { VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { createVolumeController, driversOf, type Environment } from "../../controllers/volume/index.js";
 import type { ServiceRanges } from "../../server/pipeline/resources/services.js";
 
@@ -50,20 +50,20 @@ export interface ControllerDeps {
   readonly kinds: KindCatalogue;
   readonly caCert: string;
   /** Signs certificates with the key of `caCert`. */
-  readonly sign: Sign;
-  readonly token: TokenControllerOptions["token"];
+  readonly sign: CertificateSigner;
+  readonly issueToken: TokenControllerOptions["issueToken"];
   readonly volumesDir: string;
   readonly environment: Environment;
   /** Absent if nodes are not simulated. */
   readonly kubelet?: Controller;
   /** Deletes a namespace's objects on aggregated API servers. */
-  readonly others?: NamespaceOptions["others"];
+  readonly deleteAggregatedObjects?: NamespaceOptions["deleteAggregatedObjects"];
   /** Sends a request to an aggregated API server. Autoscalers use it to query metrics adapters. */
-  readonly askServer: AggregatedApiFetcher;
+  readonly fetchAggregatedApi: AggregatedApiFetcher;
   /** The minimum time that a finished Job with a TTL is kept. */
-  readonly shortestStayMs?: number;
+  readonly minJobRetentionMs?: number;
   /** Adds injected faults to volume drivers. */
-  injectFaults?(drivers: Drivers): Drivers;
+  injectFaults?(drivers: VolumeDriverLookup): VolumeDriverLookup;
 }
 
 /** Controllers that are part of kube-apiserver itself, and run even if all others are off. */
@@ -125,7 +125,7 @@ const withCsiNodes = (kubelet: Controller, environment: Environment): Controller
   name: kubelet.name,
   start(ctx) {
     const running = [kubelet.start(ctx), startCSINodes(ctx, environment)];
-    return stoppable(...running.map((controller) => () => controller.stop()));
+    return toRunningController(...running.map((controller) => () => controller.stop()));
   },
 });
 
@@ -134,13 +134,13 @@ export function createControllers({
   kinds,
   caCert,
   sign,
-  token,
+  issueToken,
   volumesDir,
   environment,
   kubelet,
-  others,
-  askServer,
-  shortestStayMs,
+  deleteAggregatedObjects,
+  fetchAggregatedApi,
+  minJobRetentionMs,
   injectFaults = (drivers) => drivers,
 }: ControllerDeps): Controller[] {
   const { features } = kinds.release;
@@ -150,7 +150,7 @@ export function createControllers({
     serviceAccountController,
     clusterRoleAggregationController,
     createRootCAPublisher({ caCert }),
-    createTokenController({ caCert, token }),
+    createTokenController({ caCert, issueToken }),
     ...(kubelet ? [withCsiNodes(kubelet, environment)] : []),
     nodeLifecycleController,
     ttlController,
@@ -172,11 +172,11 @@ export function createControllers({
     replicaSetController,
     replicationControllerController,
     deploymentController,
-    horizontalPodAutoscalerController(served, askServer),
+    horizontalPodAutoscalerController(served, fetchAggregatedApi),
     disruptionController(served),
     jobController,
     cronJobController,
-    createTtlAfterFinishedController(shortestStayMs),
+    createTtlAfterFinishedController(minJobRetentionMs),
     tokenCleanerController,
     resourceClaimController,
     createPolicyStatusController(kinds),
@@ -185,7 +185,7 @@ export function createControllers({
     ...(features.PodCertificateRequest ? [podCertificateRequestCleaner] : []),
     ...(features.StorageVersionMigrator ? [createStorageVersionMigrator(kinds)] : []),
     createResourceQuotaController(served),
-    createNamespaceController(served, { others }),
+    createNamespaceController(served, { deleteAggregatedObjects }),
     createGarbageCollector(served),
   ];
 }

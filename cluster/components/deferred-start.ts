@@ -47,7 +47,7 @@ export function idleOrBusy(store: Store, revision: number, idle: Promise<void>):
   const check = (): void => {
     if (store.revision - revision > BUSY_WRITES) busy.fulfill();
   };
-  const watcher = store.watch({ prefix: "", after: store.revision, onEvents: check });
+  const watcher = store.watch({ prefix: "", afterRevision: store.revision, onEvents: check });
   check();
   return Promise.race([idle, busy.promise]).finally(() => watcher.stop());
 }
@@ -97,34 +97,34 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     if (isStopped) return;
 
     const components = [...componentStartSteps(plane)];
-    // Controllers that read every kind (`readsAll`) start last, after the others have handled new work.
-    await startEach(components.filter(({ readsAll }) => !readsAll));
+    // Controllers that read every kind (`readsAllKinds`) start last, after the others have handled new work.
+    await startEach(components.filter(({ readsAllKinds }) => !readsAllKinds));
     acceptingWork.fulfill();
     if (isStopped) return;
 
-    await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
+    await new Promise<void>((resolve) => plane.controllerContext.activity.defer(resolve, MAX_DEFER_MS));
     await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
-    await startEach(components.filter(({ readsAll }) => readsAll));
+    await startEach(components.filter(({ readsAllKinds }) => readsAllKinds));
     await runInTimeSlices(initialSync.replayDeferred());
   }
 
   return {
     initialSync,
-    acceptingWork: () => acceptingWork.promise,
-    started: () => finished.promise,
+    whenAcceptingWork: () => acceptingWork.promise,
+    whenStarted: () => finished.promise,
     start(plane) {
       initialSync.markRevision();
       shutdown.add(() => {
         isStopped = true;
         finish();
       });
-      const { activity } = plane.context;
+      const { activity } = plane.controllerContext;
       // Count the deferred start as activity, so that callers who wait for an idle cluster also wait for it.
       activity.begin();
       void ready
         .then(() => run(plane))
         .catch((error: Error) => {
-          plane.halted = error;
+          plane.haltError = error;
           plane.config.log.error({ error: String(error) }, "not all controllers have started");
         })
         .finally(() => {

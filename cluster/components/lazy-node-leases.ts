@@ -8,6 +8,7 @@ const isNodeLeaseRequest = ({ group, resource }: Kind, namespace: string): boole
   resource === "leases" && group === "coordination.k8s.io" && (namespace === "" || namespace === "kube-node-lease");
 
 export const lazyNodeLeases = (heartbeats: Heartbeats): LazyObjects => ({
-  read: (kind, namespace) => (isNodeLeaseRequest(kind, namespace) ? heartbeats.renew() : undefined),
-  watch: (kind, namespace) => (isNodeLeaseRequest(kind, namespace) ? heartbeats.watch() : undefined),
+  refreshForRead: (kind, namespace) => (isNodeLeaseRequest(kind, namespace) ? heartbeats.renewLeases() : undefined),
+  keepFreshForWatch: (kind, namespace) =>
+    isNodeLeaseRequest(kind, namespace) ? heartbeats.registerWatch() : undefined,
 });

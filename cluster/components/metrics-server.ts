@@ -1,4 +1,4 @@
-import { METRICS_API, METRICS_READER } from "../../api/kinds/metrics/index.js";
+import { METRICS_API_SERVICE_NAME, METRICS_READER_ROLE } from "../../api/kinds/metrics/index.js";
 import type { APIService } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
 
@@ -10,14 +10,14 @@ const HELM_RELEASE_METADATA = {
 
 /** The APIService for metrics. It needs no backing Service, because the API server serves metrics itself. */
 const metricsApiService: APIService = {
-  metadata: { name: METRICS_API, ...HELM_RELEASE_METADATA },
+  metadata: { name: METRICS_API_SERVICE_NAME, ...HELM_RELEASE_METADATA },
   spec: { group: "metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100 },
 };
 
 /** The role that may read metrics, which is aggregated into view, edit and admin. */
 export const metricsReaderRole: ClusterRole = {
   metadata: {
-    name: METRICS_READER,
+    name: METRICS_READER_ROLE,
     labels: Object.fromEntries(
       ["view", "edit", "admin"].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"]),
     ),

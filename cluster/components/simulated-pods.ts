@@ -17,9 +17,9 @@ import { type ContainerLogs, createLogs } from "../../kubelet/logs/index.js";
 import { createFolders, type Folders } from "../../kubelet/programs/folders.js";
 import { emptyDirFolder } from "../../kubelet/programs/launch-config/folders.js";
 import type { KubeletEnvironment, ProgramOptions } from "../../kubelet/programs/types.js";
-import { createServing } from "../../kubelet/serving.js";
+import { createStreamingRuntime } from "../../kubelet/serving.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
-import type { Usages } from "../../kubelet/usage.js";
+import type { UsageProvider } from "../../kubelet/usage.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
 import { createNodeServers } from "../network/node-servers.js";
@@ -28,7 +28,7 @@ import { createNetwork, type InProcessListener } from "../network/pod-network.js
 import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
 import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
 
-interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
+interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly clock: Clock;
   readonly activity: ActivityTracker;
   readonly journal: DecisionJournal;
@@ -37,7 +37,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** True once the folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
   /** The Service CIDR. */
-  readonly clusterIPs: string;
+  readonly serviceCidr: string;
   /** The cluster DNS address for pods. Default: the tenth address of the Service CIDR. */
   readonly nameServer?: string;
   /** Returns the informers. They are resolved lazily because they are created after the pods. */
@@ -45,12 +45,12 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** The random source for choosing a Service endpoint. */
   readonly random: () => number;
   /** The cluster's DNS; undefined if it is off or has not started. */
-  dns(): Pick<DnsResponder, "exchange" | "inPod"> | undefined;
+  dns(): Pick<DnsResponder, "exchange" | "createPodServer"> | undefined;
   /** Settles when DNS has started, which may be after the first pods. */
   dnsStarted?(): Promise<void> | undefined;
-  readonly usage: Usages;
+  readonly usage: UsageProvider;
   /** Creates the tokens that pods find in their volumes. */
-  readonly token: KubeletEnvironment["token"];
+  readonly issueToken: KubeletEnvironment["issueToken"];
   /**
    * Whether the pod's service account tokens are available. If they are not, `wake` is called later. If this callback
    * is omitted, tokens are issued on first read.
@@ -70,31 +70,31 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
    */
   waitForQuiet(): Promise<void>;
   /** Returns the API server's listener for pods, or undefined before it has started. */
-  api(): InProcessListener | undefined;
+  apiListener(): InProcessListener | undefined;
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
   /**
    * Whether another process now runs this pod (by UID) or node (by name), so that its files must be kept. Default:
    * false.
    */
-  isElsewhere?(ownerKind: "pod" | "node", name: string): boolean;
+  isRunByOtherProcess?(ownerKind: "pod" | "node", name: string): boolean;
 }
 
 type FindStandIn = NonNullable<ProgramOptions["standInFor"]>;
-type IsElsewhere = NonNullable<SimulatedPodsOptions["isElsewhere"]>;
+type IsElsewhere = NonNullable<SimulatedPodsOptions["isRunByOtherProcess"]>;
 
 export interface SimulatedPods {
   readonly kubelet: Kubelet;
-  readonly serving: StreamingRuntime;
+  readonly streamingRuntime: StreamingRuntime;
   /** The server of a node's kubelet, for connections from outside of this process. */
-  server(node: string): KubeletServer;
+  kubeletServer(node: string): KubeletServer;
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
-  bind(onMessage: (message: Uint8Array) => void): Datagrams;
+  bindUdp(onMessage: (message: Uint8Array) => void): Datagrams;
   /**
    * Registers a callback that can replace the programs of containers that start from now on. Returns a function that
    * unregisters it.
    */
-  standIn(find: FindStandIn): () => void;
+  registerStandIn(find: FindStandIn): () => void;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
   /** Writes the containers' unsaved data and buffered output to the state folder. Call it before copying the folder. */
@@ -124,7 +124,7 @@ export function toForwardedAnswer(response: Uint8Array): Uint8Array {
 /** Wraps `folders` so that those in use by another process are never removed. */
 const protectSharedFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
   ...folders,
-  pods: () => folders.pods().filter((uid) => !isElsewhere("pod", uid)),
+  listPodUids: () => folders.listPodUids().filter((uid) => !isElsewhere("pod", uid)),
   remove(ownerKind, name) {
     if (!isElsewhere(ownerKind, name)) folders.remove(ownerKind, name);
   },
@@ -146,7 +146,7 @@ function createTokenCheck(
   hasTokens: NonNullable<SimulatedPodsOptions["hasTokens"]>,
 ): (pod: Pod, wake: () => void) => boolean {
   const runsImmediately = ({ image = "", command, args }: Container): boolean =>
-    containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
+    containers.classifyCommand(resolveImage(image).canonicalName, command, args) === "acts";
   return (pod, wake) => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake);
 }
 
@@ -174,23 +174,23 @@ export function createSimulatedPods({
   activity,
   journal,
   folder,
-  clusterIPs,
-  nameServer = dnsAddress(clusterIPs),
+  serviceCidr,
+  nameServer = dnsAddress(serviceCidr),
   informers,
   random,
   dns,
   dnsStarted,
-  token,
+  issueToken,
   hasTokens,
   waitForComponents,
   waitForQuiet,
-  api,
+  apiListener,
   access,
   programs,
   programMemory = DEFAULT_PROGRAM_MEMORY,
   strict,
   usage,
-  isElsewhere = () => false,
+  isRunByOtherProcess = () => false,
   ...options
 }: SimulatedPodsOptions): SimulatedPods {
   const network = createNetwork({
@@ -198,8 +198,8 @@ export function createSimulatedPods({
     journal,
     random,
     now: () => clock.now(),
-    api,
-    podAtAddress: (address) => kubelet.inside.podAt(address),
+    apiListener,
+    podAtAddress: (address) => kubelet.containerAccess.podAt(address),
     dnsAddress: nameServer,
     async queryDns(message) {
       const response = await dns()?.exchange(Buffer.from(message), "tcp", PEER);
@@ -207,43 +207,44 @@ export function createSimulatedPods({
     },
   });
   const containers = createContainers({
-    time: clock,
-    state: folder,
-    wake: (address) => kubelet.inside.wakeAddress(address),
-    ...network.options,
-    host: (address, port, from) => network.options.host(address, port, from) ?? nodeServers.findHandler(address, port),
+    clock,
+    stateFolder: folder,
+    wake: (address) => kubelet.containerAccess.wakeAddress(address),
+    ...network.runtimeHooks,
+    findBuiltInTcpServer: (address, port, from) =>
+      network.runtimeHooks.findBuiltInTcpServer(address, port, from) ?? nodeServers.findHandler(address, port),
     serveNames: createPodDnsFactory(() => Promise.resolve(dnsStarted?.()).then(dns, dns)),
     isFolderLost: options.isFolderLost,
-    work: activity,
+    activity,
     programs,
-    memory: programMemory,
+    memoryLimitBytes: programMemory,
     strict,
   });
   const logs = protectSharedLogs(
     createLogs({ folder: path.join(folder, "logs"), now: () => clock.now(), isFolderLost: options.isFolderLost }),
-    isElsewhere,
+    isRunByOtherProcess,
   );
 
   const kubeletEnvironment = {
     isPrepared: hasTokens && createTokenCheck(containers, hasTokens),
     renewsTokens: hasTokens !== undefined,
-    folders: protectSharedFolders(createFolders(folder, containers.hostPath), isElsewhere),
+    folders: protectSharedFolders(createFolders(folder, containers.hostPath), isRunByOtherProcess),
     dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
-    token,
+    issueToken,
   };
   const terminations = new TerminationCounts();
   const standIns = new ProgramStandInRegistry();
   const kubelet: Kubelet = createKubelet({
     ...options,
-    clusterIPs,
+    serviceCidr,
     terminations,
-    inside: { containers, logs, place: kubeletEnvironment, standInFor: standIns.find },
+    programRuntime: { containers, logs, environment: kubeletEnvironment, standInFor: standIns.find },
   });
 
-  const serving = createServing({
-    inside: {
-      ...kubelet.inside,
-      container: (uid, name) => waitForComponents(uid).then(() => kubelet.inside.container(uid, name)),
+  const serving = createStreamingRuntime({
+    containerAccess: {
+      ...kubelet.containerAccess,
+      container: (uid, name) => waitForComponents(uid).then(() => kubelet.containerAccess.container(uid, name)),
     },
     logs,
     containers,
@@ -263,25 +264,25 @@ export function createSimulatedPods({
       terminations,
       dns: kubeletEnvironment.dns,
       log: serving.logs,
-      logFile: logs.file,
-      disk: {
-        emptyDir: (pod, name) => containers.used(emptyDirFolder(kubeletEnvironment, pod, name)),
-        layer: kubelet.inside.writtenBytes,
+      logFile: logs.readRaw,
+      diskUsage: {
+        emptyDir: (pod, name) => containers.usedBytes(emptyDirFolder(kubeletEnvironment, pod, name)),
+        writableLayer: kubelet.containerAccess.writtenBytes,
         log: logs.size,
       },
-      usedBy(volume, node) {
+      volumeUsedBytes(volume, node) {
         const volumeFolder = kubeletEnvironment.folders.ofVolume(volume, node);
-        return volumeFolder && containers.used(volumeFolder.disk);
+        return volumeFolder && containers.usedBytes(volumeFolder.disk);
       },
     },
   );
 
   return {
     kubelet,
-    serving: streamingRuntime,
-    server: nodeServers.forNode,
-    bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
-    standIn: (find) => standIns.register(find),
+    streamingRuntime,
+    kubeletServer: nodeServers.forNode,
+    bindUdp: (onMessage) => containers.bindUdp(API_ADDRESS, onMessage),
+    registerStandIn: (find) => standIns.register(find),
     forgetDisks: () => containers.forgetDisks(),
     flush() {
       containers.checkpoint();

@@ -3,7 +3,7 @@ import type { Controller, RunningController } from "../../client/component/types
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
-import { certificateTime } from "../identity/credential-clock.js";
+import { certificateClock } from "../identity/credential-clock.js";
 import { seededRandom } from "../random.js";
 import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { isSkipping } from "../time/skipping/clock.js";
@@ -15,11 +15,11 @@ import { apiServerControllers, createControllers } from "./controllers.js";
 const DNS_SEED = 0x646e73;
 
 /** `external-addresses` is enabled whenever any other controller is. */
-const runsAnyController = (config: ControlPlane["config"]): boolean => config.runs("external-addresses");
+const runsAnyController = (config: ControlPlane["config"]): boolean => config.isComponentEnabled("external-addresses");
 
 interface StartComponentsOptions {
   /** Called before each step. */
-  readonly progress?: (step: string) => void;
+  readonly onProgress?: (step: string) => void;
   /** Replaces `startComponents`, for a deferred start. */
   readonly start?: ((plane: ControlPlane) => void) | undefined;
 }
@@ -31,25 +31,25 @@ export async function startComponentsAndDns(
   shutdown: ShutdownStack,
   options: StartComponentsOptions = {},
 ): Promise<void> {
-  const { progress = () => {}, start = startComponents } = options;
-  const { config, clock, store, context, onClockMoved } = plane;
+  const { onProgress = () => {}, start = startComponents } = options;
+  const { config, clock, store, controllerContext, onClockMoved } = plane;
   if (isSkipping(clock)) {
     const skipping = startSkipping({
       clock,
-      activity: context.activity,
+      activity: controllerContext.activity,
       store,
-      keep: onClockMoved,
+      persistTime: onClockMoved,
       onError: (error) => config.log.error({ error: String(error) }, "failed to save the cluster's time"),
     });
     shutdown.add(() => skipping.stop());
   }
 
-  if (runsAnyController(config)) progress("Starting the controllers and the kubelets");
+  if (runsAnyController(config)) onProgress("Starting the controllers and the kubelets");
   shutdown.add(() => plane.componentShutdown?.unwind());
   start(plane);
 
   if (dnsPort === false) return;
-  progress("Starting DNS");
+  onProgress("Starting DNS");
   plane.dnsStarted = startClusterDns(plane, dnsPort, shutdown);
   await plane.dnsStarted;
 }
@@ -59,27 +59,27 @@ export function startComponents(plane: ControlPlane): void {
   for (const { start } of componentStartSteps(plane)) start();
 }
 
-interface ComponentStartStep extends Pick<Controller, "readsAll"> {
+interface ComponentStartStep extends Pick<Controller, "readsAllKinds"> {
   start(): void;
 }
 
 /** Yields one start step for each component. */
 export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
-  const { config, server, tokens, volumesDir, pods, context, faults } = plane;
-  const { ranges, runs, environment, credentials } = config;
+  const { config, server, tokens, volumesDir, pods, controllerContext, faults } = plane;
+  const { serviceRanges, isComponentEnabled, environment, credentials } = config;
   const { ca } = credentials.certificates;
-  const credentialTime = certificateTime(context.clock);
+  const credentialTime = certificateClock(controllerContext.clock);
 
   const componentShutdown = createShutdownStack();
   plane.componentShutdown = componentShutdown;
   const running: RunningController[] = [];
   componentShutdown.add(() => running.reverse().map((controller) => controller.stop()));
   const toStartStep = (component: Controller): ComponentStartStep => ({
-    readsAll: component.readsAll,
-    start: () => void running.push(component.start(context)),
+    readsAllKinds: component.readsAllKinds,
+    start: () => void running.push(component.start(controllerContext)),
   });
 
-  yield* apiServerControllers(ranges, server.aggregator).map(toStartStep);
+  yield* apiServerControllers(serviceRanges, server.aggregator).map(toStartStep);
   if (!runsAnyController(config)) return;
 
   const { skipHistory } = plane.checkContext;
@@ -89,16 +89,16 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     kinds: server.services.kinds,
     caCert: ca.cert,
     sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
-    token: tokens.forSecret,
+    issueToken: tokens.issueForSecret,
     volumesDir,
     environment,
     kubelet: pods?.kubelet,
-    others: (namespace) => server.aggregator.empty(namespace),
-    askServer: (request) => server.aggregator.read(request),
-    shortestStayMs: isManual(context.clock) ? 0 : config.options.shortestStopMs,
-    injectFaults: faults.drivers,
+    deleteAggregatedObjects: (namespace) => server.aggregator.deleteNamespaceContent(namespace),
+    fetchAggregatedApi: (request) => server.aggregator.read(request),
+    minJobRetentionMs: isManual(controllerContext.clock) ? 0 : config.options.shortestStopMs,
+    injectFaults: faults.wrapDrivers,
   });
-  yield* components.filter(({ name }) => runs(name)).map(toStartStep);
+  yield* components.filter(({ name }) => isComponentEnabled(name)).map(toStartStep);
 }
 
 /** Starts DNS at this port (0: any free port). */
@@ -109,7 +109,7 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
   const { informers, clock } = plane;
   const dns = await startDns({
     ...settings,
-    outside: options.outside,
+    allowsHostAccess: options.outside,
     grpc: grpcOptions,
     informers,
     clock,
@@ -117,8 +117,8 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
     port,
     log,
     random: seededRandom(plane.seed ^ DNS_SEED),
-    faults: plane.faults.names,
-    readsAfter: plane.deferredStart && plane.ensureStarted?.(),
+    faults: plane.faults.dns,
+    deferSyncUntil: plane.deferredStart && plane.ensureStarted?.(),
   });
   shutdown.add(() => dns.stop());
   plane.dns = dns;

@@ -17,10 +17,10 @@ interface DeferredComponents {
   /** Resolves when the components have started. Absent if they start with the cluster. */
   ensureStarted?(): Promise<void>;
   /**
-   * Set only for a large cluster. `acceptingWork` resolves once components accept new work, before their initial sync
+   * Set only for a large cluster. `whenAcceptingWork` resolves once components accept new work, before their initial sync
    * ends.
    */
-  readonly deferredStart?: { acceptingWork(): Promise<void> } | undefined;
+  readonly deferredStart?: { whenAcceptingWork(): Promise<void> } | undefined;
 }
 
 interface StartupGates {
@@ -50,17 +50,17 @@ export function createStartupGates(
 
   const waitForQuiet = async (): Promise<void> => {
     if (isQuiet) return;
-    await Promise.race([deferredStart ? deferredStart.acceptingWork() : ensureStarted(), sleep(MAX_WAIT_MS)]);
+    await Promise.race([deferredStart ? deferredStart.whenAcceptingWork() : ensureStarted(), sleep(MAX_WAIT_MS)]);
     await new Promise<void>((resolve) => activity.defer(resolve, MAX_WAIT_MS));
     isQuiet = true;
   };
   const waitInLargeCluster = async (uid?: string): Promise<void> => {
     if (uid === undefined) return ensureStarted().then(waitForQuiet);
-    await deferredStart?.acceptingWork();
-    while (activity.busy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
+    await deferredStart?.whenAcceptingWork();
+    while (activity.isBusy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
   };
   const waitInFork = (): Promise<void> => {
-    idle ??= ensureStarted().then(() => activity.idle());
+    idle ??= ensureStarted().then(() => activity.whenIdle());
     return idle;
   };
   return { waitForQuiet, waitForComponents: deferredStart ? waitInLargeCluster : waitInFork };

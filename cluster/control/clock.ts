@@ -5,17 +5,17 @@ import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { durationParameter, parseDurationMs } from "./parameters.js";
 
-function clockKind({ clock, time }: Pick<ControlPlane, "clock" | "time">): "skipping" | "manual" | "real" {
+function clockKind({ clock, manualTime }: Pick<ControlPlane, "clock" | "manualTime">): "skipping" | "manual" | "real" {
   if (isSkipping(clock)) return "skipping";
-  return time ? "manual" : "real";
+  return manualTime ? "manual" : "real";
 }
 
 /** Reads and moves the cluster's clock. */
-export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {
-  const kind = clockKind({ clock, time });
+export function clockRoutes({ clock, manualTime }: Pick<ControlPlane, "clock" | "manualTime">): ControlRoutes {
+  const kind = clockKind({ clock, manualTime });
   const requireManualTime = (): ManualTime => {
-    if (!time) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
-    return time;
+    if (!manualTime) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
+    return manualTime;
   };
   const clockState = (extra: object = {}): object => ({
     now: new Date(clock.now()).toISOString(),

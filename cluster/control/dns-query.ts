@@ -2,12 +2,12 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
-import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
-import { candidates, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
+import { explainAnswer, type ServiceTarget } from "../../dns/explain/rule.js";
+import { expandSearchPath, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
 import { CLASS_IN, type DnsAnswer, joinLabels, splitLabels } from "../../dns/wire/records.js";
-import { recordText } from "../../dns/wire/text.js";
+import { formatRecord } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
 import { badRequest } from "../../server/errors.js";
 
@@ -122,7 +122,7 @@ async function searchNames(
  * Sends a query as a pod would, and explains the answer. Throws 400 for an invalid query, and 404 for a pod that does
  * not exist.
  */
-export async function dnsQuery(
+export async function runDnsQuery(
   query: URLSearchParams,
   dns: DnsResponder,
   client: Client,
@@ -134,7 +134,7 @@ export async function dnsQuery(
   const resolverConfig = podResolverConfig(namespace, domain, spec);
   const from = { namespace, pod, ...resolverConfig };
 
-  const names = resolverConfig.cluster ? candidates(name, resolverConfig) : [];
+  const names = resolverConfig.cluster ? expandSearchPath(name, resolverConfig) : [];
   const { tried, reported } = await searchNames(dns, names, type);
   if (!reported) {
     const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
@@ -152,16 +152,16 @@ export async function dnsQuery(
     };
   }
 
-  const { rule, target: serviceTarget } = explain(reported.name, type, reported.answer, dns.zone, domain);
+  const { rule, target: serviceTarget } = explainAnswer(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,
     tried,
     name: reported.name,
     type: typeName(type),
     rcode: rcodeName(reported.answer.rcode),
-    answers: reported.answer.answers.map(recordText),
-    additionals: reported.answer.additionals.map(recordText),
-    plugin: reported.answer.by,
+    answers: reported.answer.answers.map(formatRecord),
+    additionals: reported.answer.additionals.map(formatRecord),
+    plugin: reported.answer.answeredBy,
     rule,
     objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
   };
@@ -170,7 +170,7 @@ export async function dnsQuery(
 async function lookUp(dns: DnsResponder, name: string, type: number): Promise<DnsAnswer> {
   const labels = splitLabels(name);
   const question = { labels, type, class: CLASS_IN };
-  return dns.ask({
+  return dns.resolve({
     question,
     name: joinLabels(labels).toLowerCase(),
     id: 0,

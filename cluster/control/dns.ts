@@ -4,7 +4,7 @@ import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ControlPlane } from "../types.js";
 import { toLocalHost } from "./address.js";
-import { dnsQuery } from "./dns-query.js";
+import { runDnsQuery } from "./dns-query.js";
 
 /** The routes that report the DNS settings and run DNS queries. */
 export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
@@ -15,7 +15,7 @@ export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" 
     return plane.dns;
   };
   return {
-    "GET dns/query": async (query) => dnsQuery(query, await requireDns(), plane.client, DEFAULT_COREFILE.domain),
+    "GET dns/query": async (query) => runDnsQuery(query, await requireDns(), plane.client, DEFAULT_COREFILE.domain),
     async "GET dns"() {
       const { port, grpcPort } = await requireDns();
       return { address: toLocalHost(plane.config.host), port, grpcPort, domain: DEFAULT_COREFILE.domain };

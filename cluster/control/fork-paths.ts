@@ -17,13 +17,13 @@ function parseForkUrl(url: string): { readonly id: string; readonly urlInFork: s
 }
 
 /** Intercepts the server's requests, and forwards those under FORK_PATH_PREFIX to the fork's server. */
-export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
+export function routeForkRequests(server: Server, { leasedForks }: Pick<ControlPlane, "leasedForks">): void {
   for (const event of ["request", "upgrade"]) {
     const listeners = server.listeners(event);
     server.removeAllListeners(event);
     server.on(event, (request: IncomingMessage, response: ServerResponse | Socket, ...rest: unknown[]) => {
       const target = parseForkUrl(request.url ?? "");
-      const fork = target && forks.get(target.id);
+      const fork = target && leasedForks.get(target.id);
       if (!fork) {
         for (const listen of listeners) listen.call(server, request, response, ...rest);
         return;

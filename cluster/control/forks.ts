@@ -42,11 +42,11 @@ function describeFork(plane: ControlPlane, fork: Fork, id: string, via: string |
 }
 
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
-  const { forkLease, forks } = plane;
+  const { forkLease, leasedForks } = plane;
   // A cluster shares this counter with all its nested forks, so that MAX_FORKS limits their total.
-  const family = forkLease?.family ?? { size: 0 };
+  const forkCounter = forkLease?.forkCounter ?? { size: 0 };
   let lastId = 0;
-  plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end: stopFork }) => stopFork())));
+  plane.shutdown.add(() => Promise.all([...leasedForks.values()].map(({ end: stopFork }) => stopFork())));
 
   /**
    * Creates a fork that expires when idle. `via` is this cluster's URL, for clients that cannot reach the fork's own
@@ -55,8 +55,8 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const stopFork = (): Promise<void> => shutdown.unwind();
-    family.size++;
-    shutdown.add(() => family.size--);
+    forkCounter.size++;
+    shutdown.add(() => forkCounter.size--);
     // If this cluster is itself a fork, keep it from expiring while the new fork exists.
     if (forkLease) {
       const releaseOwnLease = forkLease.hold();
@@ -66,7 +66,7 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
     shutdown.add(lease.cancel);
 
     try {
-      const fork = await createFork(plane, { family, hold: lease.hold });
+      const fork = await createFork(plane, { forkCounter, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
       // `clear()` also turns request recording on. Tests inspect a fork's requests, so record them even if the parent
       // does not.
@@ -76,8 +76,8 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       const id = `fork-${lastId}`;
       const info = describeFork(plane, fork, id, via);
       if (plane.childForks.isClosed) throw clusterStoppedError();
-      forks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
-      shutdown.add(() => forks.delete(id));
+      leasedForks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
+      shutdown.add(() => leasedForks.delete(id));
       return info;
     } catch (error) {
       await stopFork();
@@ -86,19 +86,19 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
   };
 
   return {
-    "GET forks": () => ({ forks: [...forks.values()].map(({ info }) => info) }),
+    "GET forks": () => ({ forks: [...leasedForks.values()].map(({ info }) => info) }),
     "POST forks"(query) {
       const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
       if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
-      if (family.size >= MAX_FORKS) {
-        const message = `the limit of ${family.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
+      if (forkCounter.size >= MAX_FORKS) {
+        const message = `the limit of ${forkCounter.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
         throw customError(429, "TooManyRequests", message);
       }
       return createLeasedFork(idleMs, parseViaParameter(query));
     },
     async "DELETE forks"(query) {
       const id = requiredParameter(query, "id");
-      const found = forks.get(id);
+      const found = leasedForks.get(id);
       if (!found) throw notFound(FORKS, id);
       await found.end();
       return { id };

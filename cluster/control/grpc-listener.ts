@@ -15,17 +15,17 @@ export async function listenControlGrpc(
 ): Promise<void> {
   const { config, forkLease } = plane;
   const createServer = async () =>
-    (await import("./grpc/index.js")).createControlGrpcServer(plane, () => isServing() && !plane.halted);
+    (await import("./grpc/index.js")).createControlGrpcServer(plane, () => isServing() && !plane.haltError);
   let grpcServer: ReturnType<typeof createServer> | undefined;
   const accept = async (socket: Socket): Promise<void> => {
     // If this cluster is a fork, keep it from expiring while the connection is open.
     if (forkLease) socket.once("close", forkLease.hold());
     grpcServer ??= createServer();
-    (await grpcServer).enter(socket);
+    (await grpcServer).accept(socket);
   };
 
   const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, accept);
-  const listener = await (port === 0 ? config.ports.listenOnUnusedPort(listen) : listen());
+  const listener = await (port === 0 ? config.portHistory.listenOnUnusedPort(listen) : listen());
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await grpcServer)?.stop());
   plane.controlPort = listener.port;

@@ -14,8 +14,8 @@ import { faultRoutes } from "./faults.js";
 import { forkRoutes } from "./forks.js";
 import { lifecycleRoutes } from "./lifecycle.js";
 import { objectRoutes } from "./objects.js";
-import { pageRoutes } from "./page.js";
-import { recordedRoutes, requestRoutes } from "./requests.js";
+import { webUiRoutes } from "./page.js";
+import { recordedRequestRoutes, requestRoutes } from "./requests.js";
 import { snapshotRoutes } from "./snapshots.js";
 import { userRoutes } from "./users.js";
 import { waitRoutes } from "./wait.js";
@@ -41,12 +41,12 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...whyRoutes(plane.why),
     ...checkRoutes(plane, calls.logs),
     ...faultRoutes(plane.faults),
-    ...recordedRoutes(plane.requests),
+    ...recordedRequestRoutes(plane.requestRecorder),
     ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),
-    ...userRoutes(plane.user),
+    ...userRoutes(plane.issueUserCredential),
     ...dnsRoutes(plane),
     ...runRoutes(plane, calls.get),
-    ...pageRoutes(page),
+    ...webUiRoutes(page),
     ...lifecycleRoutes(lifecycle),
   };
 }

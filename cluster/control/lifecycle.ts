@@ -1,5 +1,5 @@
 import { describeError } from "../../client/user-error.js";
-import { bareError } from "../../server/errors.js";
+import { bareInternalError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ClusterOptions } from "../options/index.js";
 
@@ -9,7 +9,7 @@ export const lifecycleRoutes = (lifecycle: ClusterOptions["lifecycle"]): Control
     ? {
         "GET status": () => lifecycle.status(),
         async "POST stop"() {
-          await lifecycle.stop().catch((error: unknown) => Promise.reject(bareError(describeError(error))));
+          await lifecycle.stop().catch((error: unknown) => Promise.reject(bareInternalError(describeError(error))));
           return {};
         },
       }

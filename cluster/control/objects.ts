@@ -9,7 +9,7 @@ import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { ClusterMethods } from "../calls/index.js";
 import { booleanParameter, durationParameter, integerParameter } from "./parameters.js";
-import { GONE, rethrowAsTimeout } from "./wait.js";
+import { DELETED_RESPONSE, rethrowAsTimeout } from "./wait.js";
 
 const optionalParameter = (query: URLSearchParams, name: string): string | undefined => query.get(name) || undefined;
 
@@ -51,7 +51,7 @@ export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): Cont
         timeoutMs: durationParameter(query, "within"),
       })
       .catch(rethrowAsTimeout);
-    return GONE;
+    return DELETED_RESPONSE;
   },
   "POST objects/patch"(query, body) {
     const type = PATCH_TYPES.find((name) => name === query.get("type"));

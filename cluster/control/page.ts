@@ -2,7 +2,7 @@ import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 
 /** Returns the web UI's URL, for `mockube ui`. */
-export const pageRoutes = (page: (() => string | undefined) | undefined): ControlRoutes => ({
+export const webUiRoutes = (page: (() => string | undefined) | undefined): ControlRoutes => ({
   "GET page"() {
     const url = page?.();
     if (url === undefined) throw badRequest("this cluster has no web UI");

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } from "../../server/audit/index.js";
-import { type RequestSelection, SELECTION } from "../../server/faults/selection.js";
+import { type RequestSelection, SELECTION_OPTIONS } from "../../server/faults/selection.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import { createRequestFilter, type RecordedRequests } from "../audit/request-recorder.js";
 import { booleanParameter } from "./parameters.js";
@@ -17,7 +17,7 @@ const parseRequestSelection = (query: URLSearchParams, names: readonly string[])
  * The routes for `/mockube/requests/recorded`. GET returns the recorded requests that match a filter such as
  * `?verb=patch`. POST clears them and restarts recording.
  */
-export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
+export const recordedRequestRoutes = (requests: RecordedRequests): ControlRoutes => ({
   "POST requests/recorded"() {
     requests.clear();
     return { items: [] };
@@ -39,7 +39,7 @@ export const requestRoutes = (
 ): ControlRoutes => ({
   "GET requests"(query) {
     const includesBodies = booleanParameter(query, "objects");
-    const selection = parseRequestSelection(query, SELECTION);
+    const selection = parseRequestSelection(query, SELECTION_OPTIONS);
     const matches = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
     const policy: AuditPolicy = {
       omitStages: ["RequestReceived"],

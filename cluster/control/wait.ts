@@ -6,7 +6,7 @@ import { WaitError } from "../calls/wait-error.js";
 import { durationParameter, integerParameter } from "./parameters.js";
 
 /** The success response for an object that has been deleted. */
-export const GONE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } as const;
+export const DELETED_RESPONSE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } as const;
 
 export function rethrowAsTimeout(error: unknown): never {
   throw error instanceof WaitError ? customError(504, "Timeout", error.message) : error;
@@ -28,7 +28,7 @@ export const waitRoutes = (wait: Wait): ControlRoutes => ({
         ? (state as "ready")
         : ({ metadata }: AnyObject) => metadata.resourceVersion !== knownVersion;
     // A wait for "deleted" yields no object, so respond with a success Status.
-    return (await wait<AnyObject>(object, until, options).catch(rethrowAsTimeout)) ?? GONE;
+    return (await wait<AnyObject>(object, until, options).catch(rethrowAsTimeout)) ?? DELETED_RESPONSE;
   },
   async "POST wait/all"(query) {
     const state = requiredParameter(query, "for");

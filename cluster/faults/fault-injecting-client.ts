@@ -33,7 +33,7 @@ export const faultInjectingClient = (
           namespace,
           name,
           user: caller.user,
-          own: isBuiltIn,
+          isInProcess: isBuiltIn,
         };
         return runWithFaults(faults, target, run);
       },
@@ -43,7 +43,7 @@ export const faultInjectingClient = (
   );
 
 async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run: () => Promise<R>): Promise<R> {
-  const chosen = faults.choose(target);
+  const chosen = faults.tryTrigger(target);
   if (!chosen) return run();
   const { fault } = chosen.effect;
   // A `committed` fault lets the request take effect before the delay or error.

@@ -3,21 +3,21 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { NODES } from "../../client/api.js";
 import type { Client } from "../../client/index.js";
-import type { Drivers, VolumeDriver } from "../../controllers/volume/driver/driver.js";
+import type { VolumeDriver, VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faults.js";
-import { STOPPED } from "../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import { checkOptionNames, invalidFault } from "../../server/faults/check.js";
 import {
   type ClaimFaultOptions,
   type ClaimOperation,
   type ClaimReference,
-  claimRule,
+  compileClaimFault,
+  compileDnsFault,
   type NameFaultOptions,
-  nameRule,
 } from "../../server/faults/dns-and-claims.js";
 import { Faults, type HitCount } from "../../server/faults/faults.js";
-import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../../server/faults/options.js";
+import { checkFault, type OnlyFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
 import { RequestFaults } from "../../server/faults/requests.js";
 
 /** An injected fault, returned by `cluster.fault`. */
@@ -58,9 +58,9 @@ export interface ClusterFaults {
   /** The faults of API requests. */
   readonly requests: RequestFaults;
   /** The faults of DNS lookups. */
-  readonly names: NameFaults;
+  readonly dns: NameFaults;
   /** Adds the faults to the volume drivers. */
-  drivers(inner: Drivers): Drivers;
+  wrapDrivers(inner: VolumeDriverLookup): VolumeDriverLookup;
 }
 
 interface FaultSummary {
@@ -71,7 +71,7 @@ interface FaultSummary {
 
 async function setNodeStopped(client: Client, name: string, stopped: boolean): Promise<void> {
   await client.resource(NODES).patch("", name, "application/merge-patch+json", {
-    metadata: { annotations: { [STOPPED]: stopped ? "true" : null } },
+    metadata: { annotations: { [STOPPED_ANNOTATION]: stopped ? "true" : null } },
   });
 }
 
@@ -82,7 +82,7 @@ function withClaimFaults(driver: VolumeDriver, faults: Faults<ClaimReference, st
     claim: { readonly namespace?: string; readonly name?: string } | undefined,
   ): void => {
     const { namespace = "", name = "" } = claim ?? {};
-    const fault = faults.choose({ namespace, name, operation });
+    const fault = faults.tryTrigger({ namespace, name, operation });
     if (fault) throw new DriverError(operation === "provision" ? "ResourceExhausted" : "Internal", fault.effect);
   };
 
@@ -138,7 +138,7 @@ export function createFaults(
   };
 
   const add = (rawOptions: FaultOptions | NodeFault): Fault | Promise<Fault> => {
-    const options = withoutUnits(rawOptions);
+    const options = resolveUnitAliases(rawOptions);
     lastId++;
     const id = `fault-${lastId}`;
     if (options.node !== undefined) {
@@ -149,11 +149,11 @@ export function createFaults(
       return setNodeStopped(client(), node, true).then(() => register(options, id, { hits: 1 }, restartNode));
     }
     if (options.dns !== undefined) {
-      const hitCount = names.add(id, nameRule(options, NAME_FAULTS));
+      const hitCount = names.add(id, compileDnsFault(options, NAME_FAULTS));
       return register(options, id, hitCount, () => names.remove(id));
     }
     if (options.claim !== undefined) {
-      const hitCount = claims.add(id, claimRule(options));
+      const hitCount = claims.add(id, compileClaimFault(options));
       return register(options, id, hitCount, () => claims.remove(id));
     }
     checkFault(options, kinds);
@@ -170,13 +170,13 @@ export function createFaults(
       return entry !== undefined;
     },
     requests,
-    names: {
+    dns: {
       get isEmpty() {
         return names.isEmpty;
       },
-      choose: (name) => names.choose(name)?.effect,
+      choose: (name) => names.tryTrigger(name)?.effect,
     },
-    drivers: (inner) => (name) => {
+    wrapDrivers: (inner) => (name) => {
       const driver = inner(name);
       return driver && withClaimFaults(driver, claims);
     },

@@ -3,7 +3,7 @@ import os from "node:os";
 
 /** The names and addresses in a server's certificate. */
 export interface ServerNames {
-  readonly names: readonly string[];
+  readonly dnsNames: readonly string[];
   readonly addresses: readonly string[];
 }
 
@@ -67,7 +67,7 @@ export function serverNames(
   // Drop the zone of a link-local address (`fe80::1%eth0`).
   const addresses = names.filter(isAddress).map((entry) => entry.split("%")[0]);
   return {
-    names: [...new Set([...NAMES, ...names.filter((entry) => !isAddress(entry))])],
+    dnsNames: [...new Set([...NAMES, ...names.filter((entry) => !isAddress(entry))])],
     addresses: [...new Set([...ADDRESSES, ...addresses])],
   };
 }

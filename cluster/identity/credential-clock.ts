@@ -23,5 +23,5 @@ export const credentialClock = (clock: Clock): CredentialTimeSource =>
  * never goes backwards, and is therefore ahead after the system clock is set back. The system clock is used in its
  * place.
  */
-export const certificateTime = (clock: Clock): CredentialTimeSource =>
+export const certificateClock = (clock: Clock): CredentialTimeSource =>
   isSteady(clock) ? MACHINE_TIME : credentialClock(clock);

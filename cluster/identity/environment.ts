@@ -25,7 +25,7 @@ export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): v
 }
 
 /** Returns the environment for a child process that uses this cluster. */
-export function environmentFor(
+export function childProcessEnv(
   { url, token, dnsPort }: { url: string; token: string; dnsPort?: number },
   kubeconfig: string,
 ): NodeJS.ProcessEnv {

@@ -9,7 +9,7 @@ import { quote } from "../../api/machinery/field.js";
 import type { Client } from "../../client/index.js";
 import { DEFAULT_AUDIENCES } from "../../server/auth/authenticator.js";
 import type { TokenOptions } from "../../server/auth/serviceaccounts/index.js";
-import { type PublicKey, publicKeys, signingKey } from "../../server/auth/serviceaccounts/keys.js";
+import { type PublicKey, parsePublicKeys, parseSigningKey } from "../../server/auth/serviceaccounts/keys.js";
 import type { TokenTracker } from "../../server/auth/serviceaccounts/secret-tokens.js";
 
 /** Service account token options, named after kube-apiserver's flags. */
@@ -59,11 +59,11 @@ async function readKeyFile<T>(file: string, description: string, parse: (text: s
 /** Creates the getters for the keys. Without a provided signing key, `clusterKey` is parsed on first use. */
 function lazyTokenKeys(
   clusterKey: string,
-  providedSigningKey: ReturnType<typeof signingKey> | undefined,
+  providedSigningKey: ReturnType<typeof parseSigningKey> | undefined,
   verificationKeys: readonly PublicKey[],
 ): TokenSettings["keys"] {
   let cachedKey = providedSigningKey;
-  const signing = () => (cachedKey ??= signingKey(clusterKey));
+  const signing = () => (cachedKey ??= parseSigningKey(clusterKey));
   // If the user gave both a signing key and verification keys, only those verification keys are accepted.
   if (providedSigningKey && verificationKeys.length > 0) return { signing, public: () => verificationKeys };
 
@@ -73,7 +73,7 @@ function lazyTokenKeys(
 }
 
 /** Builds the settings for issuing and verifying tokens. `clusterKey` is in PEM and is parsed lazily. */
-export async function tokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
+export async function loadTokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
   const {
     serviceAccountIssuer = [],
     serviceAccountKeyFile: verificationKeyFiles = [],
@@ -86,8 +86,10 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
 
   const providedSigningKey =
-    signingKeyFile === undefined ? undefined : await readKeyFile(signingKeyFile, "private", signingKey);
-  const keysPerFile = await Promise.all(verificationKeyFiles.map((name) => readKeyFile(name, "public", publicKeys)));
+    signingKeyFile === undefined ? undefined : await readKeyFile(signingKeyFile, "private", parseSigningKey);
+  const keysPerFile = await Promise.all(
+    verificationKeyFiles.map((name) => readKeyFile(name, "public", parsePublicKeys)),
+  );
   const keys = lazyTokenKeys(clusterKey, providedSigningKey, keysPerFile.flat());
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }
@@ -96,7 +98,7 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
  * Creates a tracker that records the use of a legacy token in the labels of its Secret. If the patch fails, the token
  * is still accepted. Source: legacyValidator.patchSecretWithLastUsedDate.
  */
-export const trackTokens =
+export const createLegacyTokenTracker =
   (client: () => Client): TokenTracker =>
   async ({ metadata: { namespace = "", name = "", uid } }, labels) => {
     const secrets = client().resource(SECRETS);

@@ -62,7 +62,7 @@ export function issueClientCertificate(
   const cert = issueCertificate(
     ca,
     { subject: subjectOf(subjectAttributes), key: publicKey },
-    { usages: ["digital signature", "key encipherment", "client auth"], seconds, now },
+    { usages: ["digital signature", "key encipherment", "client auth"], durationSeconds: seconds, now },
   );
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   return {

@@ -79,7 +79,7 @@ export async function explainClosedPorts(
     return [
       {
         by: "kube-proxy",
-        of: about,
+        reconciledObject: about,
         about,
         state: say`targets port ${port}, which is closed`,
         because: say`nothing is listening on it in ${refusingPods.join(", ")}`,

@@ -5,7 +5,7 @@ import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { systemClock } from "../../client/clock/clock.js";
 import { forbidden, requiredAccess } from "../../kubelet/server/access.js";
 import type { KubeletHost } from "../../kubelet/server/host.js";
-import { answerNode, parsePath } from "../../kubelet/server/index.js";
+import { handleKubeletRequest, parsePath } from "../../kubelet/server/index.js";
 import type { Authenticator, MaybePromise } from "../../server/auth/authenticator.js";
 import type { AuthorizationDecision, ResourceAttributes } from "../../server/auth/authorizer.js";
 import { ANONYMOUS } from "../../server/auth/tokens.js";
@@ -16,12 +16,12 @@ import type { StreamingRuntime } from "../../server/streams/pods.js";
 
 export interface KubeletServerOptions {
   readonly pods: StreamingRuntime;
-  readonly authenticator: Pick<Authenticator, "request">;
+  readonly authenticator: Pick<Authenticator, "authenticateRequest">;
   readonly authorizer: {
     authorize(attributes: ResourceAttributes): MaybePromise<Pick<AuthorizationDecision, "allowed">>;
   };
   /** Starts TLS on a connection, then passes it to the server. */
-  secure(connection: InProcessConnection, server: Server): void;
+  terminateTls(connection: InProcessConnection, server: Server): void;
 }
 
 export interface KubeletServer {
@@ -49,7 +49,7 @@ export function asSocket(connection: Duplex): Duplex {
 /** Creates a kubelet's HTTP server. `host` returns the node's state, or undefined if the node was deleted. */
 export function createKubeletServer(
   host: () => KubeletHost | undefined,
-  { pods, authenticator, authorizer, secure }: KubeletServerOptions,
+  { pods, authenticator, authorizer, terminateTls }: KubeletServerOptions,
 ): KubeletServer {
   const trustedConnections = new WeakSet<object>();
   /** A function for each open stream, which closes it. */
@@ -65,7 +65,7 @@ export function createKubeletServer(
     nodeName: string,
   ): Promise<{ readonly status: number; readonly text: string } | undefined> => {
     if (trustedConnections.has(request.socket)) return undefined;
-    const user = await authenticator.request(request);
+    const user = await authenticator.authenticateRequest(request);
     if (!user || user === ANONYMOUS) return { status: 401, text: "Unauthorized" };
 
     // Permission for any one of the subresources is enough.
@@ -97,12 +97,19 @@ export function createKubeletServer(
       reply.code(denial.status).header("content-type", "text/plain; charset=utf-8").send(denial.text);
       return;
     }
-    if (!isStreamEndpoint(firstSegment)) return answerNode(kubeletHost, request, response);
+    if (!isStreamEndpoint(firstSegment)) return handleKubeletRequest(kubeletHost, request, response);
 
     const findPod = (namespace: string, name: string): Pod | undefined =>
       kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     await serveStreamEndpoint(
-      { pods, clock: systemClock, open: openStreamClosers, request: { raw: request }, reply, pod: findPod },
+      {
+        streamingRuntime: pods,
+        clock: systemClock,
+        openStreams: openStreamClosers,
+        request: { raw: request },
+        reply,
+        pod: findPod,
+      },
       pathSegments,
       query,
     );
@@ -121,6 +128,6 @@ export function createKubeletServer(
       connection.on("error", () => connection.destroy());
       server.emit("connection", asSocket(connection));
     },
-    accept: (connection) => secure(connection, server),
+    accept: (connection) => terminateTls(connection, server),
   };
 }

@@ -20,7 +20,7 @@ interface PublishOptions {
   readonly informers: Informers;
   readonly connect: StreamingRuntime["connect"];
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
-  bind(onMessage: (message: Uint8Array) => void): Datagrams;
+  bindUdp(onMessage: (message: Uint8Array) => void): Datagrams;
   /** Called for each port that cannot be opened. */
   warn(line: string): void;
 }
@@ -73,11 +73,11 @@ function udpTarget(
 
 interface NodePortPublisher {
   /** Resolves when the ports of all current services are open. */
-  settled(): Promise<void>;
+  whenPortsOpen(): Promise<void>;
   stop(): void;
 }
 
-export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): NodePortPublisher {
+export function publishNodePorts({ informers, connect, bindUdp, warn }: PublishOptions): NodePortPublisher {
   const nodes = informers.informer<Node>(NODES);
   const services = informers.informer<Service>(SERVICES);
   const listeners = new Map<string, Promise<ListeningPort | undefined>>();
@@ -97,7 +97,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     nodePort: number,
     reply: (message: Uint8Array) => void,
   ): DatagramFlow => {
-    const clusterSocket = bind(reply);
+    const clusterSocket = bindUdp(reply);
     const { address, port } = udpTarget(nodes, services.get(namespace, name), nodePort);
     return { send: (message) => clusterSocket.send(message, address, port), close: () => clusterSocket.close() };
   };
@@ -136,7 +136,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     delete: (service) => syncPorts(undefined, service),
   });
   return {
-    settled: async () => void (await Promise.all(listeners.values())),
+    whenPortsOpen: async () => void (await Promise.all(listeners.values())),
     stop() {
       removeHandler();
       for (const key of [...listeners.keys()]) closePort(key);

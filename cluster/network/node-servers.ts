@@ -2,15 +2,15 @@
 
 import { quantityValue } from "../../api/machinery/quantity.js";
 import {
-  CLAIMS,
   keyOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
-  VOLUMES,
 } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";
@@ -22,7 +22,7 @@ import { createKubeletServer, type KubeletServer, type KubeletServerOptions } fr
 
 interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "volumeUsage"> {
   /** Returns the bytes used by a PersistentVolume, or undefined if the volume is part of the node's disk. */
-  usedBy(volume: PersistentVolume, node: string): number | undefined;
+  volumeUsedBytes(volume: PersistentVolume, node: string): number | undefined;
 }
 
 export interface NodeServers {
@@ -35,16 +35,18 @@ export interface NodeServers {
 export function createNodeServers(
   informers: () => Informers,
   options: KubeletServerOptions,
-  { usedBy, ...sharedHost }: NodeHost,
+  { volumeUsedBytes, ...sharedHost }: NodeHost,
 ): NodeServers {
   const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
   const volumeUsageOn =
     (node: string): KubeletHost["volumeUsage"] =>
     (namespace, claim) => {
-      const name = informers().informer<PersistentVolumeClaim>(CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
-      const volume = informers().informer<PersistentVolume>(VOLUMES).get("", name);
+      const name =
+        informers().informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.spec?.volumeName ??
+        "";
+      const volume = informers().informer<PersistentVolume>(PERSISTENT_VOLUMES).get("", name);
       const capacity = volume?.spec.capacity?.storage;
-      const used = volume && usedBy(volume, node);
+      const used = volume && volumeUsedBytes(volume, node);
       return capacity && used !== undefined ? { capacity: quantityValue(String(capacity)), used } : undefined;
     };
 

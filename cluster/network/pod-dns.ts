@@ -11,7 +11,7 @@ import { serveDnsOverTcp } from "./pod-network.js";
  * disabled.
  */
 export function createPodDnsFactory(
-  responder: () => Promise<Pick<DnsResponder, "inPod"> | undefined>,
+  responder: () => Promise<Pick<DnsResponder, "createPodServer"> | undefined>,
 ): NonNullable<ContainersOptions["serveNames"]> {
   /**
    * Creates a pod's DNS server. Returns an error message if the Corefile is invalid, and undefined if DNS is disabled.
@@ -19,7 +19,7 @@ export function createPodDnsFactory(
   const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
       const clusterDns = await responder();
-      return await clusterDns?.inPod(options);
+      return await clusterDns?.createPodServer(options);
     } catch (error) {
       if (error instanceof CorefileError) return error.message;
       throw error;

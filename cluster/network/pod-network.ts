@@ -6,7 +6,7 @@ import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import type { ContainersOptions } from "../../containers/runtime.js";
-import { type Addresses, createAddresses } from "../../kubelet/addresses.js";
+import { type AddressIndex, createAddressIndex } from "../../kubelet/addresses.js";
 import { createPolicies, NAME_SERVER, type Policies } from "../../kubelet/policies/index.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/proxy-server.js";
@@ -29,7 +29,7 @@ interface NetworkOptions {
   /** The random source for choosing a Service endpoint. */
   readonly random: () => number;
   now(): number;
-  api(): InProcessListener | undefined;
+  apiListener(): InProcessListener | undefined;
   /** Finds the pod with this IP address, even if the pod's status does not show the address yet. */
   podAtAddress(address: string): { readonly namespace: string; readonly name: string } | undefined;
   /** The cluster DNS address for pods. */
@@ -43,7 +43,9 @@ interface ClusterNetwork {
    * endpoints (`places`). `lets` checks NetworkPolicies. `host` finds the built-in TCP server at an address, and
    * `answers` finds the built-in UDP server.
    */
-  readonly options: Required<Pick<ContainersOptions, "ask" | "route" | "host" | "lets" | "answers">>;
+  readonly runtimeHooks: Required<
+    Pick<ContainersOptions, "ask" | "route" | "findBuiltInTcpServer" | "isAllowedByPolicy" | "findBuiltInUdpServer">
+  >;
   stop(): void;
 }
 
@@ -87,7 +89,7 @@ export function createNetwork({
   informers,
   dnsAddress,
   queryDns,
-  api,
+  apiListener: api,
   podAtAddress,
   ...rest
 }: NetworkOptions): ClusterNetwork {
@@ -95,7 +97,7 @@ export function createNetwork({
   /** Creates the network components on first use, because many clusters never need them. */
   const getComponents = (): PodNetworkComponents => {
     if (components) return components;
-    const addresses: Addresses = createAddresses(informers(), podAtAddress);
+    const addresses: AddressIndex = createAddressIndex(informers(), podAtAddress);
     const shared = { ...rest, informers: informers(), addresses };
     components = {
       proxy: createProxy(shared),
@@ -110,7 +112,7 @@ export function createNetwork({
     return pod !== undefined && !isAddon(pod);
   };
   return {
-    options: {
+    runtimeHooks: {
       ask: async (message, from) =>
         getComponents().policies.allows(from, NAME_SERVER, "UDP") ? queryDns(message) : undefined,
       route(to, from, protocol) {
@@ -120,12 +122,12 @@ export function createNetwork({
 
         // Route the cluster DNS address to the built-in DNS server, unless the user has put their own pods behind the
         // DNS Service.
-        const hasUserEndpoint = typeof route === "object" && route.places.some(({ address }) => isUserPod(address));
-        return hasUserEndpoint ? route : { places: [NAME_SERVER] };
+        const hasUserEndpoint = typeof route === "object" && route.endpoints.some(({ address }) => isUserPod(address));
+        return hasUserEndpoint ? route : { endpoints: [NAME_SERVER] };
       },
-      answers: ({ address, port }) => (isDnsAddress(address, port) ? queryDns : undefined),
-      lets: (...args) => getComponents().policies.allows(...args),
-      host(address, port, from) {
+      findBuiltInUdpServer: ({ address, port }) => (isDnsAddress(address, port) ? queryDns : undefined),
+      isAllowedByPolicy: (...args) => getComponents().policies.allows(...args),
+      findBuiltInTcpServer(address, port, from) {
         if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, queryDns);
         const apiListener = api();
         if (apiListener && listensAt(apiListener, address, port)) return (connection) => apiListener.accept(connection);

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { AdmissionPluginFlags, AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 
 /** Merges an `--admission-control-config-file` into the plugin flags. Paths in the file are relative to its folder. */
-export async function admissionSettings(
+export async function loadAdmissionSettings(
   file: string | undefined,
   warn: (line: string) => void,
   flags: AdmissionPluginFlags = {},

@@ -3,7 +3,7 @@
 import { validateNode } from "../../api/kinds/core/node/validate.js";
 import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import { LinesError } from "../../api/kinds/text.js";
+import { MultilineError } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
 import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
@@ -158,6 +158,6 @@ export async function readNodePools(file: string): Promise<readonly NodePool[]> 
   if (nodePools === undefined) throw new Error(`${file}: expected a top-level list \`nodePools\``);
   const unknownFields = Object.keys(others).map((name) => `${file}: unknown top-level field ${JSON.stringify(name)}`);
   const problems = [...unknownFields, ...validateNodePools(nodePools).map((problem) => `${file}: ${problem}`)];
-  if (problems.length > 0) throw new LinesError(problems.slice(0, MAX_REPORTED_PROBLEMS));
+  if (problems.length > 0) throw new MultilineError(problems.slice(0, MAX_REPORTED_PROBLEMS));
   return nodePools as readonly NodePool[];
 }

@@ -49,7 +49,7 @@ export const stringList = (what: string): OptionRule => ({ expected: `a list of 
 export const flag: OptionRule = { expected: "true or false", isValid: (value) => typeof value === "boolean" };
 export const port: OptionRule = { expected: "a port from 0 to 65535", isValid: isPort };
 /** Creates the rule for an option that is an object of nested options. */
-export const within = (
+export const nestedOptions = (
   rules: OptionRules,
   expected = `an object: { ${Object.keys(rules).join(", ")} }`,
 ): OptionRule => ({ expected, isValid: isObject, within: rules });
@@ -71,7 +71,7 @@ interface OptionProblem {
    * True for an unknown option that resembles no known one, false for a likely typo, and undefined for a known option
    * with an invalid value.
    */
-  readonly isForeign?: boolean;
+  readonly isUnrelatedName?: boolean;
   /** The value worked in a released version, so it only causes a warning. */
   readonly isTolerated: boolean;
 }
@@ -100,7 +100,7 @@ function unknownOptionProblem(name: string, path: string, rules: OptionRules, fu
   const optionList = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
   return {
     path,
-    isForeign: suggestion === "",
+    isUnrelatedName: suggestion === "",
     isTolerated: false,
     text: `${functionName} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
   };
@@ -151,11 +151,11 @@ export function validateCallOptions(call: string, options: unknown, rules: Optio
     throw new TypeError(
       `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(options)}`,
     );
-  for (const { text, isForeign } of findOptionProblems(options as object, rules, call)) {
+  for (const { text, isUnrelatedName } of findOptionProblems(options as object, rules, call)) {
     // The message for an unknown option already names the call, so only an invalid value needs the prefix.
-    const isInvalidValue = isForeign === undefined;
+    const isInvalidValue = isUnrelatedName === undefined;
     if (isInvalidValue) throw new TypeError(`${call}: ${text}`);
-    const isLikelyTypo = !isForeign;
+    const isLikelyTypo = !isUnrelatedName;
     if (isLikelyTypo || !warnOnUnknown) throw new TypeError(text);
     process.emitWarning(text);
   }

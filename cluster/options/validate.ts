@@ -10,7 +10,7 @@ import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/rel
 import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
 import { CONTAINER_MODES } from "../../kubelet/programs/types.js";
 import { FORMATS } from "../../server/audit/event.js";
-import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
+import { ADMISSION_PLUGIN_NAMES, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import type { AuditSettings } from "../audit/log.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import {
@@ -34,6 +34,7 @@ import {
   isStringList,
   isUnset,
   joinWithOr,
+  nestedOptions,
   type OptionPredicate,
   type OptionRule,
   oneOf,
@@ -41,7 +42,6 @@ import {
   quoted,
   stringList,
   text,
-  within,
 } from "./rules.js";
 
 /** Falsy values, as in `clock: isSlow && "skipping"`, are tolerated because they worked in released versions. */
@@ -65,7 +65,7 @@ const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
       ),
     isTolerated: isFalsy,
   },
-  grpc: within({ port, plaintext: { ...flag, isTolerated: anyValue } }),
+  grpc: nestedOptions({ port, plaintext: { ...flag, isTolerated: anyValue } }),
 };
 const REQUEST_RECORDING: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
   keep: { expected: "a whole number", isValid: isNonNegativeInteger },
@@ -75,8 +75,10 @@ const REQUEST_RECORDING: Readonly<Record<keyof RequestRecordingOptions, OptionRu
 };
 /** Checks only the shape of the settings. The admission plugin validates their values. */
 const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
-  defaults: within(Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text]))),
-  exemptions: within({
+  defaults: nestedOptions(
+    Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text])),
+  ),
+  exemptions: nestedOptions({
     usernames: stringList("users"),
     namespaces: stringList("namespaces"),
     runtimeClasses: stringList("runtime classes"),
@@ -97,14 +99,14 @@ const AUDIT: Readonly<Record<keyof AuditSettings, OptionRule>> = {
 };
 
 const unknownPlugins = (value: unknown): string[] =>
-  isStringList(value) ? (value as string[]).filter((name) => !PLUGINS.includes(name)) : [];
+  isStringList(value) ? (value as string[]).filter((name) => !ADMISSION_PLUGIN_NAMES.includes(name)) : [];
 const plugins: OptionRule = {
   expected: "a list of kube-apiserver's admission plugins",
   isValid: (value) => isStringList(value) && unknownPlugins(value).length === 0,
   hint(value) {
     const [name] = unknownPlugins(value);
     // The suggestion starts with a space. Add a period before it, to end the previous sentence.
-    return name === undefined ? "" : didYouMean(name, PLUGINS).replace(/^ /, ". ");
+    return name === undefined ? "" : didYouMean(name, ADMISSION_PLUGIN_NAMES).replace(/^ /, ". ");
   },
 };
 
@@ -131,14 +133,14 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) => value === false || isPort(value),
     isTolerated: isFalsy,
   },
-  control: within({ port }),
-  etcd: within({ port }),
+  control: nestedOptions({ port }),
+  etcd: nestedOptions({ port }),
   fromSnapshot: file,
   publishNodePorts: {
     expected: "true, false or a function that receives warnings",
     isValid: (value) => typeof value === "boolean" || typeof value === "function",
   },
-  dns: { ...within(DNS), isTolerated: isFalsy },
+  dns: { ...nestedOptions(DNS), isTolerated: isFalsy },
   kubernetesVersion: {
     expected: joinWithOr(quoted(KUBERNETES_VERSIONS)),
     isValid: (value) => typeof value === "string" && parseKubernetesVersion(value) !== undefined,
@@ -192,8 +194,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
       isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
   },
   serviceClusterIPRange: { expected: "an IPv4 network such as 10.96.0.0/16", isValid: isNonEmptyString },
-  admission: within({ enable: plugins, disable: plugins, podSecurity: within(POD_SECURITY) }),
-  certificate: within({
+  admission: nestedOptions({ enable: plugins, disable: plugins, podSecurity: nestedOptions(POD_SECURITY) }),
+  certificate: nestedOptions({
     cert: { expected: "PEM text", isValid: isNonEmptyString },
     key: { expected: "PEM text", isValid: isNonEmptyString },
   }),
@@ -201,7 +203,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   clientCaFile: file,
   authorization: oneOf(AUTHORIZATION_MODES, isFalsy),
   anonymousAuth: { expected: "true or false", isValid: (value) => typeof value === "boolean" },
-  publishIngress: within({ port, tlsPort: port }),
+  publishIngress: nestedOptions({ port, tlsPort: port }),
   services: { expected: 'addresses by Service: { "webhook.default": "127.0.0.1:9443" }', isValid: isObject },
   webhooks: oneOf(WEBHOOKS_MODES),
   outside: flag,
@@ -210,10 +212,10 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) => CLOCK_NAMES.includes(value as string) || hasMethods("now", "setTimeout", "clearTimeout")(value),
     isTolerated: isFalsy,
   },
-  audit: within(AUDIT),
+  audit: nestedOptions(AUDIT),
   requests: {
-    ...within(REQUEST_RECORDING),
-    expected: `${within(REQUEST_RECORDING).expected}, true or false`,
+    ...nestedOptions(REQUEST_RECORDING),
+    expected: `${nestedOptions(REQUEST_RECORDING).expected}, true or false`,
     isValid: (value) => typeof value === "boolean" || isObject(value),
   },
   page: callback,
@@ -244,8 +246,8 @@ const allowsUnknownOptions = (path: string): boolean => !path.includes(".") || /
 
 /** Checks the options of `startCluster`. Throws a TypeError for an invalid option. */
 export function validateClusterOptions(options: ClusterOptions): ClusterOptions {
-  for (const { text, path, isForeign, isTolerated } of findOptionProblems(options, OPTIONS, "startCluster")) {
-    const isIgnoredUnknownOption = isForeign && allowsUnknownOptions(path);
+  for (const { text, path, isUnrelatedName, isTolerated } of findOptionProblems(options, OPTIONS, "startCluster")) {
+    const isIgnoredUnknownOption = isUnrelatedName && allowsUnknownOptions(path);
     if (!isTolerated && !isIgnoredUnknownOption) throw new TypeError(text);
     process.emitWarning(text);
   }

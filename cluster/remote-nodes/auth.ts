@@ -46,7 +46,7 @@ const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 
 interface KubeletAuth extends Pick<KubeletServerOptions, "authenticator" | "authorizer"> {
   /** Returns the trusted client CAs. The same object is returned until the CAs change. */
-  clients(): ClientCaBundle;
+  clientCas(): ClientCaBundle;
   stop(): void;
 }
 
@@ -121,14 +121,14 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
 
   const authenticator: Authenticator = createAuthenticator({
     audiences: DEFAULT_AUDIENCES,
-    requests: [clientCertificateAuthenticator(() => clientCas, now)],
-    tokens: [webhookTokenAuthenticator(client, now)],
+    requestAuthenticators: [clientCertificateAuthenticator(() => clientCas, now)],
+    tokenAuthenticators: [webhookTokenAuthenticator(client, now)],
     onFailure: (reason) => log.warn({ error: reason }, "a kubelet failed to authenticate a client"),
   });
   return {
     authenticator,
     authorizer: webhookAuthorizer(client, now),
-    clients: () => clientCas,
+    clientCas: () => clientCas,
     stop: () => clock.clearTimeout(timer),
   };
 }

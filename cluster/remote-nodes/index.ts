@@ -27,18 +27,18 @@ import type { KubeletOptions, NodePool } from "../../kubelet/index.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
 import { type Sharing, shareByLeases } from "../../kubelet/sharing/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharing/own-nodes.js";
-import { createUsage } from "../../kubelet/usage.js";
+import { createUsageProvider } from "../../kubelet/usage.js";
 import { createSimulatedPods } from "../components/simulated-pods.js";
 import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
 import { createKubeletAuth } from "./auth.js";
 import { monitorOutages } from "./outage.js";
-import { kubeletPorts } from "./ports.js";
+import { createKubeletPorts } from "./ports.js";
 import { registerNodes } from "./register.js";
-import { isSimulated, simulatedNodes } from "./simulated.js";
+import { buildSimulatedNodes, isSimulated } from "./simulated.js";
 import { ensureStorageClass } from "./storageclass.js";
-import { remoteTokens } from "./tokens.js";
+import { createRemoteTokens } from "./tokens.js";
 import { informerSelections, WATCHED_RESOURCES } from "./watched-resources.js";
 
 export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "containerMode" | "shortestStopMs"> {
@@ -67,7 +67,7 @@ export interface JoinedNodes {
   /** How many Node objects this process has created. */
   readonly created: number;
   /** How many simulated nodes the cluster has, and how many of them this process runs now. */
-  count(): { readonly all: number; readonly own: number };
+  countNodes(): { readonly all: number; readonly own: number };
   readonly address: string;
   readonly folder: string;
   /** Releases the nodes to other processes. The Node objects are kept. */
@@ -96,7 +96,7 @@ interface JoinedKubelets {
   readonly ownNodes: OwnNodes;
   /** The local address on which the kubelets listen. */
   readonly address: string;
-  readonly ports: ReturnType<typeof kubeletPorts>;
+  readonly ports: ReturnType<typeof createKubeletPorts>;
   readonly runningControllers: readonly RunningController[];
 }
 
@@ -123,19 +123,19 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const { client, clusterInformers } = link;
 
     progress("Reading the cluster");
-    await clusterInformers.ready([NODES]);
-    await clusterInformers.ready(WATCHED_RESOURCES);
-    const clusterIPs = serviceNetwork(clusterInformers.informer<core.Service>(SERVICES).get("default", "kubernetes"));
+    await clusterInformers.waitForSync([NODES]);
+    await clusterInformers.waitForSync(WATCHED_RESOURCES);
+    const serviceCidr = serviceNetwork(clusterInformers.informer<core.Service>(SERVICES).get("default", "kubernetes"));
 
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
-    const created = await registerNodes(simulatedNodes(options.pools, options.taints), {
+    const created = await registerNodes(buildSimulatedNodes(options.pools, options.taints), {
       client,
       informers: clusterInformers,
-      clusterIPs,
-      pause: (ms) => sleep(ms),
+      serviceCidr,
+      sleep: (ms) => sleep(ms),
     });
-    const kubelets = await startKubelets(options, link, clusterIPs, shutdown);
+    const kubelets = await startKubelets(options, link, serviceCidr, shutdown);
 
     progress("Taking nodes");
     const { sharing, acquired } = startAcquiringNodes(link, kubelets);
@@ -149,7 +149,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       created,
       address: kubelets.address,
       folder,
-      count: () => ({
+      countNodes: () => ({
         all: clusterInformers.informer<Node>(NODES).list().filter(isSimulated).length,
         own: acquired.size,
       }),
@@ -176,7 +176,7 @@ function connectToCluster(options: JoinOptions, shutdown: ShutdownStack): Remote
   };
   const clusterInformers = createRemoteInformers(server, {
     selections: informerSelections(isOnSimulatedNode),
-    report(error, { resource }) {
+    onError(error, { resource }) {
       outages.observe(error);
       log.warn({ resource, error: error.message }, "cannot list or watch a resource");
     },
@@ -198,7 +198,7 @@ async function detectKubeletAddress({ clusterInformers, server }: RemoteClusterL
 async function startKubelets(
   options: JoinOptions,
   link: RemoteClusterLink,
-  clusterIPs: string,
+  serviceCidr: string,
   shutdown: ShutdownStack,
 ): Promise<JoinedKubelets> {
   const { access, folder, pace = "brisk", images = "known" } = options;
@@ -209,7 +209,7 @@ async function startKubelets(
   const address = options.address ?? (await detectKubeletAddress(link));
   const kubeletAuth = await createKubeletAuth(client, clock, log);
   shutdown.add(() => kubeletAuth.stop());
-  const ports = kubeletPorts(address, kubeletAuth.clients, (node) => pods.server(node));
+  const ports = createKubeletPorts(address, kubeletAuth.clientCas, (node) => pods.kubeletServer(node));
 
   const allPods = clusterInformers.informer<Pod>(PODS);
   allPods.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
@@ -218,12 +218,12 @@ async function startKubelets(
     const pod = podByUid(metadata.uid ?? "");
     return pod !== undefined && !isPodTerminal(pod) && ownNodes.has(pod.spec.nodeName ?? "");
   };
-  const tokens = remoteTokens({ client, clock, log, isRunning: isRunningHere });
+  const tokens = createRemoteTokens({ client, clock, log, isRunning: isRunningHere });
   shutdown.add(tokens.stop);
 
   const activity = createActivity();
   const journal = createJournal(clock);
-  const usage = createUsage(pace, () => informers);
+  const usage = createUsageProvider(pace, () => informers);
   await mkdir(folder, { recursive: true });
   const dns = await startDns({
     informers: clusterInformers,
@@ -232,7 +232,7 @@ async function startKubelets(
     port: false,
     log,
     random: Math.random,
-    outside: false,
+    allowsHostAccess: false,
   });
   shutdown.add(() => dns.stop());
 
@@ -241,7 +241,7 @@ async function startKubelets(
     activity,
     journal,
     folder,
-    clusterIPs,
+    serviceCidr,
     usage,
     pace,
     images,
@@ -249,21 +249,21 @@ async function startKubelets(
     informers: () => informers,
     random: Math.random,
     dns: () => dns,
-    api: () => createApiServerProxy(clusterInformers, access.url),
-    access: { ...kubeletAuth, secure: ports.secure },
-    token: tokens.issue,
+    apiListener: () => createApiServerProxy(clusterInformers, access.url),
+    access: { ...kubeletAuth, terminateTls: ports.terminateTls },
+    issueToken: tokens.issue,
     hasTokens: tokens.ensureTokens,
     programs: options.programs,
     containerMode: options.containerMode,
     shortestStopMs: options.shortestStopMs ?? 0,
-    reach: ports.endpointOf,
+    endpointOf: ports.endpointOf,
     async waitForComponents(uid) {
       const pod = podByUid(uid);
       if (pod) await tokens.prepare(pod);
     },
     waitForQuiet: async () => {},
     // A pod or node that still exists in the cluster may be running in another process.
-    isElsewhere: (kind, name) =>
+    isRunByOtherProcess: (kind, name) =>
       (kind === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
   });
   shutdown.add(() => pods.stop());
@@ -276,7 +276,7 @@ async function startKubelets(
     random: Math.random,
     activity,
     journal,
-    longestRetryMs: MAX_RETRY_DELAY_MS,
+    maxRetryDelayMs: MAX_RETRY_DELAY_MS,
   });
   const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
   const runningControllers = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) =>

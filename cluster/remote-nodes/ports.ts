@@ -17,20 +17,24 @@ interface KubeletPorts {
   /** The endpoint of a node whose port is open. */
   endpointOf(node: string): KubeletEndpoint;
   /** Terminates TLS on a connection to a kubelet. */
-  readonly secure: KubeletServerOptions["secure"];
+  readonly terminateTls: KubeletServerOptions["terminateTls"];
 }
 
 /**
  * Creates the manager of the kubelet ports. They listen on `address`, which is also advertised in the Node objects.
  * `server` returns a node's kubelet server.
  */
-export function kubeletPorts(
+export function createKubeletPorts(
   address: string,
-  clients: () => ClientCaBundle,
+  clientCas: () => ClientCaBundle,
   server: (node: string) => KubeletServer,
 ): KubeletPorts {
   const { server: certificate, ca } = generateCertificates([], [address], Date.now());
-  const tlsTerminator = createTlsTerminator({ key: certificate.key, cert: `${certificate.cert}\n${ca.cert}`, clients });
+  const tlsTerminator = createTlsTerminator({
+    key: certificate.key,
+    cert: `${certificate.cert}\n${ca.cert}`,
+    clientCas,
+  });
   const listeners = new Map<string, Promise<ListeningPort>>();
   const portNumbers = new Map<string, number>();
   return {
@@ -58,7 +62,7 @@ export function kubeletPorts(
       portNumbers.delete(node);
     },
     endpointOf: (node) => ({ address, port: portNumbers.get(node) ?? 0 }),
-    secure: (connection, inner) =>
+    terminateTls: (connection, inner) =>
       connection instanceof Socket
         ? tlsTerminator.accept(connection, inner)
         : tlsTerminator.acceptInProcess(connection, inner),

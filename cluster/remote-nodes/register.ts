@@ -37,8 +37,8 @@ interface NodeRegistrationDeps {
   readonly client: Client;
   readonly informers: Informers;
   /** The Service CIDR. */
-  readonly clusterIPs: string;
-  pause(ms: number): Promise<void>;
+  readonly serviceCidr: string;
+  sleep(ms: number): Promise<void>;
 }
 
 const withPodCIDR = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
@@ -47,7 +47,7 @@ const withPodCIDR = ({ spec, ...node }: Node, podCIDR: string | undefined): Node
 });
 
 /** Waits until the controller manager has allocated all pod CIDRs, or stops making progress. */
-async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
+async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrationDeps["sleep"]): Promise<void> {
   let previouslyRemaining = Number.POSITIVE_INFINITY;
   let remaining = countMissing();
   while (remaining > 0 && remaining < previouslyRemaining) {
@@ -63,14 +63,14 @@ async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrati
  */
 export async function registerNodes(
   nodes: readonly Node[],
-  { client, informers, clusterIPs, pause }: NodeRegistrationDeps,
+  { client, informers, serviceCidr, sleep }: NodeRegistrationDeps,
 ): Promise<number> {
   const informer = informers.informer<Node>(NODES);
   const resource = client.resource<Node>(NODES);
   const names = nodes.map(({ metadata }) => metadata.name ?? "");
   const planMissingPodCIDRs = (): Map<string, string> => {
     const existingNodes = new Map(informer.list().map((node) => [node.metadata.name ?? "", node]));
-    return allocateMissingPodCIDRs(names, existingNodes, createSubnets(clusterIPs));
+    return allocateMissingPodCIDRs(names, existingNodes, createSubnets(serviceCidr));
   };
   const create = async (node: Node): Promise<void> => {
     await resource.create("", node).catch(ignoreErrors(isAlreadyExists));
@@ -84,13 +84,13 @@ export async function registerNodes(
     // here.
     const isAllocated = (): boolean => informer.get("", firstNode.metadata.name ?? "")?.spec?.podCIDR !== undefined;
     for (let ms = 0; ms < ALLOCATION_TIMEOUT_MS && !isAllocated(); ms += POLL_INTERVAL_MS)
-      await pause(POLL_INTERVAL_MS);
+      await sleep(POLL_INTERVAL_MS);
 
     const ownAllocations = isAllocated() ? undefined : planMissingPodCIDRs();
     await forEachConcurrently(remainingNodes, (node) =>
       create(withPodCIDR(node, ownAllocations?.get(node.metadata.name ?? ""))),
     );
-    if (!ownAllocations) await waitForPodCIDRs(() => planMissingPodCIDRs().size, pause);
+    if (!ownAllocations) await waitForPodCIDRs(() => planMissingPodCIDRs().size, sleep);
   }
 
   // Give a pod CIDR to each node that still has none.

@@ -22,7 +22,7 @@ export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
   !isSimulated(node) && node.metadata.annotations?.[KWOK] === undefined && node.status?.nodeInfo?.osImage !== "mockube";
 
 /** Creates the Node objects of these pools. */
-export const simulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
+export const buildSimulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
   expandPools(
     pools.map((pool) => ({
       ...pool,

@@ -1,8 +1,8 @@
-import { DEFAULT_CLASS } from "../../api/kinds/storage/storageclass/default-class.js";
+import { DEFAULT_CLASS_ANNOTATION } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { Client } from "../../client/client.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { CLASSES, type StorageClass } from "../../controllers/volume/api.js";
-import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
+import { NODES_PROVISIONER } from "../../controllers/volume/driver/models.js";
 
 /**
  * Creates the StorageClass for volumes on simulated nodes, unless it exists. If the cluster has no other StorageClass,
@@ -15,8 +15,8 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
   const storageClass: StorageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
-    metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS]: "true" } } : {}) },
-    provisioner: NODE_VOLUMES,
+    metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS_ANNOTATION]: "true" } } : {}) },
+    provisioner: NODES_PROVISIONER,
     reclaimPolicy: "Delete",
     // Wait for the first pod, so that the volume is provisioned on that pod's node.
     volumeBindingMode: "WaitForFirstConsumer",

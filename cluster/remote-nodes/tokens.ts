@@ -98,7 +98,7 @@ function recordFailedRequest(entry: CachedToken, error: unknown, log: Logger): v
   entry.isSettled ||= isRejectedByServer(error);
 }
 
-export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
+export function createRemoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
   const cache = new Map<string, CachedToken>();
 
   const renewOrDrop = (entry: CachedToken): void => {

@@ -15,7 +15,7 @@ import { ConnectionHijack, type ControlRoutes, requiredParameter } from "../../s
 import type { ClusterMethods } from "../calls/index.js";
 import type { SimulatedPods } from "../components/simulated-pods.js";
 import type { ControlPlane } from "../types.js";
-import { splice } from "./messages.js";
+import { pipeBothWays } from "./messages.js";
 import { watchClusterPorts } from "./ports.js";
 import { RunSession } from "./session.js";
 
@@ -102,8 +102,8 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
     { id, container, isSelected }: ReplacedContainer,
     usesPodNetwork: boolean,
   ): void {
-    const stopReplacing = simulatedPods.standIn((pod, spec) =>
-      spec.name === container && isSelected(pod) ? session.standIn(pod, spec) : undefined,
+    const stopReplacing = simulatedPods.registerStandIn((pod, spec) =>
+      spec.name === container && isSelected(pod) ? session.createStandIn(pod, spec) : undefined,
     );
     const ports = usesPodNetwork ? watchClusterPorts(informers) : undefined;
     const targetPorts = (pod: Pod): number[] => serviceTargetPorts(informers, pod);
@@ -158,7 +158,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
       const { network } = requireSession(query);
       const upstream = await network?.connect(address, port).catch(() => undefined);
       if (!upstream) throw customError(502, "BadGateway", `no program answers at ${address}:${port}`);
-      return new ConnectionHijack((connection) => splice(connection, upstream));
+      return new ConnectionHijack((connection) => pipeBothWays(connection, upstream));
     },
   };
 }

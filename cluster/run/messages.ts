@@ -99,7 +99,7 @@ function pipeOneWay(from: Duplex, to: Duplex): void {
 }
 
 /** Pipes two connections to each other, including half-closes. */
-export function splice(first: Duplex, second: Duplex): void {
+export function pipeBothWays(first: Duplex, second: Duplex): void {
   pipeOneWay(first, second);
   pipeOneWay(second, first);
   if (first.destroyed || second.destroyed) {

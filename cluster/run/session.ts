@@ -10,7 +10,7 @@ import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, StandIn } from "../../containers/container.js";
 import type { NetworkStack, Process } from "../../containers/program.js";
 import { toRunContainer, toRunFiles } from "./container.js";
-import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "./messages.js";
+import { exchangeMessages, type FromProcess, pipeBothWays, type RunContainer, type ToProcess } from "./messages.js";
 
 export interface SessionOptions {
   readonly id: string;
@@ -86,7 +86,7 @@ export class RunSession {
   }
 
   /** Creates the program that runs in place of a container. */
-  standIn(pod: Pod, container: Container): StandIn {
+  createStandIn(pod: Pod, container: Container): StandIn {
     return (config) => async (process) => {
       if (this.isEnded) return 0;
 
@@ -182,7 +182,7 @@ export class RunSession {
       isNamed: owner.description.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port),
     });
     const tunnel = await new Promise<Duplex | undefined>((resolve) => this.pendingConnections.set(id, resolve));
-    return tunnel && ((connection) => splice(connection, tunnel));
+    return tunnel && ((connection) => pipeBothWays(connection, tunnel));
   }
 
   /**

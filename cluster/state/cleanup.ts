@@ -1,6 +1,6 @@
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
-import { claimStore } from "../../storage/index.js";
+import { lockStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PROCESS_FILE } from "./process-file.js";
@@ -51,7 +51,7 @@ export function prepareStateCleanup(folder: string): () => void {
   return () => {
     let release: () => void;
     try {
-      release = claimStore(path.join(folder, "store.db"));
+      release = lockStore(path.join(folder, "store.db"));
     } catch {
       // Another cluster has started in the folder and holds the lock, so leave its files alone.
       return;

@@ -33,7 +33,7 @@ interface LoadedCredentials {
   /**
    * Resolves when the credentials are on disk. Startup may continue meanwhile, but must not give them to clients yet.
    */
-  readonly saved: Promise<void>;
+  readonly whenSaved: Promise<void>;
 }
 
 /**
@@ -54,11 +54,11 @@ export async function loadCredentials(
 
   // `renewCertificates` returns the same object if nothing had to be renewed.
   const isFileUpToDate = credentials === stored?.credentials && !stored.needsMigration;
-  const saved =
+  const whenSaved =
     file === undefined || isFileUpToDate ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // Avoid an unhandled rejection. The caller still gets the error when it awaits `saved`.
-  saved.catch(() => {});
-  return { credentials, saved };
+  whenSaved.catch(() => {});
+  return { credentials, whenSaved };
 }
 
 /**
@@ -67,7 +67,7 @@ export async function loadCredentials(
  */
 export const credentialsFromCertificate = (certificate: KeyAndCert): LoadedCredentials => ({
   credentials: { certificates: { ca: certificate, server: certificate }, token: newToken(), serviceAccountKey: "" },
-  saved: Promise.resolve(),
+  whenSaved: Promise.resolve(),
 });
 
 /** Reads the CA certificate and admin token from a state folder. Returns undefined before the cluster's first start. */
@@ -78,9 +78,9 @@ export async function readAdminCredentials(folder: string): Promise<{ ca: string
 
 const newToken = (): string => randomBytes(24).toString("base64url");
 
-function generateCredentials({ names, addresses }: ServerNames, now: number): Credentials {
+function generateCredentials({ dnsNames, addresses }: ServerNames, now: number): Credentials {
   return {
-    certificates: generateCertificates(names, addresses, now),
+    certificates: generateCertificates(dnsNames, addresses, now),
     token: newToken(),
     serviceAccountKey: generateSigningKey(),
   };
@@ -135,17 +135,20 @@ function renewCertificates(
   const authority = isCaValid ? certificates.ca : renewAuthority(certificates.ca, now);
   return {
     ...credentials,
-    certificates: { ca: authority, server: issueServerCertificate(authority, required.names, required.addresses, now) },
+    certificates: {
+      ca: authority,
+      server: issueServerCertificate(authority, required.dnsNames, required.addresses, now),
+    },
   };
 }
 
 const isValidLongEnough = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
   Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
 
-function coversNames(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {
+function coversNames(certificate: X509Certificate, { dnsNames, addresses }: ServerNames): boolean {
   const altNames = new Set(certificate.subjectAltName?.split(", "));
   return (
-    names.every((name) => altNames.has(`DNS:${name}`)) &&
+    dnsNames.every((name) => altNames.has(`DNS:${name}`)) &&
     addresses.every((address) => certificate.checkIP(address) !== undefined)
   );
 }

@@ -7,19 +7,19 @@ import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
 import { readRegularFile } from "../../client/kubeconfig/file.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
 import { isSameFolder } from "../../client/local-machine.js";
-import { claimStore, hasStorageCode, isDiskFullError, openStore, type Store } from "../../storage/index.js";
+import { hasStorageCode, isDiskFullError, lockStore, openStore, type Store } from "../../storage/index.js";
 import { removeStagingFolders } from "../copies/snapshots/staging.js";
 import { isClusterFile, isStoreFile, removeStoreFiles } from "./cleanup.js";
-import { entryRules } from "./entries.js";
+import { clusterEntryPredicates } from "./entries.js";
 import { KUBECONFIG_LIST, rememberedKubeconfigs } from "./kubeconfig-list.js";
-import { removeEmpty } from "./make-folder.js";
+import { removeEmptyFolders } from "./make-folder.js";
 import { removeTree } from "./remove-tree.js";
 
 export interface ClusterDeletion {
   /** The kubeconfigs that had contexts of the cluster. */
   readonly kubeconfigs: readonly { readonly file: string; readonly contexts: readonly string[] }[];
   /** The names that are left in the state folder. */
-  readonly kept: readonly string[];
+  readonly keptEntries: readonly string[];
 }
 
 /**
@@ -28,7 +28,7 @@ export interface ClusterDeletion {
  * StorageError before changing anything if the store is in use, or if this version of mockube cannot lock it.
  */
 export async function deleteCluster(folder: string, kubeconfigs: readonly string[]): Promise<ClusterDeletion> {
-  const releaseLock = claimStore(path.join(folder, "store.db"));
+  const releaseLock = lockStore(path.join(folder, "store.db"));
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
     cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
@@ -38,10 +38,10 @@ export async function deleteCluster(folder: string, kubeconfigs: readonly string
     releaseLock();
   }
 
-  const kept = readdirSync(folder).sort();
+  const keptEntries = readdirSync(folder).sort();
   const isWorkingDirectory = isSameFolder(folder, ".");
   if (!isWorkingDirectory) await removeIfEmpty(folder);
-  return { kubeconfigs: cleaned, kept };
+  return { kubeconfigs: cleaned, keptEntries };
 }
 
 async function removeAllButStore(
@@ -61,7 +61,9 @@ async function removeAllButStore(
     });
 
   try {
-    store = await retryWithSpace(async () => openStore({ file: path.join(folder, "store.db"), isClaimed: true }));
+    store = await retryWithSpace(async () =>
+      openStore({ file: path.join(folder, "store.db"), isLockedByCaller: true }),
+    );
   } catch (error) {
     // If the store is corrupt or the disk is still full, continue the deletion without reading the store.
     if (!hasStorageCode(error, "corrupt") && !isDiskFullError(error)) throw error;
@@ -95,7 +97,7 @@ async function removeFromKubeconfigs(
 /** Removes the cluster's files, apart from the store, the kubeconfig and the names in `except`. */
 async function removeFiles(folder: string, store: Store | undefined, except: readonly string[] = []): Promise<void> {
   await removeStagingFolders(folder);
-  const rules = entryRules(folder, store);
+  const rules = clusterEntryPredicates(folder, store);
   for (const name of await readdir(folder)) {
     if (!isClusterFile(name) || isStoreFile(name) || name === "kubeconfig" || except.includes(name)) continue;
     const entry = path.join(folder, name);
@@ -117,5 +119,5 @@ async function removeMatchingEntries(folder: string, isOurs: (name: string) => b
 
 /** Removes a folder if it is empty. Skips a user's symlink, which `rmdir` would remove on Windows. */
 async function removeIfEmpty(folder: string): Promise<void> {
-  if (!lstatSync(folder).isSymbolicLink()) await removeEmpty([folder]);
+  if (!lstatSync(folder).isSymbolicLink()) await removeEmptyFolders([folder]);
 }

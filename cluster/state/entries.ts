@@ -19,7 +19,10 @@ const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
 const BOOKKEEPING = /^\..+\.(gone|owners|owners\.new)$/;
 
 /** Returns a predicate for each subfolder, which tests whether an entry belongs to the cluster. */
-export function entryRules(folder: string, store: Store | undefined): ReadonlyMap<string, (name: string) => boolean> {
+export function clusterEntryPredicates(
+  folder: string,
+  store: Store | undefined,
+): ReadonlyMap<string, (name: string) => boolean> {
   const isStored = (kind: Kind, name: string): boolean => store?.get(storagePrefix(kind) + name) !== undefined;
   const isSnapshot = (name: string): boolean => existsSync(path.join(folder, "snapshots", name, "snapshot.json"));
   const disks = new Set(recordedDiskFolders(path.join(folder, "volumes")));

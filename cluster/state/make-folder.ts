@@ -26,6 +26,6 @@ export async function makeFolder(folder: string): Promise<readonly string[]> {
 }
 
 /** Removes each folder if it is empty. */
-export async function removeEmpty(folders: readonly string[]): Promise<void> {
+export async function removeEmptyFolders(folders: readonly string[]): Promise<void> {
   for (const folder of folders) await rmdir(folder).catch(() => {});
 }

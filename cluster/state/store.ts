@@ -28,7 +28,7 @@ export function openClusterStore(
   const file = folder ? path.join(folder, "store.db") : ":memory:";
   let store: OpenedStore;
   try {
-    store = openStore({ file, seldomRead: storagePrefix(event), ...options });
+    store = openStore({ file, seldomReadPrefix: storagePrefix(event), ...options });
   } catch (error) {
     if (!(folder && hasStorageCode(error, "locked"))) throw error;
     const message = `${file} is in use by ${describeLockHolder(folder)}: stop that one or choose another folder`;

@@ -6,7 +6,7 @@ import { sameJson } from "../../api/kinds/go-fmt.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
 import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import type { Release } from "../../api/kinds/releases/types.js";
-import { canonicalize, encodeAt, readWrittenObject } from "../../server/pipeline/objects.js";
+import { canonicalize, encodeAtRevision, readWrittenObject } from "../../server/pipeline/objects.js";
 import { openStore, type Store } from "../../storage/index.js";
 import type { WriteDecision } from "../../storage/store.js";
 import { readStoredKinds } from "../copies/snapshots/disk.js";
@@ -67,7 +67,7 @@ export function applyNewDefaults(store: Store, previous: Release, release: Relea
       if (sameJson(withOldDefaults, withNewDefaults)) continue;
       changes.set(entry.key, {
         action: "put",
-        encode: (revision) => encodeAt(canonicalize(kind, withNewDefaults), revision, kind.schema),
+        encode: (revision) => encodeAtRevision(canonicalize(kind, withNewDefaults), revision, kind.schema),
       });
     }
   }

@@ -7,7 +7,7 @@ const IGNORED_KEYS = /^\/registry\/(leases|events)\//;
 export const watchRelevantChanges = (store: Pick<Store, "watch" | "revision">, onChange: () => void): Watcher =>
   store.watch({
     prefix: "/registry/",
-    after: store.revision,
+    afterRevision: store.revision,
     onEvents(events) {
       if (!events.every(({ key }) => IGNORED_KEYS.test(key))) onChange();
     },

@@ -74,13 +74,13 @@ interface ManualTimeOptions {
    * Subscribes to the changes that a component may react to. If this callback is omitted, the clock never jumps over
    * periodic timers.
    */
-  follow?(onChange: () => void): { stop(): void };
+  subscribeToChanges?(onChange: () => void): { stop(): void };
 }
 
-export function manualTime(
+export function createManualTime(
   clock: ManualClock,
-  activity: Pick<ActivityTracker, "idle">,
-  { onMoved = async () => {}, follow }: ManualTimeOptions = {},
+  activity: Pick<ActivityTracker, "whenIdle">,
+  { onMoved = async () => {}, subscribeToChanges }: ManualTimeOptions = {},
 ): ManualTime {
   const serialize = createLimiter();
 
@@ -90,20 +90,20 @@ export function manualTime(
    */
   const advanceUntil = async (until: number, shouldContinue: () => boolean): Promise<void> => {
     // Without `follow`, changes are not observed. The infinite time then prevents all jumps.
-    let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;
-    const watcher = follow?.(() => {
+    let lastChangeAt = subscribeToChanges ? clock.now() : Number.POSITIVE_INFINITY;
+    const watcher = subscribeToChanges?.(() => {
       lastChangeAt = clock.now();
     });
 
     try {
-      await activity.idle();
+      await activity.whenIdle();
       while (shouldContinue()) {
         const nextTimerAt = clock.next();
         if (nextTimerAt === undefined || nextTimerAt > until) break;
         const jumpTarget = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
         if (jumpTarget === undefined) clock.advance(nextTimerAt - clock.now());
-        else await clock.leap(jumpTarget, () => activity.idle());
-        await activity.idle();
+        else await clock.leap(jumpTarget, () => activity.whenIdle());
+        await activity.whenIdle();
       }
     } finally {
       watcher?.stop();
@@ -118,7 +118,7 @@ export function manualTime(
         const until = clock.now() + ms;
         await advanceUntil(until, () => true);
         clock.advance(until - clock.now());
-        await activity.idle();
+        await activity.whenIdle();
         await onMoved(clock.now());
       }),
     settle: (withinMs = SETTLE_WITHIN_MS) =>

@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
-import { jsonText } from "../../api/machinery/exact.js";
+import { serializeJson } from "../../api/machinery/exact.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { RequestSelection } from "../../server/faults/selection.js";
 import type { RecordedRequests } from "../audit/request-recorder.js";
@@ -38,7 +38,7 @@ function toCloneable(value: unknown): unknown {
   // A URL becomes a file path or a string.
   if ("href" in value && "protocol" in value)
     return value.protocol === "file:" ? fileURLToPath(value as URL) : String(value.href);
-  return JSON.parse(jsonText(toPlainJson(value)).text);
+  return JSON.parse(serializeJson(toPlainJson(value)).text);
 }
 
 /** Creates an error whose stack begins at the caller of `callee`, not inside this module. */

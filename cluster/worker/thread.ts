@@ -6,7 +6,7 @@
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import { removeFolder, temporaryFolder } from "../state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../state/temporary/index.js";
 import {
   type CallbackHandle,
   type CallbackRequest,
@@ -44,7 +44,7 @@ interface RegisteredCallback extends CallbackHandle {
 const parseReplyValue = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
 
 export class WorkerThread {
-  readonly #folder = temporaryFolder();
+  readonly #folder = createTemporaryFolder();
   /** The flags REPLY_READY and ENDED, shared with the worker. */
   readonly #signal = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
   readonly #worker: Worker;
@@ -88,7 +88,7 @@ export class WorkerThread {
         Atomics.store(this.#signal, ENDED, 1);
         for (const id of [...this.#pendingCalls.keys()])
           this.#settle({ id, error: { name: "Error", message: this.#exitMessage() } });
-        void removeFolder(this.#folder).then(resolve, resolve);
+        void removeTemporaryFolder(this.#folder).then(resolve, resolve);
       });
     });
 

@@ -48,7 +48,7 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     "memory.events": () => events,
     "memory.high": () => "max",
     "memory.low": () => 0,
-    "memory.max": () => limits().memory ?? "max",
+    "memory.max": () => limits().memoryBytes ?? "max",
     "memory.min": () => 0,
     "memory.stat": () => `anon ${processCount() * BYTES_PER_PROCESS}\nfile 0\nkernel 0\ninactive_file 0`,
     "memory.swap.current": () => 0,

@@ -39,4 +39,4 @@ const DEVICES = folder({
 
 /** Creates `/dev`, with the devices that container runtimes provide. */
 export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume =>
-  memoryVolume({ layer: DEVICES, size: CAPACITY_BYTES, quota, now });
+  memoryVolume({ layer: DEVICES, capacityBytes: CAPACITY_BYTES, quota, now });

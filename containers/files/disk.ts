@@ -33,7 +33,7 @@ import { DiskSpace, measureSize, type SizeLimit, UNTRACKED_SPACE } from "./disk-
 import type { Stat } from "./files.js";
 import { scratchPathIn, withExactInode } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
-import { fitsHost, type HostEntry, type HostNames } from "./host-names.js";
+import { fitsHostNameLimit, type HostEntry, type HostFileNames } from "./host-names.js";
 import type {
   ContainerVolume,
   FileNode,
@@ -44,7 +44,7 @@ import type {
   OpenNode,
   VolumeDiskLocation,
 } from "./node.js";
-import { Owners, type Ownership } from "./owners.js";
+import { type Ownership, OwnershipJournal } from "./owners.js";
 import { isLinuxName } from "./stored-name.js";
 
 /** O_NONBLOCK keeps `open` from blocking if someone has replaced the file with a named pipe. */
@@ -78,7 +78,7 @@ interface DiskEnvironment {
  * the folder.
  */
 export class DiskRoot {
-  readonly owners: Owners;
+  readonly owners: OwnershipJournal;
   /** The modes to report for volume root folders until a program changes them, by path. */
   private readonly initialModes = new Map<string, number>();
   private readonly anchors = new Anchors<DiskSpace>();
@@ -91,9 +91,9 @@ export class DiskRoot {
     /** The file beside the folder that records owners and modes. */
     private readonly journalPath: string,
     private readonly environment: DiskEnvironment,
-    readonly names: HostNames,
+    readonly names: HostFileNames,
   ) {
-    this.owners = new Owners({
+    this.owners = new OwnershipJournal({
       read: () => (lstatIfExists(journalPath)?.isFile() ? callHost(() => readFileSync(journalPath, "utf8")) : ""),
       append: (text) => callHost(() => appendFileSync(journalPath, text, { mode: 0o600 })),
       replace: (text) =>
@@ -110,8 +110,8 @@ export class DiskRoot {
   }
 
   /** Exposes a folder or file as a volume. Pass `size` to override the default capacity. */
-  volume(path: string, deviceInfo: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
-    const anchor = this.anchor(path);
+  createVolume(path: string, deviceInfo: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
+    const anchor = this.getOrCreateAnchor(path);
     if (size) anchor.value.limit = size;
     return new DiskVolume(this, anchor, anchor.value, deviceInfo);
   }
@@ -120,7 +120,7 @@ export class DiskRoot {
    * Returns the anchor for a folder, creating it if needed. An anchor is a reference that stays valid when the folder
    * is renamed. Its value tracks the folder's disk usage.
    */
-  anchor(path: string): Anchor<DiskSpace> {
+  getOrCreateAnchor(path: string): Anchor<DiskSpace> {
     const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.measureSize(anchor.path)));
     return anchor;
   }
@@ -171,7 +171,7 @@ export class DiskRoot {
     if (kind !== "link") callHost(() => chmodSync(hostPath, hostMode(mode, kind === "directory")));
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
     // because some file systems ignore chmod.
-    const mayOmitEntry = uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path);
+    const mayOmitEntry = uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.mayHaveHardLinks(path);
     const stats = mayOmitEntry && lstatIfExists(hostPath);
     if (stats && this.defaultMode(stats) === mode) this.owners.forget(path);
     else this.owners.set(path, { uid, gid, mode });
@@ -238,7 +238,7 @@ class DiskVolume implements ContainerVolume {
   }
 
   subVolume(node: FileTreeNode): ContainerVolume {
-    return new DiskVolume(this.disk, this.disk.anchor((node as DiskFolder).path), this.diskSpace, this);
+    return new DiskVolume(this.disk, this.disk.getOrCreateAnchor((node as DiskFolder).path), this.diskSpace, this);
   }
 }
 
@@ -412,7 +412,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     // Check the string's length first, to avoid splitting paths that are too short to exceed the depth limit.
     if (entry.path.length > MAX_DEPTH && entry.path.split("/").length > MAX_DEPTH)
       throw new SystemError("ENAMETOOLONG");
-    if (!fitsHost(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
+    if (!fitsHostNameLimit(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
     return entry;
   }
 

@@ -2,9 +2,9 @@ import { mkdirSync, readdirSync, type Stats, statSync, unlinkSync } from "node:f
 import { join, relative, sep } from "node:path";
 import { SystemError } from "../errors.js";
 import { DiskRoot } from "./disk.js";
-import { type HostFileSystem, THIS_HOST } from "./host.js";
+import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
-import { HostNames } from "./host-names.js";
+import { HostFileNames } from "./host-names.js";
 import { unescapeName } from "./stored-name.js";
 
 /** The name of the ownership journal next to a disk's folder. It cannot collide with a volume, node or pod name. */
@@ -17,7 +17,7 @@ const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
  */
 export class Disks {
   private readonly cleanedGroups = new Set<string>();
-  private readonly names = new Map<string, HostNames>();
+  private readonly names = new Map<string, HostFileNames>();
   private readonly cachedDisks = new Map<string, WeakRef<DiskRoot>>();
   private readonly finalizer = new FinalizationRegistry<string>((name) => {
     if (!this.cachedDisks.get(name)?.deref()) this.cachedDisks.delete(name);
@@ -27,7 +27,7 @@ export class Disks {
     /** The state folder. */
     readonly root: string,
     readonly now: () => number,
-    private readonly host: HostFileSystem = THIS_HOST,
+    private readonly host: HostFileSystem = LOCAL_FILE_SYSTEM,
     private readonly isFolderLost?: () => boolean,
   ) {}
 
@@ -57,17 +57,17 @@ export class Disks {
 
   /** Maps a pod's path, relative to `folder`, to a host path. Creates nothing, and does not follow links. */
   hostPath(folder: string, path: string): string {
-    return this.hostNamesForGroup(relative(this.root, folder).split(sep)[0]).path(folder, path);
+    return this.hostNamesForGroup(relative(this.root, folder).split(sep)[0]).toHostPath(folder, path);
   }
 
   /** Returns the total size of a folder in bytes. */
-  used(folder: string): number {
+  usedBytes(folder: string): number {
     const { disk, path } = this.locate(folder);
-    return disk.anchor(path).value.space().used;
+    return disk.getOrCreateAnchor(path).value.space().used;
   }
 
-  private hostNamesForGroup(group: string): HostNames {
-    const names = this.names.get(group) ?? new HostNames(this.host, join(this.root, group));
+  private hostNamesForGroup(group: string): HostFileNames {
+    const names = this.names.get(group) ?? new HostFileNames(this.host, join(this.root, group));
     this.names.set(group, names);
     return names;
   }

@@ -1,6 +1,6 @@
 import type { Stats } from "node:fs";
 import { isErrno, SystemError } from "../errors.js";
-import { THIS_HOST } from "./host.js";
+import { LOCAL_FILE_SYSTEM } from "./host.js";
 
 /** Calls the host's file system, and converts its errors to SystemError. */
 export function callHost<T>(call: () => T): T {
@@ -16,4 +16,4 @@ export function callHost<T>(call: () => T): T {
   }
 }
 
-export const lstatIfExists = (path: string): Stats | undefined => callHost(() => THIS_HOST.lstat(path));
+export const lstatIfExists = (path: string): Stats | undefined => callHost(() => LOCAL_FILE_SYSTEM.lstat(path));

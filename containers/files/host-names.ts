@@ -18,9 +18,10 @@ const MAX_NAME_BYTES = 255;
 /** How long a directory listing is cached. It must expire, because users may rename files on the host. */
 const LISTING_TTL_MS = 1000;
 
-export const fitsHost = ({ hostPath }: HostEntry): boolean => Buffer.byteLength(basename(hostPath)) <= MAX_NAME_BYTES;
+export const fitsHostNameLimit = ({ hostPath }: HostEntry): boolean =>
+  Buffer.byteLength(basename(hostPath)) <= MAX_NAME_BYTES;
 
-export class HostNames {
+export class HostFileNames {
   private cachedRules: HostNameRules | undefined;
   /**
    * Cached directory listings, by folder. They are the only way to learn a file's exact name, because the host may also
@@ -55,7 +56,7 @@ export class HostNames {
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
-  path(folder: string, podPath: string): string {
+  toHostPath(folder: string, podPath: string): string {
     let hostPath = folder;
     let isFolder = true;
     for (const name of podPath.split("/").filter((segment) => segment !== "")) {
@@ -116,7 +117,7 @@ export class HostNames {
   private lookUpEscaped(folder: string, name: string): HostEntry {
     const hostPath = join(folder, escapeName(name));
     try {
-      const stats = fitsHost({ hostPath }) ? this.host.lstat(hostPath) : undefined;
+      const stats = fitsHostNameLimit({ hostPath }) ? this.host.lstat(hostPath) : undefined;
       return stats && (this.isListed(hostPath) || this.isInFreshListing(hostPath)) ? { hostPath, stats } : { hostPath };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENAMETOOLONG") return { hostPath };

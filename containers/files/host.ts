@@ -69,7 +69,7 @@ export function withExactInode(stats: Stats, exact: () => { readonly ino: bigint
 
 const isWindows = process.platform === "win32";
 
-export const THIS_HOST: HostFileSystem = {
+export const LOCAL_FILE_SYSTEM: HostFileSystem = {
   isWindows,
   // On Windows a file always has several names: case is ignored, and there are short names such as PROGRA~1.
   nameRules: isWindows ? () => ({ hasAliases: true, changesNames: false }) : probeNameRules,

@@ -313,7 +313,7 @@ interface MemoryOptions {
   /** The initial contents. */
   readonly layer?: FolderEntry;
   /** How many bytes can be written. */
-  readonly size: number;
+  readonly capacityBytes: number;
   /** The quota shared with other file systems. */
   readonly quota?: FileQuota;
   readonly device?: string;
@@ -323,17 +323,17 @@ interface MemoryOptions {
 
 export function memoryVolume({
   layer = folder({}),
-  size,
+  capacityBytes,
   quota,
   device = "tmpfs",
   type = "tmpfs",
   now,
 }: MemoryOptions): ContainerVolume & { readonly root: FolderNode } {
-  const fileSystem = { quota: new FileQuota({ bytes: size }, quota), now };
+  const fileSystem = { quota: new FileQuota({ bytes: capacityBytes }, quota), now };
   return {
     root: nodeFromLayer(layer, fileSystem) as MemoryFolder,
     device,
     type,
-    space: () => ({ size, used: fileSystem.quota.bytes }),
+    space: () => ({ size: capacityBytes, used: fileSystem.quota.bytes }),
   };
 }

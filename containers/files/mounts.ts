@@ -7,9 +7,9 @@ import type { ProcessUser } from "./files.js";
 import { applyFsGroup } from "./group.js";
 import { type FolderEntry, file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
-import { type ContainerVolume, createSubVolume, DISK } from "./node.js";
+import { type ContainerVolume, createSubVolume, DISK_DEVICE } from "./node.js";
 import { projectedVolume } from "./projected.js";
-import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree.js";
+import { FileTree, type MountedNode, nodeMountsBelow, type TreeMount } from "./tree.js";
 
 const ROOT_USER: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;
@@ -25,7 +25,7 @@ interface MountOptions {
   /** Returns the files of an image that is mounted as a volume. */
   layerOf?(image: string): FolderEntry;
   /** The mounts that every container has, such as `/proc` and `/dev`. */
-  readonly system?: readonly TreeMount[];
+  readonly systemMounts?: readonly TreeMount[];
 }
 
 /**
@@ -36,7 +36,7 @@ interface MountOptions {
  */
 export function createMounts(
   mounts: readonly Mount[],
-  { root, disks, now, system = [], layerOf = () => folder({}) }: MountOptions,
+  { root, disks, now, systemMounts = [], layerOf = () => folder({}) }: MountOptions,
 ): readonly TreeMount[] {
   const paths = mounts.map(({ path }) => posix.resolve("/", path));
   const volumeMounts = mounts.map(({ source, subPath, readOnly, propagation }, i): TreeMount => {
@@ -57,7 +57,7 @@ export function createMounts(
 
   const mountTable: TreeMount[] = [];
   // Mount shallower paths first, so that a nested mount point is created inside the volume that contains it.
-  for (const mount of [...system, ...volumeMounts].sort((a, b) => depth(a.path) - depth(b.path))) {
+  for (const mount of [...systemMounts, ...volumeMounts].sort((a, b) => depth(a.path) - depth(b.path))) {
     const path = withMountError(mount.path, () => {
       const { kind } = mount.volume.root;
       const mountPoint = ensurePath(new FileTree(root, mountTable), mount.path, 0o755, kind);
@@ -67,7 +67,7 @@ export function createMounts(
     });
     mountTable.push({ ...mount, path });
     // Without mount propagation, copy the node's current mounts below this path. The container does not see later ones.
-    if (!mount.propagation) mountTable.push(...mountedBelow({ ...mount, path }));
+    if (!mount.propagation) mountTable.push(...nodeMountsBelow({ ...mount, path }));
   }
   return mountTable;
 }
@@ -93,12 +93,12 @@ function createVolume(
   if (source.kind === "folder") return folderVolume(source, disks);
   if (source.kind === "files") return projectedVolume(source, nestedMountPaths, now);
   if (source.kind === "image")
-    return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
+    return memoryVolume({ layer: layerOf(source.image), capacityBytes: 0, device: "overlay", type: "overlay", now });
   // The source is a single generated file. Put it in a temporary folder, then make the file itself the volume's root.
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file(source.content()) }),
-    size: MAX_GENERATED_FILE_BYTES,
-    ...DISK,
+    capacityBytes: MAX_GENERATED_FILE_BYTES,
+    ...DISK_DEVICE,
     now,
   });
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
@@ -109,8 +109,8 @@ export function folderVolume(
   {
     folder: path,
     isFile,
-    device = DISK.device,
-    type = DISK.type,
+    device = DISK_DEVICE.device,
+    type = DISK_DEVICE.type,
     size,
     group,
     mode = 0o777,
@@ -120,17 +120,17 @@ export function folderVolume(
 ): ContainerVolume {
   const { disk, path: pathOnDisk } = disks.locate(path);
   const deviceInfo = { device, type };
-  if (initialFiles && disk.isNew) writeInitialFiles(disk.volume("", deviceInfo), initialFiles());
+  if (initialFiles && disk.isNew) writeInitialFiles(disk.createVolume("", deviceInfo), initialFiles());
   // Resolve the path with the disk as its root, because a pod may have created symlinks on its node's disk.
   const { path: resolvedPath } = ensurePath(
-    new FileTree(disk.volume("", deviceInfo)),
+    new FileTree(disk.createVolume("", deviceInfo)),
     `/${pathOnDisk}`,
     0o755,
     isFile ? "file" : "directory",
   );
   const relativePath = resolvedPath.slice(1);
   if (!isFile && !initialFiles) disk.setInitialMode(relativePath, mode);
-  const volume = disk.volume(relativePath, deviceInfo, size);
+  const volume = disk.createVolume(relativePath, deviceInfo, size);
   if (group !== undefined) applyFsGroup(volume.root, group);
   return volume;
 }
@@ -139,7 +139,7 @@ export function folderVolume(
 function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[]): void {
   const tree = new FileTree(disk);
   for (const { path, mode, content } of files) {
-    if (tree.walk(ROOT_USER, "/", `/${path}`, false).place) continue;
+    if (tree.walk(ROOT_USER, "/", `/${path}`, false).resolved) continue;
     const { node } = ensurePath(tree, `/${path}`, mode, content === undefined ? "directory" : "file");
     if (content === undefined || node.kind !== "file") continue;
     const file = node.open(true);
@@ -155,7 +155,7 @@ function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[])
 function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolume {
   // Mount the volume in an otherwise empty tree. If the subPath escapes the volume, it resolves to a different mount,
   // which is easy to detect.
-  const emptyRoot = memoryVolume({ size: 0, now: () => 0 });
+  const emptyRoot = memoryVolume({ capacityBytes: 0, now: () => 0 });
   const tree = new FileTree(emptyRoot, [{ path: "/volume", volume }]);
   const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
   if (resolved.mount.volume !== volume) throw new SystemError("EACCES");
@@ -164,7 +164,7 @@ function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolu
 
 function exists(tree: FileTree, path: string): boolean {
   try {
-    return tree.walk(ROOT_USER, "/", path, true).place !== undefined;
+    return tree.walk(ROOT_USER, "/", path, true).resolved !== undefined;
   } catch (error) {
     if (error instanceof SystemError && error.code === "ENOENT") return false;
     throw error;

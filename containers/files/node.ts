@@ -54,8 +54,8 @@ export type FileTreeNode = FileNode | LinkNode | FolderNode;
 export type Device = Pick<ContainerVolume, "device" | "type">;
 
 /** The disk of the container's node. */
-export const DISK: Device = { device: "/dev/sda1", type: "ext4" };
-export const MEMORY: Device = { device: "tmpfs", type: "tmpfs" };
+export const DISK_DEVICE: Device = { device: "/dev/sda1", type: "ext4" };
+export const MEMORY_DEVICE: Device = { device: "tmpfs", type: "tmpfs" };
 
 export interface VolumeDiskLocation {
   /** Mounts that containers have propagated to the node, by their path on the disk, such as `/var/lib/data`. */

@@ -27,7 +27,7 @@ export interface FileObserver {
  * Runs `lookup` without reporting its file accesses to the observer. Used for accesses that mockube makes itself,
  * rather than the program.
  */
-export function unobserved<T>(files: ProcessFiles, lookup: () => T): T {
+export function runUnobserved<T>(files: ProcessFiles, lookup: () => T): T {
   const { observer } = files;
   files.observer = undefined;
   try {

@@ -40,7 +40,7 @@ const formatLinkLine = (path: string, otherPath: string): string => formatLine(p
  * - `["a/b","c"]` renames a path and its descendants.
  * - `["a/b","c","join"]` adds a hard link.
  */
-export class Owners {
+export class OwnershipJournal {
   private cachedRecords: OwnerRecords | undefined;
   private journalLength = 0;
   /** The journal is compacted when it reaches this length. */
@@ -53,7 +53,7 @@ export class Owners {
   }
 
   /** Whether the file may have other hard links. */
-  isShared(path: string): boolean {
+  mayHaveHardLinks(path: string): boolean {
     return this.loadRecords().get(path)?.isShared === true;
   }
 
@@ -154,7 +154,7 @@ function replayJournal(text: string): OwnerRecords {
   for (const entry of text.split("\n")) {
     const [path, ...fields] = parseLine(entry);
     if (typeof path !== "string") continue;
-    // The types of the fields tell which of the four kinds of line this is. See `Owners`.
+    // The types of the fields tell which of the four kinds of line this is. See `OwnershipJournal`.
     const [otherPath, operation] = fields;
     const [uid, gid, mode] = fields;
     if (typeof otherPath === "string" && operation === "join") linkRecord(records, path, otherPath);

@@ -6,7 +6,7 @@ import type { FilesSource, VolumeFile } from "../container.js";
 import { fsGroupMode } from "./group.js";
 import { type FolderEntry, file, folder, type LayerEntry, link, mergeFolders, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
-import { type ContainerVolume, DISK, MEMORY } from "./node.js";
+import { type ContainerVolume, DISK_DEVICE, MEMORY_DEVICE } from "./node.js";
 
 const DEFAULT_TMPFS_MODE = 0o1777;
 const SETGID = 0o2000;
@@ -105,7 +105,7 @@ export function projectedVolume(
     if (!files || needsRewrite(files, next)) {
       version++;
       const layer = buildLayer(next, folderName(now(), version), source, nestedMountPaths);
-      volume = memoryVolume({ layer, size: CAPACITY_BYTES, now });
+      volume = memoryVolume({ layer, capacityBytes: CAPACITY_BYTES, now });
     }
     files = next;
     return volume;
@@ -114,7 +114,7 @@ export function projectedVolume(
     get root() {
       return refresh().root;
     },
-    ...(source.isInMemory ? MEMORY : DISK),
+    ...(source.isInMemory ? MEMORY_DEVICE : DISK_DEVICE),
     space: () => ({
       size: CAPACITY_BYTES,
       used: (files ?? []).reduce((sum, volumeFile) => sum + volumeFile.content.length, 0),

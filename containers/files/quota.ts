@@ -8,7 +8,7 @@ import { SystemError } from "../errors.js";
 export class FileQuota {
   bytes = 0;
   /** How many times the usage has changed. */
-  changes = 0;
+  changeCount = 0;
   private entries = 0;
 
   constructor(
@@ -29,7 +29,7 @@ export class FileQuota {
     this.parent?.reserve(bytes, entries);
     this.bytes += bytes;
     this.entries += entries;
-    this.changes++;
+    this.changeCount++;
   }
 
   /** Adds this quota's usage to `parent`, even if that exceeds the parent's limit. */

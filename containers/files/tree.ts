@@ -37,14 +37,14 @@ export interface DirectoryEntry {
   readonly folder: MountedFolder;
   readonly name: string;
   /** The file with this name, or undefined if it does not exist. */
-  readonly place: MountedNode | undefined;
+  readonly resolved: MountedNode | undefined;
 }
 
 /** The last component of a resolved path. `folder` is absent for `.`, `..` and the root. */
 interface PathEnd {
   readonly folder?: MountedFolder;
   readonly name: string;
-  readonly place: MountedNode | undefined;
+  readonly resolved: MountedNode | undefined;
 }
 
 /** Linux's limits on path resolution. Lengths are in bytes. */
@@ -96,7 +96,7 @@ function locateOnDisk({ path, volume }: TreeMount, absolutePath: string): Volume
  * Lists the mounts that the Kubernetes node has inside this mount's folder, with their paths as the container sees
  * them.
  */
-export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
+export function nodeMountsBelow(mount: TreeMount): readonly TreeMount[] {
   const location = locateOnDisk(mount, mount.path);
   if (!location || location.mounts.size === 0) return [];
   return [...location.mounts].flatMap(([path, volume]) => {
@@ -206,9 +206,9 @@ export class FileTree {
    * ENAMETOOLONG.
    */
   find(user: LookupCredentials, cwd: string, path: string, followLinks = true): MountedNode {
-    const { place } = this.walk(user, cwd, path, followLinks);
-    if (!place) throw new SystemError("ENOENT");
-    return place;
+    const { resolved } = this.walk(user, cwd, path, followLinks);
+    if (!resolved) throw new SystemError("ENOENT");
+    return resolved;
   }
 
   /**
@@ -222,9 +222,9 @@ export class FileTree {
     followLinks: boolean,
     noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
   ): DirectoryEntry {
-    const { folder, name, place } = this.walk(user, cwd, path, followLinks);
+    const { folder, name, resolved } = this.walk(user, cwd, path, followLinks);
     if (!folder) throw new SystemError(noParentError);
-    return { folder, name, place };
+    return { folder, name, resolved };
   }
 
   listMounts(): readonly MountInfo[] {
@@ -289,7 +289,7 @@ export class FileTree {
     return [
       ...containerMounts,
       ...containerMounts.flatMap((mount) =>
-        mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mountsByPath.has(path)) : [],
+        mount.propagation ? nodeMountsBelow(mount).filter(({ path }) => !this.mountsByPath.has(path)) : [],
       ),
     ];
   }
@@ -315,20 +315,20 @@ export class FileTree {
 
   private resolveComponents(user: LookupCredentials, walk: PathWalk): PathEnd | Errno {
     const { remaining } = walk;
-    let result: PathEnd = { name: "", place: walk.current };
+    let result: PathEnd = { name: "", resolved: walk.current };
     for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
       const folder = walk.current;
       if (!isFolder(folder)) return "ENOTDIR";
       if (!hasPermission(user, folder, "execute")) return "EACCES";
       if (name === "." || name === "..") {
         walk.enterDotEntry(name);
-        result = { name, place: walk.current };
+        result = { name, resolved: walk.current };
         continue;
       }
       if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
 
       const child = this.lookUpChild(folder, name);
-      result = { folder, name, place: child };
+      result = { folder, name, resolved: child };
       if (!child) {
         user.onMiss?.(folder, name, remaining);
         // Only the last component may be missing.

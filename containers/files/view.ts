@@ -173,18 +173,18 @@ export class FileTreeView implements ProcessFiles {
   }
 
   remove(path: string): void {
-    const { folder, name, place } = this.resolveForRemove(path, "EISDIR");
-    if (place.node.kind === "directory") throw new SystemError("EISDIR");
-    if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
+    const { folder, name, resolved } = this.resolveForRemove(path, "EISDIR");
+    if (resolved.node.kind === "directory") throw new SystemError("EISDIR");
+    if (this.tree.containsMount(resolved.path)) throw new SystemError("EBUSY");
     folder.node.removeChild(name);
-    this.observer?.onFileRemoved(place.path);
+    this.observer?.onFileRemoved(resolved.path);
   }
 
   removeFolder(path: string): void {
-    const { folder, name, place } = this.resolveForRemove(path, "EINVAL");
-    if (place.node.kind !== "directory") throw new SystemError("ENOTDIR");
-    if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
-    if (place.node.names().length > 0) throw new SystemError("ENOTEMPTY");
+    const { folder, name, resolved } = this.resolveForRemove(path, "EINVAL");
+    if (resolved.node.kind !== "directory") throw new SystemError("ENOTDIR");
+    if (this.tree.containsMount(resolved.path)) throw new SystemError("EBUSY");
+    if (resolved.node.names().length > 0) throw new SystemError("ENOTEMPTY");
     folder.node.removeChild(name);
   }
 
@@ -192,18 +192,18 @@ export class FileTreeView implements ProcessFiles {
     const source = this.resolveForRemove(from, "EBUSY");
     const target = this.resolveEntry(stripTrailingSlash(to), "EBUSY");
     if (source.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
-    this.checkFolderWritable(target.folder, target.place);
+    this.checkFolderWritable(target.folder, target.resolved);
 
-    const isFolder = source.place.node.kind === "directory";
+    const isFolder = source.resolved.node.kind === "directory";
     if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
     // A folder cannot be moved into itself.
-    if (isFolder && `${target.folder.path}/`.startsWith(`${source.place.path}/`)) throw new SystemError("EINVAL");
-    if (target.place?.path === source.place.path) return;
-    if (target.place) this.checkReplaceable(isFolder, target.place);
-    if (this.tree.containsMount(source.place.path)) throw new SystemError("EBUSY");
+    if (isFolder && `${target.folder.path}/`.startsWith(`${source.resolved.path}/`)) throw new SystemError("EINVAL");
+    if (target.resolved?.path === source.resolved.path) return;
+    if (target.resolved) this.checkReplaceable(isFolder, target.resolved);
+    if (this.tree.containsMount(source.resolved.path)) throw new SystemError("EBUSY");
 
     source.folder.node.move(source.name, target.folder.node, target.name);
-    this.observer?.onFileRemoved(source.place.path);
+    this.observer?.onFileRemoved(source.resolved.path);
   }
 
   setMode(path: string, mode: number): void {
@@ -304,7 +304,7 @@ export class FileTreeView implements ProcessFiles {
   private tryFind(path: string): MountedNode | undefined {
     try {
       const result = this.tree.tryWalk(this.credentials, this.folder, path, true);
-      return typeof result === "string" ? undefined : result.place;
+      return typeof result === "string" ? undefined : result.resolved;
     } catch (error) {
       if (error instanceof SystemError) return undefined;
       throw error;
@@ -334,9 +334,9 @@ export class FileTreeView implements ProcessFiles {
     flags: Opening,
   ): Pick<MountedNode, "node" | "mount"> & { readonly isNew: boolean } {
     const followLinks = !flags.exclusive;
-    const { folder, name, place } = this.resolveEntry(path, "EISDIR", followLinks);
-    if (place && flags.exclusive) throw new SystemError("EEXIST");
-    if (place) return { ...place, isNew: false };
+    const { folder, name, resolved } = this.resolveEntry(path, "EISDIR", followLinks);
+    if (resolved && flags.exclusive) throw new SystemError("EEXIST");
+    if (resolved) return { ...resolved, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
     // Report the failed write only for an absolute path. With the real image's WORKDIR, a relative path might lead to a
     // writable volume.
@@ -349,7 +349,7 @@ export class FileTreeView implements ProcessFiles {
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private resolveForCreate(path: string): DirectoryEntry {
     const entry = this.resolveEntry(path, "EEXIST");
-    if (entry.place) throw new SystemError("EEXIST");
+    if (entry.resolved) throw new SystemError("EEXIST");
     this.checkFolderWritable(entry.folder);
     return entry;
   }
@@ -358,12 +358,12 @@ export class FileTreeView implements ProcessFiles {
   private resolveForRemove(
     path: string,
     noParentError: "EBUSY" | "EINVAL" | "EISDIR",
-  ): DirectoryEntry & { readonly place: MountedNode } {
-    const { folder, name, place } = this.resolveEntry(stripTrailingSlash(path), noParentError);
-    if (!place) throw new SystemError("ENOENT");
-    if (hasDirectorySuffix(path) && place.node.kind !== "directory") throw new SystemError("ENOTDIR");
-    this.checkFolderWritable(folder, place);
-    return { folder, name, place };
+  ): DirectoryEntry & { readonly resolved: MountedNode } {
+    const { folder, name, resolved } = this.resolveEntry(stripTrailingSlash(path), noParentError);
+    if (!resolved) throw new SystemError("ENOENT");
+    if (hasDirectorySuffix(path) && resolved.node.kind !== "directory") throw new SystemError("ENOTDIR");
+    this.checkFolderWritable(folder, resolved);
+    return { folder, name, resolved };
   }
 
   /**

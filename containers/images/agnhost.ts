@@ -3,7 +3,7 @@
 import { ProcessEnded } from "../errors.js";
 import { executable, file, folder, link } from "../files/layer.js";
 import type { Program } from "../program.js";
-import { LOCALHOST } from "./agnhost/certificate.js";
+import { LOCALHOST_TLS_FILES } from "./agnhost/certificate.js";
 import {
   connect,
   dnsServerList,
@@ -36,8 +36,8 @@ import { coredns } from "./coredns.js";
 import { debianSystem } from "./debian.js";
 import { FlagError } from "./go/flags.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { simulated } from "./simulated.js";
-import { layers } from "./system.js";
+import { unsimulatedProgram } from "./simulated.js";
+import { mergeLayers } from "./system.js";
 import { writeAndReturn } from "./write.js";
 
 /** Prints the effective UID, to test whether no_new_privs has blocked the setuid bit. */
@@ -91,7 +91,7 @@ const UNSIMULATED_COMMANDS = new Set([
 
 const agnhost: Program = async (process) => {
   const [, name = "", ...args] = process.args;
-  if (UNSIMULATED_COMMANDS.has(name)) return simulated(process);
+  if (UNSIMULATED_COMMANDS.has(name)) return unsimulatedProgram(process);
   try {
     if (Object.hasOwn(COMMANDS, name)) return await COMMANDS[name](process, args);
     await process.stderr.write(`Error: unknown command "${name}" for "app"\nRun 'app --help' for usage.\n`);
@@ -110,13 +110,13 @@ const ACCOUNTS = {
 const createAgnhostImage = (): Image => ({
   entrypoint: ["/agnhost"],
   command: ["pause"],
-  layer: layers(
+  layer: mergeLayers(
     alpineSystem("3.23", ACCOUNTS, ["sh", "ash", "bash"], ["bind-tools", "curl", "iproute2", "netcat-openbsd"]),
     folder({
       agnhost: executable(agnhost),
       coredns: executable(coredns),
       "agnhost-2": link("agnhost"),
-      ...LOCALHOST,
+      ...LOCALHOST_TLS_FILES,
       uploads: folder({}),
     }),
   ),
@@ -131,13 +131,16 @@ const createPetImage = (name: string): Image => {
     "data.json": file(`{\n  "image": "${picture}"\n}\n`),
   });
   const base = createAgnhostImage();
-  return { ...base, command: ["test-webserver"], layer: layers(base.layer, html) };
+  return { ...base, command: ["test-webserver"], layer: mergeLayers(base.layer, html) };
 };
 
 /** Creates the image whose only program, `nnp`, has the setuid and setgid bits. */
 function createNoNewPrivsImage(): Image {
   const bin = folder({ nnp: { ...executable(nonewprivs), mode: 0o6755 } });
-  return { command: ["nnp"], layer: layers(alpineSystem("3.22"), folder({ usr: folder({ local: folder({ bin }) }) })) };
+  return {
+    command: ["nnp"],
+    layer: mergeLayers(alpineSystem("3.22"), folder({ usr: folder({ local: folder({ bin }) }) })),
+  };
 }
 
 export const AGNHOST: ImageCatalogue = {

@@ -1,8 +1,8 @@
 import { type FolderEntry, file, folder, link } from "../files/layer.js";
 import { ALPINE_APPLETS } from "./applets.js";
 import type { ImageCatalogue } from "./image.js";
-import { installer, packages } from "./packages.js";
-import { type Accounts, installed, layers, osReleaseFile, system } from "./system.js";
+import { createPackageLayer, packageManager } from "./packages.js";
+import { type Accounts, createBaseLayer, createProgramLayer, mergeLayers, osReleaseFile } from "./system.js";
 import { resolveVersion } from "./versions.js";
 
 const RELEASES = [
@@ -79,11 +79,11 @@ export function alpineSystem(
   preinstalled?: readonly string[],
 ): FolderEntry {
   const version = resolveVersion(tag, RELEASES);
-  const base = system({
+  const base = createBaseLayer({
     shells,
     missingCommands: MISSING_COMMANDS,
     folders: ["media", "mnt", "opt", "run", "sbin", "srv"],
-    isSplit: true,
+    hasSeparateBin: true,
     users: [...USERS, ...users],
     groups: [...GROUPS, ...groups],
     etc: {
@@ -98,7 +98,13 @@ export function alpineSystem(
       }),
     },
   });
-  return layers(base, ALPINE_APPLETS, CRON, packages(preinstalled), installed({ apk: installer }));
+  return mergeLayers(
+    base,
+    ALPINE_APPLETS,
+    CRON,
+    createPackageLayer(preinstalled),
+    createProgramLayer({ apk: packageManager }),
+  );
 }
 
 export const ALPINE: ImageCatalogue = {

@@ -6,7 +6,7 @@ import type { Program } from "../program.js";
 import { coredns } from "./coredns.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { trapStopSignals } from "./signals.js";
-import { simulated } from "./simulated.js";
+import { unsimulatedProgram } from "./simulated.js";
 
 const ACCOUNT_FILES = {
   etc: folder({
@@ -26,7 +26,7 @@ const createBareImage = (name: string): Image => ({
     ...ACCOUNT_FILES,
     ...(name === "etcd" && ETCD_TOOLS),
     tmp: folder({}, { mode: 0o1777 }),
-    [name]: executable(simulated),
+    [name]: executable(unsimulatedProgram),
   }),
   unsimulatedPrograms: new Set([name]),
   isUnknown: true,
@@ -55,7 +55,7 @@ const KUBE_PROXY = "/usr/local/bin/kube-proxy";
 const isDefaultProxy = (command: readonly string[]): boolean => command.length === 1 && command[0] === KUBE_PROXY;
 
 const kubeProxy: Program = async (process) => {
-  if (!isDefaultProxy(process.args)) return simulated(process);
+  if (!isDefaultProxy(process.args)) return unsimulatedProgram(process);
   const waitForStopSignal = trapStopSignals(process);
   await process.stdout.write("Service routing is built into mockube's nodes, so this container is idle\n");
   await waitForStopSignal();
@@ -68,7 +68,7 @@ function kubeProxyImage(): Image {
   return { ...image, layer: folder({ ...image.layer.entries, ...bin.entries }), canRun: isDefaultProxy };
 }
 
-export const BARE: ImageCatalogue = {
+export const BARE_IMAGES: ImageCatalogue = {
   ...Object.fromEntries(COMPONENTS.map((path) => [path, () => createBareImage(path.slice(path.lastIndexOf("/") + 1))])),
   "kube-proxy": kubeProxyImage,
   "coredns/coredns": () => COREDNS_IMAGE,

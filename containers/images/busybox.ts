@@ -2,7 +2,7 @@ import { executable, folder } from "../files/layer.js";
 import { nslookup128 } from "../shell/system/nslookup.js";
 import { BUSYBOX_APPLETS } from "./applets.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { layers, system } from "./system.js";
+import { createBaseLayer, mergeLayers } from "./system.js";
 
 const USERS = [
   "daemon:x:1:1:daemon:/usr/sbin:/bin/false",
@@ -29,12 +29,12 @@ const MISSING_COMMANDS =
 
 const busybox = (): Image => ({
   command: ["sh"],
-  layer: layers(
-    system({
+  layer: mergeLayers(
+    createBaseLayer({
       shells: ["sh", "ash"],
       missingCommands: MISSING_COMMANDS,
       folders: ["lib64"],
-      isSplit: true,
+      hasSeparateBin: true,
       users: USERS,
       groups: GROUPS,
       etc: {},
@@ -50,7 +50,7 @@ const busybox = (): Image => ({
  */
 const legacyBusybox = (): Image => {
   const base = busybox();
-  return { ...base, layer: layers(base.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
+  return { ...base, layer: mergeLayers(base.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
 };
 
 /** Matches the tags of versions 1.0 to 1.28. */

@@ -12,7 +12,7 @@ import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
 import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
-import { readScript } from "./script.js";
+import { analyzeScript } from "./script.js";
 
 const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 const SHELLS = wordSet("sh ash bash dash");
@@ -120,7 +120,7 @@ function isCertainlyUnsimulated(image: Image, argv: readonly string[], mountPath
     // Mounts under /var/run, such as the service account token, are assumed not to be the target of a relative path.
     return isNamedLikeProgram || isBinFolder || (hasDirectoryPart && !mountPath.startsWith("/var/run/"));
   };
-  // `readScript` uses "$" for a word that is known only at run time. `nvidia-smi` is in no image, but is added to
+  // `analyzeScript` uses "$" for a word that is known only at run time. `nvidia-smi` is in no image, but is added to
   // containers that have GPUs.
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(mayProvideProgram)) return false;
   if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(argv);
@@ -134,7 +134,7 @@ function isCertainlyUnsimulated(image: Image, argv: readonly string[], mountPath
 
 /** Classifies a `sh -c` script. It is idle if it only sleeps in a loop, or at most logs before a long sleep. */
 function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
-  const script = readScript(text, isBash);
+  const script = analyzeScript(text, isBash);
   if (!script || script.hasSideEffects) return "acts";
   const { commands, hasLoops, hasBranches } = script;
   if (commands.some(([name, handler = ""]) => name === "trap" && !SILENT_TRAP_HANDLER.test(handler))) return "acts";

@@ -2,7 +2,7 @@
 import type { PodNames, Process, Program } from "../program.js";
 import { acceptConnections } from "./listener.js";
 import { trapStopSignals } from "./signals.js";
-import { simulated } from "./simulated.js";
+import { unsimulatedProgram } from "./simulated.js";
 import { serveHttp } from "./web/http.js";
 
 const PORT = 53;
@@ -43,7 +43,7 @@ function listen(process: Process, { answer, accept, pages }: PodNames): () => vo
 export const coredns: Program = async (process) => {
   const corefile = readTextFile(process, findCorefilePath(process.args));
   const { serveNames } = process.machine.network;
-  if (corefile === "" || !serveNames) return simulated(process);
+  if (corefile === "" || !serveNames) return unsimulatedProgram(process);
 
   // Ignore write errors, because the process may have exited by the time a query is logged.
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
@@ -59,7 +59,7 @@ export const coredns: Program = async (process) => {
 
   // If the Corefile uses something that mockube does not support, treat CoreDNS as not simulated instead of failing.
   if (serverOrError === undefined || (typeof serverOrError === "string" && serverOrError.includes("is not supported")))
-    return simulated(process);
+    return unsimulatedProgram(process);
   if (typeof serverOrError === "string") {
     await process.stdout.write(`${serverOrError}\n`);
     return 1;

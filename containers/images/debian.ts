@@ -1,9 +1,9 @@
 import type { FolderEntry } from "../files/layer.js";
 import { file } from "../files/layer.js";
 import type { ImageCatalogue } from "./image.js";
-import { installer, packages } from "./packages.js";
+import { createPackageLayer, packageManager } from "./packages.js";
 import { DEBIAN_SKEL } from "./skel.js";
-import { type Accounts, installed, layers, osReleaseFile, system } from "./system.js";
+import { type Accounts, createBaseLayer, createProgramLayer, mergeLayers, osReleaseFile } from "./system.js";
 
 /** Debian releases, newest first. */
 const RELEASES = { trixie: "13.2", bookworm: "12.12", bullseye: "11.11", buster: "10.13" } as const;
@@ -29,10 +29,10 @@ export const DEBIAN_GROUPS = [
 ];
 
 /** Commands that Debian's image lacks, as they are in optional packages. */
-export const DEBIAN_LACKS =
+export const DEBIAN_MISSING_COMMANDS =
   "addgroup adduser arp bc busybox column crond crontab curl delgroup deluser dig file free hd hexdump host httpd ifconfig ip jq kill killall less nano nc netstat nslookup pgrep ping pkill ps route strings sysctl telnet time top tree uptime usleep vi vim watch wget xxd";
 export const DEBIAN_FOLDERS = ["boot", "lib64", "media", "mnt", "opt", "run", "srv"];
-export const APT = installed({ apt: installer, "apt-get": installer });
+export const APT = createProgramLayer({ apt: packageManager, "apt-get": packageManager });
 
 type DebianCodename = keyof typeof RELEASES;
 
@@ -55,9 +55,9 @@ export function debianSystem(
 ): FolderEntry {
   const name = findCodename(tag);
   const majorVersion = majorVersionOf(name);
-  const base = system({
+  const base = createBaseLayer({
     shells: ["bash", "sh", "dash"],
-    missingCommands: DEBIAN_LACKS,
+    missingCommands: DEBIAN_MISSING_COMMANDS,
     folders: DEBIAN_FOLDERS,
     users: [...DEBIAN_USERS, ...users],
     groups: [...DEBIAN_GROUPS, ...groups],
@@ -76,7 +76,7 @@ export function debianSystem(
       }),
     },
   });
-  return layers(base, DEBIAN_SKEL, packages(preinstalled), APT);
+  return mergeLayers(base, DEBIAN_SKEL, createPackageLayer(preinstalled), APT);
 }
 
 export const DEBIAN: ImageCatalogue = { "library/debian": (tag) => ({ command: ["bash"], layer: debianSystem(tag) }) };

@@ -1,7 +1,7 @@
 import type { Process } from "../program.js";
 
 /** A timer for a server's next time-based decision, such as an election timeout. */
-export class NextDecision {
+export class DecisionTimer {
   private pendingTimer: { readonly at: number; readonly stop: () => void } | undefined;
 
   constructor(

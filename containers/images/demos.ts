@@ -3,12 +3,12 @@ import { executable, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
-import { readFlags } from "./go/flags.js";
+import { parseGoFlags } from "./go/flags.js";
 import { createTextResponse } from "./go/web.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { logTime } from "./nginx/messages.js";
 import { BUILD_TOOLS } from "./packages.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { serveUntilStopped, type WebHandler, type WebRequest } from "./web/http.js";
 import { writeAndReturn } from "./write.js";
@@ -27,13 +27,13 @@ const canonicalHeaders = ({ headers }: WebRequest): (readonly [string, string])[
 /** The exit code of Go's runtime after a signal that the program does not handle. */
 const GO_SIGNAL_EXIT_CODE = 2;
 
-/** Rewrites Go's single-dash long flags, such as `-text`, to the `--text` that `readFlags` expects. */
+/** Rewrites Go's single-dash long flags, such as `-text`, to the `--text` that `parseGoFlags` expects. */
 const withDoubleDashes = (args: readonly string[]): string[] => args.map((arg) => arg.replace(/^-(?=\w{2})/, "--"));
 
 /** Source: github.com/hashicorp/http-echo. */
 const httpEcho: Program = async (process) => {
   const args = withDoubleDashes(process.args.slice(1));
-  const { flags } = readFlags(args, {
+  const { flags } = parseGoFlags(args, {
     listen: ":5678",
     text: process.env.get("ECHO_TEXT") ?? "",
     version: false,
@@ -44,9 +44,9 @@ const httpEcho: Program = async (process) => {
   await logLine(process, `[INFO] server is listening on ${flags.listen}`);
 
   const body = `${flags.text}\n`;
-  return serveUntilStopped(process, port, async ({ method, target, version, from, headers }, child) => {
+  return serveUntilStopped(process, port, async ({ method, target, version, remoteEndpoint, headers }, child) => {
     const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(body)} "${headers["user-agent"] ?? ""}"`;
-    await logLine(child, `${headers.host ?? ""} ${from} ${line}`);
+    await logLine(child, `${headers.host ?? ""} ${remoteEndpoint} ${line}`);
     return createTextResponse(body, flags["status-code"], {
       "X-App-Name": "http-echo",
       "X-App-Version": "1.0.0",
@@ -57,14 +57,14 @@ const httpEcho: Program = async (process) => {
 /** Source: github.com/traefik/whoami. */
 const whoami: Program = async (process) => {
   const args = withDoubleDashes(process.args.slice(1));
-  const { flags } = readFlags(args, {
+  const { flags } = parseGoFlags(args, {
     port: process.env.get("WHOAMI_PORT_NUMBER") ?? "80",
     name: process.env.get("WHOAMI_NAME") ?? "",
     verbose: false,
   });
   await logLine(process, `Starting up on port ${flags.port}`);
   const handleRequest: WebHandler = (request, { machine }) => {
-    const { method, target, version, from, headers } = request;
+    const { method, target, version, remoteEndpoint, headers } = request;
     const otherHeaders = canonicalHeaders(request).filter(([name]) => name !== "Host");
     const headerLines = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
     const lines = [
@@ -73,7 +73,7 @@ const whoami: Program = async (process) => {
       "IP: 127.0.0.1",
       "IP: ::1",
       `IP: ${machine.network.address}`,
-      `RemoteAddr: ${from}`,
+      `RemoteAddr: ${remoteEndpoint}`,
       `${method} ${target} HTTP/${version}`,
       `Host: ${headers.host ?? ""}`,
       ...headerLines,
@@ -86,7 +86,7 @@ const whoami: Program = async (process) => {
 /** Source: github.com/kubernetes/ingress-nginx, images/echo. */
 const echoserver: Program = (process) =>
   serveUntilStopped(process, 8080, (request, { env, machine }) => {
-    const { method, path, target, query, version, client, headers, body } = request;
+    const { method, path, target, query, version, remoteAddress, headers, body } = request;
     const podInfoLines = [
       ["node name", env.get("NODE_NAME")],
       ["pod name", env.get("POD_NAME")],
@@ -105,7 +105,7 @@ const echoserver: Program = (process) =>
       "\tserver_version=nginx: 1.13.3 - lua: 10008",
       "",
       "Request Information:",
-      `\tclient_address=${client}`,
+      `\tclient_address=${remoteAddress}`,
       `\tmethod=${method}`,
       `\treal path=${path}`,
       `\tquery=${query}`,
@@ -189,7 +189,7 @@ const singleProgramImage = (name: string, program: Program): Image => ({
 const imageOnSystem = (system: Image["layer"], name: string, program: Program): Image => ({
   command: [name],
   servers: new Set([name]),
-  layer: layers(system, installed({ [name]: program })),
+  layer: mergeLayers(system, createProgramLayer({ [name]: program })),
 });
 
 const imageOnDebian = (name: string, program: Program): Image =>

@@ -6,11 +6,11 @@ import { withErrorReporting } from "../shell/complain.js";
 import { CommandError, readOptions } from "../shell/options.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
-import { HttpdConfigError, ignoredDirectives, type Listener, readListeners } from "./httpd/config.js";
+import { HttpdConfigError, type HttpdListener, ignoredDirectives, readListeners } from "./httpd/config.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { accessLine } from "./nginx/messages.js";
 import { waitForSignals } from "./signals.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { serveHttp, type WebHandler, type WebResponse } from "./web/http.js";
 import { contentTypeFor } from "./web/types.js";
@@ -53,8 +53,13 @@ function logTime(ms: number): string {
   return `${day} ${month} ${date} ${new Date(ms).toISOString().slice(11, 23)}000 ${year}`;
 }
 
-function serveFile({ files }: Process, { root, identity }: Listener, path: string, host: string): WebResponse {
-  const filePath = root + path;
+function serveFile(
+  { files }: Process,
+  { documentRoot, identity }: HttpdListener,
+  path: string,
+  host: string,
+): WebResponse {
+  const filePath = documentRoot + path;
   const kind = files.kind(filePath);
   if (kind === "directory" && !path.endsWith("/"))
     return errorPage(301, `${identity ? "https" : "http"}://${host}${path}/`);
@@ -105,7 +110,7 @@ function formatPortInUse(port: number, isAlpine: boolean): string {
 }
 
 /** Creates the handler that serves a listener's files and writes the access log. `server` is the Server header. */
-function createHandler(listener: Listener, server: string): WebHandler {
+function createHandler(listener: HttpdListener, server: string): WebHandler {
   return async (request, child) => {
     const isPlainHttpOnTlsPort = listener.identity !== undefined && !request.isSecure;
     const response = isPlainHttpOnTlsPort
@@ -120,10 +125,10 @@ function createHandler(listener: Listener, server: string): WebHandler {
 }
 
 /** Starts a listener, and returns the function that closes it. Returns undefined if the port is in use. */
-function tryListen(process: Process, listener: Listener, server: string): (() => void) | undefined {
+function tryListen(process: Process, listener: HttpdListener, server: string): (() => void) | undefined {
   try {
     const handler = createHandler(listener, server);
-    return serveHttp(process, listener.port, handler, { identity: listener.identity, isMixed: true });
+    return serveHttp(process, listener.port, handler, { identity: listener.identity, allowsPlaintext: true });
   } catch (error) {
     if (error instanceof SystemError && error.code === "EADDRINUSE") return undefined;
     throw error;
@@ -133,7 +138,7 @@ function tryListen(process: Process, listener: Listener, server: string): (() =>
 /** Serves requests until a signal stops the server. Returns the exit code. */
 async function runServer(
   process: Process,
-  listeners: readonly Listener[],
+  listeners: readonly HttpdListener[],
   server: string,
   isAlpine: boolean,
 ): Promise<number> {
@@ -187,7 +192,7 @@ const httpd =
     const ignoredFlags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
     await warnOfIgnored(process, [...ignoredFlags, ...ignoredDirectives(process.files)]);
 
-    let listeners: readonly Listener[];
+    let listeners: readonly HttpdListener[];
     try {
       listeners = readListeners(process.files);
     } catch (error) {
@@ -213,9 +218,9 @@ function image(tag: string): Image {
     ports: [80],
     writes: [`${ROOT}/logs`],
     settings: `${ROOT}/conf`,
-    layer: layers(
+    layer: mergeLayers(
       isAlpine ? alpineSystem() : debianSystem(tag),
-      installed({ httpd: withErrorReporting(httpd(version, isAlpine)), "httpd-foreground": foreground }),
+      createProgramLayer({ httpd: withErrorReporting(httpd(version, isAlpine)), "httpd-foreground": foreground }),
       folder({ usr: folder({ local: folder({ apache2: apache }) }) }),
     ),
   };

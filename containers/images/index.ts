@@ -4,14 +4,14 @@ import { COMMANDS } from "../shell/commands.js";
 import { memoize } from "../shell/memoize.js";
 import { AGNHOST } from "./agnhost.js";
 import { ALPINE, alpineSystem } from "./alpine.js";
-import { BARE, DISTROLESS } from "./bare.js";
+import { BARE_IMAGES, DISTROLESS } from "./bare.js";
 import { BUSYBOX } from "./busybox.js";
 import { DEBIAN, debianSystem } from "./debian.js";
 import { DEMOS } from "./demos.js";
 import { HELLO_WORLD } from "./hello-world.js";
 import { HTTPD } from "./httpd.js";
 import { type Image, type ImageCatalogue, nameSuffixes } from "./image.js";
-import { LANGUAGE } from "./languages.js";
+import { LANGUAGE_IMAGES } from "./languages.js";
 import { MONGO } from "./mongo.js";
 import { MYSQL } from "./mysql.js";
 import { NGINX } from "./nginx.js";
@@ -21,8 +21,8 @@ import { POSTGRES } from "./postgres.js";
 import { markIncomplete, withUnsimulatedPrograms } from "./present.js";
 import { REDIS } from "./redis.js";
 import { SAMPLE_API_SERVER } from "./sample-apiserver/index.js";
-import { simulatedImage } from "./simulated.js";
-import { installed, layers } from "./system.js";
+import { unknownImageProgram } from "./simulated.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { TOOLS } from "./tools.js";
 import { UBUNTU } from "./ubuntu.js";
 import { UNKNOWN_TAG } from "./versions.js";
@@ -44,10 +44,10 @@ const CATALOGUE: ImageCatalogue = {
   ...REDIS,
   // Other images
   ...AGNHOST,
-  ...BARE,
+  ...BARE_IMAGES,
   ...DEMOS,
   ...HELLO_WORLD,
-  ...LANGUAGE,
+  ...LANGUAGE_IMAGES,
   ...PAUSE,
   ...SAMPLE_API_SERVER,
   ...TOOLS,
@@ -70,7 +70,7 @@ const baseSystem = memoize((kind): FolderEntry => {
   if (kind === "alpine") return alpineSystem("", {}, ["sh", "ash", "bash"], ALL_PACKAGES);
   const debian = debianSystem("", {}, ALL_PACKAGES);
   // In an unknown image, `sh` could be dash, ash or bash. Use ash, which is the most compatible with all three.
-  return kind === "debian" ? debian : layers(debian, installed({ sh: COMMANDS.ash }, "bin"));
+  return kind === "debian" ? debian : mergeLayers(debian, createProgramLayer({ sh: COMMANDS.ash }, "bin"));
 });
 
 function guessDistribution(imageName: string): "alpine" | "debian" | "unknown" {
@@ -88,7 +88,7 @@ function unknownImage(name: string): Image {
   if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: CATALOGUE[CLIENTS[program]]("latest").layer };
   return {
     ...image,
-    layer: layers(system, installed({ [program]: simulatedImage })),
+    layer: mergeLayers(system, createProgramLayer({ [program]: unknownImageProgram })),
     unsimulatedPrograms: new Set([program]),
   };
 }

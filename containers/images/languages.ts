@@ -5,8 +5,8 @@ import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { evaluateOneLiner } from "./one-liners.js";
 import { BUILD_TOOLS } from "./packages.js";
-import { simulated } from "./simulated.js";
-import { installed, layers } from "./system.js";
+import { unsimulatedProgram } from "./simulated.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { writeAndReturn } from "./write.js";
 
@@ -95,7 +95,7 @@ const createRunner =
     const text = versionFlag.test(process.args[1] ?? "")
       ? `${versionText(version, name)}\n`
       : evaluateOneLiner(process.args);
-    return text === undefined ? simulated(process) : writeAndReturn(process.stdout, text);
+    return text === undefined ? unsimulatedProgram(process) : writeAndReturn(process.stdout, text);
   };
 
 function baseSystemForTag(tag: string): Image["layer"] {
@@ -115,12 +115,12 @@ function buildImage(name: string, tag: string): Image {
     env: language.variable ? { [language.variable]: version } : {},
     unsimulatedPrograms: new Set(language.programs),
     canRun: (command) => language.versionFlag.test(command[1] ?? "") || evaluateOneLiner(command) !== undefined,
-    layer: layers(baseSystemForTag(tag), installed(programs)),
+    layer: mergeLayers(baseSystemForTag(tag), createProgramLayer(programs)),
   };
 }
 
 const IMAGE_NAMES = [...Object.keys(LANGUAGES), ...Object.keys(ALIASES)];
 
-export const LANGUAGE: ImageCatalogue = Object.fromEntries(
+export const LANGUAGE_IMAGES: ImageCatalogue = Object.fromEntries(
   IMAGE_NAMES.map((name) => [`library/${name}`, (tag: string) => buildImage(ALIASES[name] ?? name, tag)]),
 );

@@ -3,9 +3,9 @@ import type { Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { Image } from "./image.js";
 import { ALL_PACKAGES } from "./packages.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 
 export const laptopImage = (commands: Readonly<Record<string, Program>>): Image => ({
   command: ["sleep", "infinity"],
-  layer: layers(debianSystem("", {}, ALL_PACKAGES), installed(commands)),
+  layer: mergeLayers(debianSystem("", {}, ALL_PACKAGES), createProgramLayer(commands)),
 });

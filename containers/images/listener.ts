@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Process } from "../program.js";
-import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
+import { dialHost, HostUnreachableError, NameResolutionError } from "../shell/system/connection.js";
 
 /**
  * Accepts connections on a port. The port "others" stands for every port that has no listener of its own. Returns a
@@ -64,7 +64,7 @@ async function connectToServer(process: Process, port: number, host = "localhost
   try {
     return (await dialHost(process, host, port)).stream;
   } catch (error) {
-    if (error instanceof NameError || error instanceof Unreachable) return undefined;
+    if (error instanceof NameResolutionError || error instanceof HostUnreachableError) return undefined;
     throw error;
   }
 }

@@ -9,7 +9,7 @@ const LOCK_FD = 19;
  * Locks a server's data directory until the process ends. Returns false if another server, possibly in another pod,
  * holds the lock.
  */
-export function lockFile(process: Process, path: string): boolean {
+export function tryLockFile(process: Process, path: string): boolean {
   const stream = open(process, path, { read: true, write: true, create: true, mode: 0o600 });
   process.assign(LOCK_FD, stream);
   const isShared = false;

@@ -6,13 +6,13 @@ import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
-import { lockFile } from "./lock.js";
+import { tryLockFile } from "./lock.js";
 import { DEFAULT_PORT } from "./mongo/config.js";
 import { MongoServer } from "./mongo/server.js";
 import { mongosh } from "./mongo/shell/index.js";
 import { findOptionValue } from "./option.js";
 import { trapStopSignals } from "./signals.js";
-import { createEntrypoint, installed, layers } from "./system.js";
+import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { listFiles, writeAndReturn } from "./write.js";
 
@@ -86,7 +86,7 @@ function createLogger(process: Process): MongoLog {
 const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 function logStartup(process: Process, server: MongoServer, writeLog: MongoLog): void {
-  const { port, version, set } = server;
+  const { port, version, replicaSetName } = server;
   const host = process.machine.hostname;
   writeLog(
     "CONTROL",
@@ -102,11 +102,11 @@ function logStartup(process: Process, server: MongoServer, writeLog: MongoLog): 
     host,
   });
   writeLog("CONTROL", 23403, "initandlisten", "Build Info", { buildInfo: { version } });
-  const replication = set === undefined ? {} : { replication: { replSet: set } };
+  const replication = replicaSetName === undefined ? {} : { replication: { replSet: replicaSetName } };
   writeLog("CONTROL", 21951, "initandlisten", "Options set by command line", {
     options: { net: { bindIp: "*" }, ...replication },
   });
-  if (set !== undefined && !server.view.config)
+  if (replicaSetName !== undefined && !server.view.config)
     writeLog("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
   for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
     writeLog("NETWORK", 23015, "listener", "Listening on", { address });
@@ -121,7 +121,7 @@ async function serve(process: Process, server: MongoServer, writeLog: MongoLog):
 
   await waitForStopSignal();
   writeLog("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
-  await server.handOver(STEP_DOWN_TIMEOUT_MS);
+  await server.stepDownAndClose(STEP_DOWN_TIMEOUT_MS);
   writeLog("CONTROL", 23138, "SignalHandler", "Shutting down", { exitCode: 0 });
   return 0;
 }
@@ -145,7 +145,7 @@ const mongod =
 
     const writeLog = createLogger(process);
     const lockPath = `${options.folder}/mongod.lock`;
-    if (process.files.may(options.folder, "write") && !lockFile(process, lockPath)) {
+    if (process.files.may(options.folder, "write") && !tryLockFile(process, lockPath)) {
       const error = `DBPathInUse: Unable to lock the lock file: ${lockPath} (Resource temporarily unavailable). Another mongod instance is already running on the ${options.folder} directory`;
       writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
       return 100;
@@ -192,7 +192,7 @@ export const MONGO: ImageCatalogue = {
       // If a volume is mounted here, start the server immediately instead of on first use, because another server may
       // have locked the data directory.
       settings: "/data",
-      layer: layers(system, installed(programs), layer),
+      layer: mergeLayers(system, createProgramLayer(programs), layer),
     };
   },
 };

@@ -10,7 +10,7 @@ import { mysqld } from "./mysql/server.js";
 import { parsePort, readServerSettings } from "./mysql/settings.js";
 import { predatesStartupRules } from "./sql/startup-rules.js";
 import { isAtLeast } from "./sql/tokens.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion, UNKNOWN_TAG } from "./versions.js";
 
 const RELEASES = {
@@ -75,7 +75,7 @@ function image(product: "MySQL" | "MariaDB", tag: string): Image {
     command: [server],
     prepareFiles: hasMysqlNames ? undefined : restoreMysqlNames,
     env: { [`${product.toUpperCase()}_VERSION`]: dialect.version },
-    layer: layers(system, installed(programs, "bin"), installed(scripts), layer),
+    layer: mergeLayers(system, createProgramLayer(programs, "bin"), createProgramLayer(scripts), layer),
   };
 }
 

@@ -10,7 +10,7 @@ import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { withErrorReporting } from "../shell/complain.js";
 import { readOptions } from "../shell/options.js";
-import { PROCESSORS } from "../shell/system/machine.js";
+import { CPU_COUNT } from "../shell/system/machine.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
@@ -18,7 +18,14 @@ import { compilerOf, minorOf } from "./nginx/builds.js";
 import { checkDirectives } from "./nginx/check.js";
 import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/config.js";
 import { ignoredDirectives } from "./nginx/ignored.js";
-import { accessLine, CONFIG, ERROR_PAGE, logTime, SITE, WELCOME } from "./nginx/messages.js";
+import {
+  accessLine,
+  DEFAULT_NGINX_CONF,
+  DEFAULT_SITE_CONF,
+  ERROR_PAGE,
+  logTime,
+  WELCOME_PAGE,
+} from "./nginx/messages.js";
 import { finalResponse, handleLocation, type NginxRequest } from "./nginx/response.js";
 import {
   effectiveDirectives,
@@ -29,10 +36,10 @@ import {
   selectSite,
 } from "./nginx/sites.js";
 import {
-  AddressesTaken,
+  AddressesInUseError,
+  logNotice,
   logStartupError,
   makeTemporaryFolders,
-  notice,
   openPorts,
   pidFile,
   writePid,
@@ -42,7 +49,7 @@ import { proxyRequest, resolveUpstreams, type Upstreams } from "./nginx/upstream
 import { waitForSignals } from "./signals.js";
 import { resolveVersion } from "./versions.js";
 import { serveHttp, type WebHandler } from "./web/http.js";
-import { append, listFiles, writeAndReturn } from "./write.js";
+import { appendToLogFile, listFiles, writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "1.29.4",
@@ -85,7 +92,7 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   if (user && files.user.uid !== 0)
     await logStartupError(
       process,
-      `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.at}`,
+      `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.sourceLocation}`,
       "warn",
     );
   if (!config.some(({ name }) => name === "events")) throw new NginxConfigError('no "events" section in configuration');
@@ -115,8 +122,8 @@ function errorLogEntry(
 ): string {
   const fields = [
     fault,
-    `client: ${request.client}`,
-    `server: ${site.names[0] ?? ""}`,
+    `client: ${request.remoteAddress}`,
+    `server: ${site.serverNames[0] ?? ""}`,
     `request: "${request.method} ${request.target} HTTP/${request.version}"`,
     ...(upstream ? [`upstream: "${upstream}"`] : []),
     `host: "${request.headers.host ?? ""}"`,
@@ -142,19 +149,20 @@ const createHandler = (
       isSecure: identities.has(port),
       request,
       process,
-      server: serverVersion,
+      serverHeader: serverVersion,
     };
     const localResult = handleLocation(context);
-    const result = localResult.pass
-      ? await proxyRequest(context, localResult.pass, localResult.location, upstreams)
+    const result = localResult.proxyPass
+      ? await proxyRequest(context, localResult.proxyPass, localResult.location, upstreams)
       : localResult;
-    const { fault, headers, status, body = "" } = finalResponse(context, result);
+    const { errorLogMessage, headers, status, body = "" } = finalResponse(context, result);
 
-    if (fault) await append(process, ERROR_LOG, errorLogEntry(context, connections, fault, result.upstream));
+    if (errorLogMessage)
+      await appendToLogFile(process, ERROR_LOG, errorLogEntry(context, connections, errorLogMessage, result.upstream));
     const [accessLog] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
     const accessLogPath = accessLog?.args[0] ?? "/var/log/nginx/access.log";
-    if (accessLogPath !== "off") await append(process, accessLogPath, accessLogEntry(context, status, size));
+    if (accessLogPath !== "off") await appendToLogFile(process, accessLogPath, accessLogEntry(context, status, size));
 
     const { "Content-Type": type, ...otherHeaders } = headers ?? {};
     const defaultHeaders = {
@@ -181,19 +189,19 @@ function listen(process: Process, setup: NginxSetup, serverVersion: string): () 
       closeFunctions.push(
         serveHttp(process, port, createHandler(setup, port, serverVersion), {
           identity: setup.identities.get(port),
-          isMixed: true,
+          allowsPlaintext: true,
         }),
       );
     } catch (error) {
       close();
-      throw error instanceof SystemError ? new AddressesTaken(listenAddresses(setup.sites, port)) : error;
+      throw error instanceof SystemError ? new AddressesInUseError(listenAddresses(setup.sites, port)) : error;
     }
   return close;
 }
 
 /** The PID of the first worker in the Docker image. There is one worker per CPU. */
 const FIRST_WORKER_PID = 29;
-const WORKER_PIDS = Array.from({ length: PROCESSORS }, (_, i) => FIRST_WORKER_PID + i);
+const WORKER_PIDS = Array.from({ length: CPU_COUNT }, (_, i) => FIRST_WORKER_PID + i);
 
 interface NginxBuild {
   readonly version: string;
@@ -205,27 +213,27 @@ async function logStartupAndWritePid(
   setup: NginxSetup,
   { version, isAlpine }: NginxBuild,
 ): Promise<void> {
-  await notice(process, 'using the "epoll" event method');
-  await notice(process, `nginx/${version}`);
-  await notice(process, `built by ${compilerOf(version, isAlpine)}`);
-  await notice(process, `OS: Linux ${KERNEL_RELEASE}`);
-  await notice(process, "getrlimit(RLIMIT_NOFILE): 1048576:1048576");
+  await logNotice(process, 'using the "epoll" event method');
+  await logNotice(process, `nginx/${version}`);
+  await logNotice(process, `built by ${compilerOf(version, isAlpine)}`);
+  await logNotice(process, `OS: Linux ${KERNEL_RELEASE}`);
+  await logNotice(process, "getrlimit(RLIMIT_NOFILE): 1048576:1048576");
   writePid(process, setup.config);
-  await notice(process, "start worker processes");
-  for (const worker of WORKER_PIDS) await notice(process, `start worker process ${worker}`);
+  await logNotice(process, "start worker processes");
+  for (const worker of WORKER_PIDS) await logNotice(process, `start worker process ${worker}`);
 }
 
 async function logShutdown(process: Process, signal: "QUIT" | "TERM" | "INT"): Promise<void> {
   const signalNumber = { QUIT: 3, TERM: 15, INT: 2 }[signal];
-  await notice(
+  await logNotice(
     process,
     `signal ${signalNumber} (SIG${signal}) received, ${signal === "QUIT" ? "shutting down" : "exiting"}`,
   );
   for (const worker of WORKER_PIDS) {
-    await notice(process, `signal 17 (SIGCHLD) received from ${worker}`);
-    await notice(process, `worker process ${worker} exited with code 0`);
+    await logNotice(process, `signal 17 (SIGCHLD) received from ${worker}`);
+    await logNotice(process, `worker process ${worker} exited with code 0`);
   }
-  await notice(process, "exit");
+  await logNotice(process, "exit");
 }
 
 /**
@@ -241,14 +249,14 @@ async function serve(process: Process, path: string, build: NginxBuild): Promise
   let close = await openPorts(process, () => listen(process, setup, serverVersion), isAlpine);
 
   const reload = async (): Promise<void> => {
-    await notice(process, "signal 1 (SIGHUP) received, reconfiguring");
+    await logNotice(process, "signal 1 (SIGHUP) received, reconfiguring");
     try {
       const newSetup = await readSetup(process, path);
       close();
       close = await openPorts(process, () => listen(process, newSetup, serverVersion), isAlpine);
     } catch (error) {
       if (!(error instanceof NginxConfigError)) throw error;
-      await notice(process, error.message, "emerg");
+      await logNotice(process, error.message, "emerg");
     }
   };
 
@@ -278,7 +286,7 @@ async function sendSignal(process: Process, signalName: string, path: string): P
   const file = pidFile(readConfig(process.files, path));
   if (process.files.kind(file) !== "file")
     return writeAndReturn(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
-  await notice(process, "signal process started");
+  await logNotice(process, "signal process started");
   const pid = Number(Buffer.from(process.files.read(file)).toString());
   return process.machine.signal(pid, SIGNALS[signalName as keyof typeof SIGNALS]) ? 0 : 1;
 }
@@ -340,7 +348,7 @@ function siteNotes(process: Process): readonly string[] {
   const { files } = process;
   if (files.kind(SITE_FILE) !== "file") return [`${SITE_FILE} is not a file or does not exist`];
   if (!files.may(SITE_FILE, "write")) return [`can not modify ${SITE_FILE} (read-only file system?)`];
-  const isPackaged = Buffer.from(files.read(SITE_FILE)).toString() === SITE;
+  const isPackaged = Buffer.from(files.read(SITE_FILE)).toString() === DEFAULT_SITE_CONF;
   return [
     `Getting the checksum of ${SITE_FILE}`,
     isPackaged ? `Enabled listen on IPv6 in ${SITE_FILE}` : `${SITE_FILE} differs from the packaged version`,
@@ -389,7 +397,7 @@ const TEMP_PATH_DIRECTIVES = ["proxy", "client_body", "fastcgi", "uwsgi", "scgi"
   .join("");
 
 /** The configuration for running as a non-root user. Source: github.com/nginx/docker-nginx-unprivileged. */
-const UNPRIVILEGED_CONFIG = CONFIG.replace("user  nginx;\n", "")
+const UNPRIVILEGED_CONFIG = DEFAULT_NGINX_CONF.replace("user  nginx;\n", "")
   .replace("/run/nginx.pid", "/tmp/nginx.pid")
   .replace("http {\n", (line) => line + TEMP_PATH_DIRECTIVES);
 
@@ -406,7 +414,7 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
   const version = resolveVersion(tag, RELEASES);
   const isAlpine = tag.includes("alpine");
   const nginx: Program = (process) => runNginx(process, { version, isAlpine });
-  const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
+  const site = ownSite ?? (isUnprivileged ? DEFAULT_SITE_CONF.replaceAll("80;", "8080;") : DEFAULT_SITE_CONF);
   const permissions = isUnprivileged ? GROUP_WRITABLE : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, permissions.file) }, permissions.folder);
   const layer = folder({
@@ -417,14 +425,16 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
         {
           "conf.d": conf,
           "mime.types": file("", permissions.file),
-          "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : CONFIG, permissions.file),
+          "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : DEFAULT_NGINX_CONF, permissions.file),
         },
         permissions.folder,
       ),
     }),
     usr: folder({
       sbin: folder({ nginx: executable(withErrorReporting(nginx)) }),
-      share: folder({ nginx: folder({ html: folder({ "50x.html": file(ERROR_PAGE), "index.html": file(WELCOME) }) }) }),
+      share: folder({
+        nginx: folder({ html: folder({ "50x.html": file(ERROR_PAGE), "index.html": file(WELCOME_PAGE) }) }),
+      }),
     }),
     var: folder({
       cache: folder({ nginx: folder({}, permissions.folder) }),

@@ -9,8 +9,8 @@ import { unsimulatedStub } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 import { bindNslookup } from "../shell/system/dig.js";
-import { openNetcat } from "../shell/system/netcat.js";
-import { formatCommandLine, skipped } from "./simulated.js";
+import { openBsdNetcat } from "../shell/system/netcat.js";
+import { formatCommandLine, skipCommand } from "./simulated.js";
 import { writeAndReturn } from "./write.js";
 
 const names = (text: string): readonly string[] => text.split(" ");
@@ -51,7 +51,7 @@ export const ALL_PACKAGES = Object.keys(PACKAGES);
 /** Packages that are preinstalled in build images. */
 export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
 /** Commands whose packaged implementation differs from busybox's. */
-const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openNetcat, nslookup: bindNslookup };
+const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openBsdNetcat, nslookup: bindNslookup };
 /** Packages whose installation succeeds without doing anything, because simulated containers need nothing from them. */
 const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
 
@@ -59,7 +59,7 @@ const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|
  * Builds a layer with every package's commands in the hidden folder, and those of the `preinstalled` packages also in
  * /usr/bin.
  */
-export function packages(preinstalled: readonly string[] = []): FolderEntry {
+export function createPackageLayer(preinstalled: readonly string[] = []): FolderEntry {
   const programs = new Set(Object.values(PACKAGES).flat());
   const executables = Object.fromEntries(
     [...programs].map((name) => [name, executable(PACKAGED_VARIANTS[name] ?? COMMANDS[name] ?? unsimulatedStub)]),
@@ -122,14 +122,14 @@ const withoutFlagsAndTheirValues = (args: readonly string[]): string[] =>
   args.filter((word, i) => !word.startsWith("-") && !FLAG_WITH_VALUE.test(args[i - 1]));
 
 /** Implements `apt-get`, `apt` and `apk`, without downloading anything. */
-export const installer: Program = async (process) => {
+export const packageManager: Program = async (process) => {
   const [, command = "", ...packageNames] = withoutFlagsAndTheirValues(process.args);
   try {
     if (INSTALL_COMMAND.test(command)) {
       const unsupported = installPackages(process, packageNames);
-      if (unsupported.length > 0) return await skipped(process, `installing ${unsupported.join(", ")}`);
+      if (unsupported.length > 0) return await skipCommand(process, `installing ${unsupported.join(", ")}`);
     } else if (!NO_OP_COMMAND.test(command)) {
-      return await skipped(process);
+      return await skipCommand(process);
     }
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

@@ -1,7 +1,7 @@
 /** The protocol between replicas of a server: one JSON value per line. */
 import type { Duplex } from "node:stream";
 import type { Process } from "../program.js";
-import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
+import { dialHost, HostUnreachableError, NameResolutionError } from "../shell/system/connection.js";
 
 /** The longest line that is accepted. */
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
@@ -100,7 +100,7 @@ class PeerDialer {
         await process.until(closed);
         backoffMs = MIN_BACKOFF_MS;
       } catch (error) {
-        if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
+        if (!(error instanceof NameResolutionError || error instanceof HostUnreachableError)) throw error;
       }
 
       // Wait until `dial` asks for another attempt.

@@ -16,11 +16,18 @@ import {
   startupLog,
   TRUST_WARNING,
 } from "./postgres/messages.js";
-import { dataFolderOf, dialectOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
-import { listScripts, readEnvSetting, runScripts } from "./sql/entrypoint.js";
+import {
+  dataFolderOf,
+  dialectOf,
+  initialize,
+  POSTGRES_PORT,
+  POSTGRES_SOCKET_DIR,
+  runServer,
+} from "./postgres/server.js";
+import { listInitScripts, readEnvSetting, runInitScriptFiles } from "./sql/entrypoint.js";
 import { passesStartupRules } from "./sql/startup-rules.js";
 import { isAtLeast } from "./sql/tokens.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { writeAndReturn } from "./write.js";
 
@@ -94,11 +101,11 @@ function runInitScripts(
   // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
   // PGUSER provides a default here instead.
   const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
-  const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
+  const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKET_DIR, "-U", user, "-d", database];
   const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
   const printLine = (text: string): Promise<void> => process.stdout.write(`${text}\n`);
   return runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
-    runScripts(server, psqlCommand, env, printLine),
+    runInitScriptFiles(server, psqlCommand, env, printLine),
   );
 }
 
@@ -122,13 +129,15 @@ async function setUp(
 
   await stdout.write("waiting for server to start....");
   await stderr.write(
-    startupLog(setupTime, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
+    startupLog(setupTime, TEMPORARY_SERVER_PID, build, [
+      `Unix socket "${POSTGRES_SOCKET_DIR}/.s.PGSQL.${POSTGRES_PORT}"`,
+    ]),
   );
   const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
   const database = readEnvSetting(process, "POSTGRES_DB") ?? user;
   await stdout.write(` done\nserver started\n${database === "postgres" ? "" : "CREATE DATABASE\n\n"}\n`);
 
-  if (listScripts(process).length === 0) {
+  if (listInitScripts(process).length === 0) {
     await stdout.write("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n\n");
   } else {
     const code = await runInitScripts(process, build, command, user, database);
@@ -199,7 +208,7 @@ function buildPostgresImage(tag: string): Image {
       PGDATA: Number(major) < 18 ? "/var/lib/postgresql/data" : `/var/lib/postgresql/${major}/docker`,
     },
     stopSignal: "INT",
-    layer: layers(system, installed(programs), layer),
+    layer: mergeLayers(system, createProgramLayer(programs), layer),
   };
 }
 

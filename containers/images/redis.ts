@@ -19,7 +19,7 @@ import { type RedisConfig, readConfig } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
 import { createLogger, type RedisLogLevel } from "./redis/log.js";
 import { RedisServer } from "./redis/server.js";
-import { createEntrypoint, installed, layers } from "./system.js";
+import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { writeAndReturn } from "./write.js";
 
@@ -49,7 +49,7 @@ const waitForShutdown = (process: Process, server: RedisServer): Promise<Signal 
  * prepareForShutdown and finishShutdown.
  */
 async function shutDown(server: RedisServer, signal: Signal | undefined, logLevel: RedisLogLevel): Promise<number> {
-  const { process, log, replicas, stream, disk, config } = server;
+  const { process, log, replicas, replicationStream, persistence, config } = server;
   if (signal)
     await process.stdout.write(
       `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
@@ -57,14 +57,14 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, logLeve
   log(logLevel, "User requested shutdown...");
 
   const connectedReplicas = replicas.list();
-  const inSync = connectedReplicas.filter(({ acknowledged }) => acknowledged === stream.offset);
-  if (connectedReplicas.length > 0 && server.isSince(7))
+  const inSync = connectedReplicas.filter(({ ackOffset }) => ackOffset === replicationStream.offset);
+  if (connectedReplicas.length > 0 && server.isVersionAtLeast(7))
     log("*", `${inSync.length} of ${connectedReplicas.length} replicas are in sync when shutting down.`);
 
-  if (disk.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
+  if (persistence.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
   if (config.get("save") !== "") {
     log("*", "Saving the final RDB snapshot before exiting.");
-    if (!disk.save()) log("#", "Error trying to save the DB, can't exit.");
+    if (!persistence.save()) log("#", "Error trying to save the DB, can't exit.");
   }
   log("#", "Redis is now ready to exit, bye bye...");
   return 0;
@@ -76,11 +76,11 @@ async function runUntilShutdown(
   shutdownRequested: Promise<Signal | undefined>,
   logLevel: RedisLogLevel,
 ): Promise<number> {
-  const { process, log, isSince } = server;
-  log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
+  const { process, log, isVersionAtLeast } = server;
+  log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
   const closeClusterBus = server.cluster?.open();
   try {
-    const signal = await Promise.race([process.until(shutdownRequested), server.link.run()]);
+    const signal = await Promise.race([process.until(shutdownRequested), server.masterLink.run()]);
     return await shutDown(server, signal, logLevel);
   } finally {
     closeClusterBus?.();
@@ -89,19 +89,19 @@ async function runUntilShutdown(
 
 /** Loads the saved data and serves clients. Returns the exit code. */
 async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<number> {
-  const { process, log, config, isSince } = server;
+  const { process, log, config, isVersionAtLeast } = server;
   const port = Number(config.get("port"));
   const shutdownRequested = waitForShutdown(process, server);
 
-  if (isSince(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
+  if (isVersionAtLeast(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
   const isCluster = config.get("cluster-enabled") === "yes";
   log("*", `Running mode=${isCluster ? "cluster" : "standalone"}, port=${port}.`);
   if (isCluster) server.cluster = new ClusterBus(server);
   log(logLevel, "Server initialized");
 
-  const isLoaded = server.disk.load();
+  const isLoaded = server.persistence.load();
   if (!isLoaded) return 1;
-  process.onCheckpoint(() => server.disk.checkpoint());
+  process.onCheckpoint(() => server.persistence.checkpoint());
 
   try {
     return await listenWhile(
@@ -145,7 +145,7 @@ const redisServer =
 
     const server = new RedisServer(process, config, version);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
-    const logLevel = server.isSince(7, 2) ? "*" : "#";
+    const logLevel = server.isVersionAtLeast(7, 2) ? "*" : "#";
     log(logLevel, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
     log(logLevel, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
     const noConfigWarning =
@@ -184,9 +184,9 @@ function redisImage(tag: string): Image {
     workingDir: "/data",
     servers: new Set(["redis-server"]),
     isBusy: mayContactPeers,
-    layer: layers(
+    layer: mergeLayers(
       tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user),
-      installed(programs),
+      createProgramLayer(programs),
       layer,
     ),
   };
@@ -199,13 +199,13 @@ function redisImage(tag: string): Image {
 const followerImage = (leader: string) => (): Image => {
   const follow: Program = (process) => process.become(["redis-server", "--slaveof", hostOf(process, leader), "6379"]);
   const base = redisImage("6.0.5");
-  return { ...base, command: ["run.sh"], layer: layers(base.layer, installed({ "run.sh": follow })) };
+  return { ...base, command: ["run.sh"], layer: mergeLayers(base.layer, createProgramLayer({ "run.sh": follow })) };
 };
 
 const guestbookFrontend = (): Image => ({
   command: ["apache2-foreground"],
   servers: new Set(["apache2-foreground"]),
-  layer: layers(debianSystem(""), installed({ "apache2-foreground": frontend })),
+  layer: mergeLayers(debianSystem(""), createProgramLayer({ "apache2-foreground": frontend })),
 });
 
 const bitnamiImage = (tag: string): Image => {
@@ -216,7 +216,7 @@ const bitnamiImage = (tag: string): Image => {
     command: ["run.sh"],
     uid: 1001,
     workingDir: "/",
-    layer: layers(base.layer, installed({ "run.sh": bitnamiRunScript }), bitnamiFolders),
+    layer: mergeLayers(base.layer, createProgramLayer({ "run.sh": bitnamiRunScript }), bitnamiFolders),
   };
 };
 

@@ -114,7 +114,7 @@ class Outline implements Script {
 }
 
 /** Lists a script's commands. Returns undefined if the script cannot be parsed. */
-export function readScript(text: string, isBash: boolean): Script | undefined {
+export function analyzeScript(text: string, isBash: boolean): Script | undefined {
   const list = parseScript(text, isBash);
   if (!list) return undefined;
   const outline = new Outline();

@@ -26,7 +26,7 @@ const greetingOf = (args: readonly string[]): string =>
  * Runs instead of a command that mockube cannot simulate, and prints a message saying so. Exits with 0 if
  * `Process.skip` allows skipping the command, and fails otherwise.
  */
-export function skipped(process: Process, description = formatCommandLine(process)): Promise<number> {
+export function skipCommand(process: Process, description = formatCommandLine(process)): Promise<number> {
   const isSkipAllowed = process.skip(process.args[0]);
   const message = notSimulatedMessage(description);
   if (!isSkipAllowed) return writeAndReturn(process.stderr, `${message}\n`, UNSIMULATED_CODE);
@@ -83,7 +83,7 @@ interface PlaceholderOptions {
   /** Fail instead of simulating. */
   readonly isStrict?: boolean;
   /** Exit successfully at once, instead of running until stopped. */
-  readonly ends?: boolean;
+  readonly exitsImmediately?: boolean;
   /** Print a note that the pod's command was not run. */
   readonly hasNote?: boolean;
   /** Do not print the line "mockube simulates this container". */
@@ -92,7 +92,7 @@ interface PlaceholderOptions {
 
 /** Creates the idle program that runs instead of a container's command, if mockube cannot simulate that command. */
 export const createPlaceholder =
-  ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
+  ({ isStrict, exitsImmediately, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {
     if (isStrict)
       return writeAndReturn(
@@ -101,10 +101,10 @@ export const createPlaceholder =
         UNSIMULATED_CODE,
       );
 
-    if (!ends) answerOtherPorts(process.machine.network, process.args);
+    if (!exitsImmediately) answerOtherPorts(process.machine.network, process.args);
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
-    if (ends) return 0;
+    if (exitsImmediately) return 0;
 
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
     const hasStdin = process.descriptors.get(0) !== DEV_NULL;
@@ -114,13 +114,14 @@ export const createPlaceholder =
 /**
  * The program that runs instead of an image's program that mockube cannot simulate. It reports the program as skipped.
  */
-export const simulated = (process: Process): Promise<number> => skipSupervised(process) ?? skipped(process);
+export const unsimulatedProgram = (process: Process): Promise<number> =>
+  skipSupervised(process) ?? skipCommand(process);
 
 /** Replaces the program of an unknown image. With a terminal, it starts a shell so that the user can type. */
-export const simulatedImage: Program = async (process) => {
+export const unknownImageProgram: Program = async (process) => {
   const isMainProcess = process.pid === process.machine.first;
   const isInteractive = isMainProcess && process.descriptors.get(0)?.terminal;
-  if (!isInteractive || !process.skip()) return simulated(process);
+  if (!isInteractive || !process.skip()) return unsimulatedProgram(process);
   await process.stdout.write(greetingOf(process.args));
   return process.become(["sh"]);
 };

@@ -28,7 +28,7 @@ interface SystemOptions extends Accounts {
   /** Additional empty folders. */
   readonly folders: readonly string[];
   /** `/bin` is a real folder, not a symlink to `/usr/bin`. */
-  readonly isSplit?: boolean;
+  readonly hasSeparateBin?: boolean;
 }
 
 /** The candidates for `sh`, in order of preference. */
@@ -44,11 +44,11 @@ export function osReleaseFile(values: Readonly<Record<string, string>>): LayerEn
 }
 
 /** Merges layers, the lowest first. */
-export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
+export const mergeLayers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
   above.reduce(mergeFolders, first);
 
 /** Builds an image layer that contains the programs in `/usr/local/bin` or `/usr/bin`. */
-export const installed = (
+export const createProgramLayer = (
   programs: Readonly<Record<string, Program>>,
   where: "bin" | "local/bin" = "local/bin",
 ): FolderEntry =>
@@ -84,18 +84,18 @@ function buildBinFolder(shells: readonly string[], missingCommands: string): Fol
 }
 
 /** Builds the base file system of an image. */
-export function system({
+export function createBaseLayer({
   etc,
   users = [],
   groups = [],
   shells,
   missingCommands,
   folders,
-  isSplit = false,
+  hasSeparateBin = false,
 }: SystemOptions): FolderEntry {
   const bin = buildBinFolder(shells, missingCommands);
   const usr = { ...emptyFolders("lib", "sbin", "share"), local: folder(emptyFolders("bin", "lib", "sbin", "share")) };
-  const top: Record<string, LayerEntry> = isSplit
+  const top: Record<string, LayerEntry> = hasSeparateBin
     ? { bin, ...emptyFolders("lib"), usr: folder({ ...usr, bin: folder({ env: link("/bin/env") }) }) }
     : { bin: link("usr/bin"), lib: link("usr/lib"), sbin: link("usr/sbin"), usr: folder({ ...usr, bin }) };
   return folder({

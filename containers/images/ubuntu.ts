@@ -1,9 +1,9 @@
 import { file } from "../files/layer.js";
-import { APT, DEBIAN_FOLDERS, DEBIAN_GROUPS, DEBIAN_LACKS, DEBIAN_USERS } from "./debian.js";
+import { APT, DEBIAN_FOLDERS, DEBIAN_GROUPS, DEBIAN_MISSING_COMMANDS, DEBIAN_USERS } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
-import { packages } from "./packages.js";
+import { createPackageLayer } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
-import { layers, osReleaseFile, system } from "./system.js";
+import { createBaseLayer, mergeLayers, osReleaseFile } from "./system.js";
 
 /** Ubuntu releases, newest first, each with the Debian release that it is based on. */
 const RELEASES = [
@@ -44,14 +44,14 @@ export const UBUNTU: ImageCatalogue = {
     const users = [...DEBIAN_USERS, "ubuntu:x:1000:1000:Ubuntu:/home/ubuntu:/bin/bash"];
     const etc = { debian_version: file(`${debian}/sid\n`), "os-release": osReleaseFile(values) };
     const groups = [...DEBIAN_GROUPS, "ubuntu:x:1000:"];
-    const baseSystem = system({
+    const baseSystem = createBaseLayer({
       shells: ["bash", "sh", "dash"],
-      missingCommands: DEBIAN_LACKS,
+      missingCommands: DEBIAN_MISSING_COMMANDS,
       folders: DEBIAN_FOLDERS,
       users,
       groups,
       etc,
     });
-    return { command: ["/bin/bash"], layer: layers(baseSystem, UBUNTU_SKEL, packages(["procps"]), APT) };
+    return { command: ["/bin/bash"], layer: mergeLayers(baseSystem, UBUNTU_SKEL, createPackageLayer(["procps"]), APT) };
   },
 };

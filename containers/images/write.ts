@@ -9,7 +9,7 @@ export async function writeAndReturn(output: ProgramOutput, text: string | Uint8
 }
 
 /** Adds to a log file, which may be a link to standard output. Throws SystemError. */
-export async function append(process: Process, path: string, text: string): Promise<void> {
+export async function appendToLogFile(process: Process, path: string, text: string): Promise<void> {
   const log = open(process, path, { write: true, append: true, create: true });
   log.retain();
   try {

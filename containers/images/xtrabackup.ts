@@ -8,7 +8,7 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { CONNECTION_OPTIONS, connectMysql, mysqlClient } from "./mysql/client.js";
 import { readClientOptions, readServerSettings } from "./mysql/settings.js";
 import { DATA_FILE, SEED_FILE } from "./sql/store.js";
-import { installed, layers } from "./system.js";
+import { createProgramLayer, mergeLayers } from "./system.js";
 import { makeFolders, writeAndReturn } from "./write.js";
 
 /** This file is written last, so that only a complete backup looks like a data directory. */
@@ -86,7 +86,7 @@ const xbstream: Program = async (process) => {
 const mysql = mysqlClient({ product: "MySQL", isPostgres: false, version: "8.4.7" });
 const image = (): Image => ({
   command: ["xtrabackup"],
-  layer: layers(debianSystem(), installed({ mysql, ncat, xbstream, xtrabackup }, "bin")),
+  layer: mergeLayers(debianSystem(), createProgramLayer({ mysql, ncat, xbstream, xtrabackup }, "bin")),
 });
 
 export const XTRABACKUP: ImageCatalogue = { "google-samples/xtrabackup": image, "percona/percona-xtrabackup": image };

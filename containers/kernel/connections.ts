@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 export class ContainerConnections {
   private readonly open = new Set<Duplex>();
 
-  keep<T extends Duplex>(connection: T): T {
+  track<T extends Duplex>(connection: T): T {
     this.open.add(connection);
     connection.once("close", () => this.open.delete(connection));
     return connection;

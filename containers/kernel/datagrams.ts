@@ -54,8 +54,8 @@ export class UdpNetwork {
   async reachesPod(from: string, to: NetworkAddress): Promise<boolean> {
     const route = this.options.route?.(to, from, "UDP");
     if (route === "lost") return false;
-    const destination = route ? route.places[0] : to;
-    if (!destination || this.options.answers?.(destination)) return false;
+    const destination = route ? route.endpoints[0] : to;
+    if (!destination || this.options.findBuiltInUdpServer?.(destination)) return false;
     if (this.sockets.has(socketKey(destination))) return true;
     return (await this.options.wake?.(destination.address)) === true;
   }
@@ -88,14 +88,15 @@ export class UdpNetwork {
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
     const destinationKey = socketKey(destination);
     const isReply = this.sockets.get(destinationKey)?.conntrack.has(socketKey(local));
-    const isDroppedByPolicy = !isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false;
+    const isDroppedByPolicy =
+      !isLocal && !isReply && this.options.isAllowedByPolicy?.(local.address, destination, "UDP") === false;
     if (isDroppedByPolicy) return true;
 
     // Evict the oldest entry when the table is full.
     if (conntrack.size === MAX_TRACKED_ENDPOINTS) conntrack.delete(conntrack.keys().next().value as string);
     conntrack.set(destinationKey, to);
 
-    const builtInServer = this.options.answers?.(destination);
+    const builtInServer = this.options.findBuiltInUdpServer?.(destination);
     if (builtInServer) {
       const reply = await builtInServer(bytes, local.address);
       if (reply) onMessage(reply, to);
@@ -128,10 +129,10 @@ export class UdpNetwork {
     const route = this.options.route?.(to, local.address, "UDP");
     if (route === "lost") return "lost";
     if (!route) return to;
-    const previousEndpoint = route.places.find((destination) => {
+    const previousEndpoint = route.endpoints.find((destination) => {
       const originalDestination = conntrack.get(socketKey(destination));
       return originalDestination?.address === to.address && originalDestination.port === to.port;
     });
-    return previousEndpoint ?? route.places[0] ?? "refused";
+    return previousEndpoint ?? route.endpoints[0] ?? "refused";
   }
 }

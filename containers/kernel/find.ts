@@ -1,7 +1,7 @@
 /** Resolves a command line to a simulated program, through PATH and `#!` lines. */
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import { unobserved } from "../files/observer.js";
+import { runUnobserved } from "../files/observer.js";
 import type { Program } from "../program.js";
 import { unknownCommandStub, unsimulatedStub } from "./unsimulated.js";
 
@@ -9,10 +9,10 @@ export interface Executable {
   readonly program: Program;
   readonly args: readonly string[];
   /** For a setuid file: the program runs as this user. */
-  readonly owner?: number;
+  readonly setuidOwner?: number;
 }
 
-export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SETUID = 0o4000;
 /** The maximum depth of nested `#!` interpreters. */
 const MAX_INTERPRETERS = 4;
@@ -20,7 +20,7 @@ const MAX_INTERPRETERS = 4;
 /** Loads a program, or the interpreter in the first line of a script. */
 function loadExecutable(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
   const { program, mode, uid } = files.stat(path);
-  if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
+  if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { setuidOwner: uid }) };
 
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
   // An ELF file with no simulated program attached cannot be run. It is either a real binary, or a copy of one of
@@ -36,7 +36,7 @@ function loadExecutable(files: ProcessFiles, path: string, args: readonly string
 }
 
 /** Resolves a path, or looks a name up in PATH. Throws ENOENT, or EACCES if the file is not executable. */
-export function locate(files: ProcessFiles, name: string, path = PATH): string {
+export function resolveExecutablePath(files: ProcessFiles, name: string, path = DEFAULT_PATH): string {
   if (name === "") throw new SystemError("ENOENT");
   const isExplicitPath = name.includes("/");
   const candidates = isExplicitPath ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
@@ -62,11 +62,11 @@ export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
 function isKnownProgramInMissingFolder(files: ProcessFiles, path: string): boolean {
   const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(path) ?? [];
   if (!folder || files.kind(folder)) return false;
-  return PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
+  return DEFAULT_PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
 }
 
 /** Whether the real image may have a program that the simulated container lacks. */
-export function mayExist(files: ProcessFiles, name: string): boolean {
+export function mayExistInRealImage(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   return isKnownProgramInMissingFolder(files, name) || Boolean(files.kind(INCOMPLETE_MARKER));
 }
@@ -76,7 +76,7 @@ export const findExecutable = (
   files: ProcessFiles,
   env: ReadonlyMap<string, string>,
   args: readonly string[],
-): Executable => loadExecutable(files, locate(files, args[0] ?? "", env.get("PATH")), args);
+): Executable => loadExecutable(files, resolveExecutablePath(files, args[0] ?? "", env.get("PATH")), args);
 
 /** Like `findExecutable`, but returns a "not simulated" stub for a program that the real image may have. */
 export function findExecutableOrStub(
@@ -86,7 +86,7 @@ export function findExecutableOrStub(
 ): Executable {
   // Save the observer that tracks this command's file accesses, because `unobserved` unsets it during the lookup.
   const { observer } = files;
-  return unobserved(files, () => {
+  return runUnobserved(files, () => {
     try {
       return findExecutable(files, env, args);
     } catch (error) {
@@ -94,7 +94,7 @@ export function findExecutableOrStub(
       const [name = ""] = args;
       const stub = { program: unknownCommandStub, args };
       // A missing program might exist in a real container.
-      if (error.code === "ENOENT" && (observer?.mayHaveProgram(name) ?? mayExist(files, name))) return stub;
+      if (error.code === "ENOENT" && (observer?.mayHaveProgram(name) ?? mayExistInRealImage(files, name))) return stub;
       // A non-executable file might have been made executable by a command that mockube skipped.
       if (error.code === "EACCES" && observer?.isForeignProgram(name)) return stub;
       throw error;

@@ -12,10 +12,10 @@ import type { MemoryPool } from "./memory.js";
 import { PidAllocator } from "./pids.js";
 import type { Signal } from "./signals.js";
 import { Task } from "./task.js";
-import type { ProgramTurns } from "./turns.js";
+import type { TimeSlicer } from "./turns.js";
 
 /** The parts of the cluster's clock that programs need. */
-export interface Time {
+export interface KernelClock {
   now(): number;
   /** A `periodic` timer does not count as pending work when the clock is advanced. */
   setTimeout(run: () => void, ms: number, periodic?: "periodic"): unknown;
@@ -25,8 +25,8 @@ export interface Time {
 export interface KernelOptions {
   readonly hostname: string;
   readonly network: NetworkStack;
-  readonly time: Time;
-  readonly turns: ProgramTurns;
+  readonly clock: KernelClock;
+  readonly turns: TimeSlicer;
   /** The memory pool shared by all containers. Defaults to unlimited. */
   readonly memory?: MemoryPool;
   /** Returns the container's memory limit in bytes. */
@@ -39,14 +39,14 @@ export interface KernelOptions {
   readonly noNewPrivileges?: boolean | undefined;
   readonly capabilities?: bigint;
   /** Prints uncaught errors with stack traces. Set for programs written by the user. */
-  readonly isTracing?: boolean | undefined;
+  readonly printsStackTraces?: boolean | undefined;
   /** The callbacks of `Process.onCheckpoint`, shared by all containers. */
   readonly checkpointHandlers?: Set<() => void>;
   /**
    * Callbacks that track activity. `begin` is called when the container becomes busy, and `end` when all its processes
    * are blocked or have exited.
    */
-  readonly work: { begin(): void; end(): void };
+  readonly activity: { begin(): void; end(): void };
 }
 
 /** The initial state of a process that has no parent. */
@@ -106,7 +106,7 @@ export class Kernel implements ContainerMachine {
   /** Wraps a network stack to track ports and connections, so that `kill` can close them. */
   private trackSockets(network: NetworkStack): NetworkStack {
     const listen: NetworkStack["listen"] = (port, accept) => {
-      const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
+      const stop = network.listen(port, (connection) => accept(this.connections.track(connection)));
       this.portClosers.add(stop);
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
@@ -125,7 +125,7 @@ export class Kernel implements ContainerMachine {
     };
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
-      const connection = this.connections.keep(await network.connect(address, port));
+      const connection = this.connections.track(await network.connect(address, port));
       // The container exited while the connection was being opened.
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
@@ -146,8 +146,8 @@ export class Kernel implements ContainerMachine {
     return this.mainPid ?? 1;
   }
 
-  get isTracing(): boolean {
-    return this.options.isTracing === true;
+  get printsStackTraces(): boolean {
+    return this.options.printsStackTraces === true;
   }
 
   /**
@@ -162,18 +162,18 @@ export class Kernel implements ContainerMachine {
     return this.options.checkpointHandlers;
   }
 
-  get turns(): ProgramTurns {
+  get timeSlicer(): TimeSlicer {
     return this.options.turns;
   }
 
   now(): number {
-    return this.options.time.now();
+    return this.options.clock.now();
   }
 
   schedule(run: () => void, ms: number): () => void {
-    const { time } = this.options;
-    const timer = time.setTimeout(run, ms);
-    return () => time.clearTimeout(timer);
+    const { clock } = this.options;
+    const timer = clock.setTimeout(run, ms);
+    return () => clock.clearTimeout(timer);
   }
 
   /**
@@ -202,14 +202,14 @@ export class Kernel implements ContainerMachine {
     const parent = from instanceof Task ? from : undefined;
     const env = start.env ?? from.env;
     const inheritedFiles = start.files ?? from.files.fork();
-    const { program, args, owner }: Executable = start.program
+    const { program, args, setuidOwner }: Executable = start.program
       ? { program: start.program, args: start.args }
       : findExecutableOrStub(inheritedFiles, env, start.args);
     // A setuid program runs as its file's owner, unless no_new_privs is set.
     const files =
-      owner === undefined || this.options.noNewPrivileges
+      setuidOwner === undefined || this.options.noNewPrivileges
         ? inheritedFiles
-        : inheritedFiles.fork({ ...inheritedFiles.user, uid: owner });
+        : inheritedFiles.fork({ ...inheritedFiles.user, uid: setuidOwner });
 
     const pid = reusedPid ?? this.pids.next();
     this.mainPid ??= pid;
@@ -224,7 +224,7 @@ export class Kernel implements ContainerMachine {
       env,
       files,
       descriptors,
-      ignored: parent?.ignored(),
+      ignoredSignals: parent?.ignoredSignals(),
       skip: from.skip ?? (() => false),
       supervisor: chooseSupervisor(start, from),
     });
@@ -258,7 +258,7 @@ export class Kernel implements ContainerMachine {
    */
   oomKill(culprit?: Task): void {
     if (this.options.killsSingleProcess) {
-      const task = culprit ?? [...this.tasks.values()].reduce((a, b) => (b.memory >= a.memory ? b : a));
+      const task = culprit ?? [...this.tasks.values()].reduce((a, b) => (b.allocatedBytes >= a.allocatedBytes ? b : a));
       task.endedBy = "KILL";
       task.end(SIGKILL_EXIT_CODE);
     } else {
@@ -334,13 +334,13 @@ export class Kernel implements ContainerMachine {
 
   markBusy(): void {
     this.busyCount++;
-    if (this.busyCount === 1) this.options.work.begin();
+    if (this.busyCount === 1) this.options.activity.begin();
   }
 
   markIdle(): void {
     this.busyCount--;
     if (this.busyCount > 0) return;
-    this.options.work.end();
+    this.options.activity.end();
     this.checkIdle();
   }
 
@@ -352,7 +352,7 @@ export class Kernel implements ContainerMachine {
     // `replaceMainProcess` may have given the PID to a new task.
     const isReplaced = this.tasks.get(task.pid) !== task;
     if (!isReplaced) this.tasks.delete(task.pid);
-    this.recordMemoryUsage(-task.memory);
+    this.recordMemoryUsage(-task.allocatedBytes);
     if (isReplaced) return;
     if (task.pid === this.first) this.kill();
     else this.adoptChildrenOf(task);

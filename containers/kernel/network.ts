@@ -98,7 +98,7 @@ export type TransportProtocol = "TCP" | "UDP";
 
 export interface ServiceRoute {
   /** Endpoints, in the order in which they are tried. */
-  readonly places: readonly NetworkAddress[];
+  readonly endpoints: readonly NetworkAddress[];
   /** The source address that the endpoints see, if the client's address is translated. */
   readonly as?: string | undefined;
 }
@@ -110,21 +110,27 @@ export interface VirtualNetworkOptions {
    */
   wake?(address: string): Promise<boolean>;
   /** Finds a built-in TCP server, such as the API server, for a client at the address `from`. */
-  host?(address: string, port: number, from: string): ((connection: Duplex & SocketPeer) => void) | undefined;
+  findBuiltInTcpServer?(
+    address: string,
+    port: number,
+    from: string,
+  ): ((connection: Duplex & SocketPeer) => void) | undefined;
   /**
    * Connects to a program outside this Node process, when no simulated program listens on the port. Resolves to
    * undefined if no external program listens either.
    */
-  beyond?(address: string, port: number): Promise<Duplex | undefined>;
+  connectExternal?(address: string, port: number): Promise<Duplex | undefined>;
   /** Finds a built-in UDP server, such as the cluster's DNS server. */
-  answers?(to: NetworkAddress): ((message: Uint8Array, from: string) => Promise<Uint8Array | undefined>) | undefined;
+  findBuiltInUdpServer?(
+    to: NetworkAddress,
+  ): ((message: Uint8Array, from: string) => Promise<Uint8Array | undefined>) | undefined;
   /**
    * Resolves a destination to endpoints. Returns "lost" if the packets are dropped, or undefined if the address needs
    * no translation.
    */
   route?(to: NetworkAddress, from: string, protocol: TransportProtocol): ServiceRoute | "lost" | undefined;
   /** Whether network policies allow the connection. */
-  lets?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
+  isAllowedByPolicy?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
 }
 
 /** A port number, or "others" for every port that has no listener of its own. */
@@ -147,7 +153,7 @@ export class VirtualNetwork {
    * Creates a container's network stack. `ask` sends a query to the container's DNS server. Pass `catchAllPorts` if
    * several pods share the IP address. A listener for all ports then binds only those ports.
    */
-  at(address: string, ask: NetworkStack["ask"], catchAllPorts?: readonly number[]): NetworkStack {
+  createStack(address: string, ask: NetworkStack["ask"], catchAllPorts?: readonly number[]): NetworkStack {
     return {
       address,
       links: new Map(),
@@ -169,7 +175,7 @@ export class VirtualNetwork {
   }
 
   /** Binds an ephemeral UDP port for a client outside any container. */
-  bind(address: string, onMessage: (message: Uint8Array) => void): Datagrams {
+  bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams {
     return this.datagrams.bind(address, 0, onMessage);
   }
 
@@ -185,12 +191,12 @@ export class VirtualNetwork {
     const destination = { address: to, port };
     const serviceRoute = this.options.route?.(destination, from, "TCP");
     if (!serviceRoute && isLoopback(to)) return this.connect(from, port);
-    const route = serviceRoute ?? { places: [destination] };
+    const route = serviceRoute ?? { endpoints: [destination] };
     if (route === "lost") throw new SystemError("ETIMEDOUT");
     return this.connectToEndpoints(
       route,
       from,
-      (endpoint) => this.options.lets?.(from, endpoint, "TCP", route.as) !== false,
+      (endpoint) => this.options.isAllowedByPolicy?.(from, endpoint, "TCP", route.as) !== false,
     );
   }
 
@@ -235,7 +241,7 @@ export class VirtualNetwork {
    * ECONNREFUSED or EHOSTUNREACH.
    */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
-    return this.connectToEndpoints({ places: [{ address, port }] }, from);
+    return this.connectToEndpoints({ endpoints: [{ address, port }] }, from);
   }
 
   /**
@@ -251,7 +257,7 @@ export class VirtualNetwork {
     let hostExists = true;
     // If an endpoint has no listener, try the next one instead of failing. A simulated program may open fewer ports
     // than the real one.
-    for (const destination of route.places) {
+    for (const destination of route.endpoints) {
       if (!isAllowed(destination)) throw new SystemError("ETIMEDOUT");
       const { address, port } = destination;
       // If nothing listens yet, start any deferred container at that address, and then look again.
@@ -264,7 +270,7 @@ export class VirtualNetwork {
       const catchAllListener = this.listenersByAddress.get(address)?.get("others");
       if (catchAllListener) return Object.assign(this.openConnection(catchAllListener, source), { isSimulated: true });
 
-      const externalConnection = await this.options.beyond?.(address, port);
+      const externalConnection = await this.options.connectExternal?.(address, port);
       if (externalConnection) return externalConnection;
     }
     throw new SystemError(hostExists ? "ECONNREFUSED" : "EHOSTUNREACH");
@@ -272,7 +278,7 @@ export class VirtualNetwork {
 
   /** Finds the port's own listener, or else a built-in server. */
   private findListener({ address, port }: NetworkAddress, from: string): Accept | undefined {
-    return this.listenersByAddress.get(address)?.get(port) ?? this.options.host?.(address, port, from);
+    return this.listenersByAddress.get(address)?.get(port) ?? this.options.findBuiltInTcpServer?.(address, port, from);
   }
 
   /** Passes the server's end of a new connection to `accept`, and returns the client's end. */
@@ -295,7 +301,7 @@ export class VirtualNetwork {
     return this.lastPort;
   }
 
-  listens(address: string): boolean {
+  isListening(address: string): boolean {
     return this.listenersByAddress.has(address) || this.relays.has(address);
   }
 }

@@ -34,8 +34,8 @@ export class PidNamespaces {
 
   constructor(private readonly now: () => number) {}
 
-  /** Gets or creates a PID namespace. With `isPod`, the whole pod shares it, and the pause process is PID 1. */
-  getOrCreate({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
+  /** Gets or creates a PID namespace. With `hasPauseProcess`, the whole pod shares it, and the pause process is PID 1. */
+  getOrCreate({ name, hasPauseProcess }: { readonly name: string; readonly hasPauseProcess: boolean }): PidAllocator {
     if (this.byName.size >= this.pruneThreshold) this.pruneUnused();
     const pause = {
       pid: 1,
@@ -48,7 +48,7 @@ export class PidNamespaces {
       folder: "/",
       startedAt: this.now(),
     };
-    const allocator = this.byName.get(name) ?? new PidAllocator(isPod ? pause : undefined);
+    const allocator = this.byName.get(name) ?? new PidAllocator(hasPauseProcess ? pause : undefined);
     this.byName.set(name, allocator);
     return allocator;
   }

@@ -13,7 +13,7 @@ export interface TlsTrust {
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
   /** Whether the client skips verification and accepts any server certificate. */
-  readonly isOpen?: boolean;
+  readonly skipsVerification?: boolean;
   /** Replaces OpenSSL's verification of the server's certificates. Returns an error message to reject them. */
   readonly verify?: (chain: readonly Buffer[]) => string | undefined;
 }
@@ -48,7 +48,7 @@ function toTlsError(error: NodeJS.ErrnoException): TlsError {
 export function connectTls(
   stream: Duplex,
   host: string,
-  { ca, cert, key, verify, isOpen = false }: TlsTrust = {},
+  { ca, cert, key, verify, skipsVerification = false }: TlsTrust = {},
 ): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     // SNI is sent only for host names, not for IP addresses.
@@ -65,7 +65,7 @@ export function connectTls(
         socket: stream as Socket,
         host,
         ...(isHostName ? { servername: host } : {}),
-        rejectUnauthorized: !isOpen && !verify,
+        rejectUnauthorized: !skipsVerification && !verify,
       });
       socket.once("error", fail);
       // Node reports no error if the connection is destroyed during the handshake.
@@ -89,7 +89,7 @@ export interface TlsIdentity {
   readonly cert: string | Uint8Array;
   readonly key: string | Uint8Array;
   /** Selects the identity for an SNI name. It must return the same object for the same name. */
-  readonly named?: (name: string) => TlsIdentity | undefined;
+  readonly forServerName?: (name: string) => TlsIdentity | undefined;
   /** Asks clients for a certificate, which the program must verify itself. */
   readonly requestsClientCertificate?: boolean;
 }
@@ -122,7 +122,7 @@ function peek(connection: Duplex, onByte: (byte: number) => void): void {
 function createSniLookup(identity: TlsIdentity): (name: string) => SecureContext | undefined {
   const sniContexts = new Map<TlsIdentity, SecureContext>();
   return (name) => {
-    const sniIdentity = identity.named?.(name);
+    const sniIdentity = identity.forServerName?.(name);
     if (!sniIdentity || sniIdentity === identity) return undefined;
     const context = sniContexts.get(sniIdentity) ?? createTlsContext(sniIdentity);
     sniContexts.set(sniIdentity, context);
@@ -149,7 +149,7 @@ export function createTlsAcceptor(
       secureContext,
       requestCert: identity.requestsClientCertificate,
       ALPNProtocols: ["http/1.1"],
-      ...(identity.named ? { SNICallback: (name, done) => done(null, contextFor(name)) } : {}),
+      ...(identity.forServerName ? { SNICallback: (name, done) => done(null, contextFor(name)) } : {}),
     });
     const { remoteAddress, remotePort } = connection as Socket;
     Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });

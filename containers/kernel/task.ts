@@ -24,7 +24,7 @@ interface TaskStart {
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
   /** Signals that the parent ignores. The child ignores them too, until it sets a handler. */
-  readonly ignored?: Iterable<Signal>;
+  readonly ignoredSignals?: Iterable<Signal>;
   readonly skip: Process["skip"];
   readonly supervisor: Supervisor | undefined;
 }
@@ -57,7 +57,7 @@ export class Task implements Process, Child {
   readonly exited: Promise<number>;
   endedBy: Signal | undefined;
   /** The bytes that the program has reported with `allocate`. */
-  memory = 0;
+  allocatedBytes = 0;
   private resolveExited!: (code: number) => void;
   private hasExited = false;
   private isBusy = true;
@@ -70,9 +70,9 @@ export class Task implements Process, Child {
     readonly pid: number,
     public parent: number,
     readonly group: number,
-    { program, args, env, files, descriptors, ignored = [], skip, supervisor }: TaskStart,
+    { program, args, env, files, descriptors, ignoredSignals = [], skip, supervisor }: TaskStart,
   ) {
-    for (const signal of ignored) this.signalActions.set(signal, "ignore");
+    for (const signal of ignoredSignals) this.signalActions.set(signal, "ignore");
     this.args = args;
     this.skip = skip;
     this.env = new Map(env);
@@ -123,13 +123,13 @@ export class Task implements Process, Child {
 
   turn(): Promise<void> | undefined {
     if (this.hasExited) throw new ProcessEnded();
-    const pause = this.kernel.turns.next();
+    const pause = this.kernel.timeSlicer.yieldIfDue();
     return pause && markHandled(pause.then(() => this.assertRunning()));
   }
 
   allocate(bytes: number): void {
     if (!this.hasExited) {
-      this.memory += bytes;
+      this.allocatedBytes += bytes;
       this.kernel.allocate(bytes);
     }
     if (bytes > 0) this.assertRunning();
@@ -186,7 +186,7 @@ export class Task implements Process, Child {
     else this.descriptors.delete(fd);
   }
 
-  ignored(): Signal[] {
+  ignoredSignals(): Signal[] {
     return [...this.signalActions].flatMap(([signal, action]) => (action === "ignore" ? [signal] : []));
   }
 
@@ -246,7 +246,7 @@ export class Task implements Process, Child {
     if (this.hasExited) return;
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
     const text = error instanceof Error ? error.message : describeValue(error);
-    const report = this.kernel.isTracing
+    const report = this.kernel.printsStackTraces
       ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n`
       : `${this.args[0]}: ${text}\n`;
     await this.stderr.write(report).catch(() => {});

@@ -18,13 +18,13 @@ function afterOtherWork(done: () => void, waitStart = performance.now(), iterati
 /**
  * Time slicing for all containers of a cluster. Programs share the cluster's thread, so a long-running one must yield.
  */
-export class ProgramTurns {
+export class TimeSlicer {
   private sliceStart = 0;
   private consecutiveSlices = 0;
   private pause: Promise<void> | undefined;
 
   /** Returns a promise to await if the time slice is used up, and otherwise undefined. */
-  next(): Promise<void> | undefined {
+  yieldIfDue(): Promise<void> | undefined {
     if (this.pause) return this.pause;
     const now = performance.now();
     const elapsed = now - this.sliceStart;

@@ -29,7 +29,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   // A script that is not a server is assumed to wait for its background jobs before it exits.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
   const isTopLevel = process.parent === 0;
-  const isResultUsed = supervisor.isCaptured(process) || isTopLevel || isAwaited;
+  const isResultUsed = supervisor.isOutputCaptured(process) || isTopLevel || isAwaited;
   // Record that the program was skipped.
   supervisor.addGap({ kind: "program", name }, isResultUsed);
   return process.stderr.write(`${notSimulatedMessage(name)}, and was skipped\n`).then(() => 0);

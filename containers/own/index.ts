@@ -3,7 +3,7 @@ import { debianSystem } from "../images/debian.js";
 import { type Image, nameSuffixes } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { markIncomplete } from "../images/present.js";
-import { installed, layers } from "../images/system.js";
+import { createProgramLayer, mergeLayers } from "../images/system.js";
 import type { Program } from "../program.js";
 import { wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
@@ -17,7 +17,7 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
     process.trace?.supervisor.handOver();
     return run(process);
   };
-  const layer = layers(debianSystem("", {}, ALL_PACKAGES), installed({ [command]: main }));
+  const layer = mergeLayers(debianSystem("", {}, ALL_PACKAGES), createProgramLayer({ [command]: main }));
   return markIncomplete({
     entrypoint: [command],
     layer,

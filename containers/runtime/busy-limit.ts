@@ -1,6 +1,6 @@
 import type { KernelOptions } from "../kernel/kernel.js";
 
-type KernelWork = KernelOptions["work"];
+type KernelWork = KernelOptions["activity"];
 
 /**
  * After a container has been continuously busy for this long in real time, it is reported as idle. The limit is needed

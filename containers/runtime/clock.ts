@@ -1,15 +1,15 @@
-import type { Time } from "../kernel/kernel.js";
+import type { KernelClock } from "../kernel/kernel.js";
 
 /** How long the clock stays at the start time if the programs never block, in real milliseconds. */
 const MAX_CATCH_UP_MS = 200;
 
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
-export class ContainerClock implements Time {
+export class ContainerClock implements KernelClock {
   private frozenAt: number | undefined;
   private readonly createdAt = performance.now();
 
   constructor(
-    private readonly time: Time,
+    private readonly time: KernelClock,
     startedAt: number,
     /** Whether the container's timers are scheduled as periodic background work. */
     private readonly isRoutine = false,

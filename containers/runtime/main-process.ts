@@ -6,7 +6,7 @@
 import type { ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
 import { type Image, resolveCommand } from "../images/image.js";
-import { answerOtherPorts, createPlaceholder, simulated } from "../images/simulated.js";
+import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/simulated.js";
 import { writeAndReturn } from "../images/write.js";
 import { findExecutable } from "../kernel/find.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
@@ -44,7 +44,7 @@ export class MainProcess {
     this.supervisor = new Supervisor({
       knowledge: new ContainerKnowledge(image, config),
       streams: initialState.descriptors,
-      isServer: !config.mustEnd,
+      isServer: !config.isExpectedToExit,
       // Stop at the first unsimulated program: strict mode then fails, or the program that the user registered
       // (`image.main`) takes over.
       stopsAtProgram: isStrict || image.main !== undefined,
@@ -93,9 +93,9 @@ export class MainProcess {
       return undefined;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? simulated;
+      if (this.supervisor.options.knowledge.isForeignProgram(files, name)) return image.main ?? unsimulatedProgram;
       if (error.code !== "ENOENT") throw error;
-      if (this.mayRealImageHave(name)) return image.main ?? simulated;
+      if (this.mayRealImageHave(name)) return image.main ?? unsimulatedProgram;
       if (name.includes("/") && files.kind(name) === "file") return noInterpreter;
       throw error;
     }
@@ -119,8 +119,8 @@ export class MainProcess {
     if (this.image.main && kind !== "result") return;
     // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
     const isMainCommand = kind === "program" && name === this.args[0];
-    if (!isMainCommand) this.config.skipped?.(name);
-    if (kind === "program" && !this.config.mustEnd && !this.isStrict)
+    if (!isMainCommand) this.config.onSkipped?.(name);
+    if (kind === "program" && !this.config.isExpectedToExit && !this.isStrict)
       this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
   }
 
@@ -131,10 +131,10 @@ export class MainProcess {
   private isExitCodeUncertain(code: number): boolean {
     const { supervisor, config } = this;
     // The skipped program may be a server, in which case the real container would not have exited.
-    if (supervisor.hasGap("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
-    if (code === 0) return config.isRoutine === true && supervisor.hasGap("content");
+    if (supervisor.hasGap("program") && !config.isExpectedToExit) return code === 0 || !supervisor.hasCertainError;
+    if (code === 0) return config.isBackgroundWork === true && supervisor.hasGap("content");
     // Let an interactive container fail, because the attached user sees the error, as under `kubectl exec`.
-    const isInteractive = config.stdin && !config.mustEnd && !config.isRoutine;
+    const isInteractive = config.stdin && !config.isExpectedToExit && !config.isBackgroundWork;
     return supervisor.isFailureUncertain && !isInteractive;
   }
 
@@ -148,12 +148,16 @@ export class MainProcess {
     this.isPlaceholder = true;
 
     const lacksProgramOrContent = supervisor.hasGap("program") || supervisor.hasGap("content");
-    const isClient = !config.isRoutine && !lacksProgramOrContent;
+    const isClient = !config.isBackgroundWork && !lacksProgramOrContent;
     const isUnknownImageEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
     const userProgram = lacksProgramOrContent ? image.main : undefined;
     const program =
       userProgram ??
-      createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isUnknownImageEntrypoint });
+      createPlaceholder({
+        isStrict,
+        exitsImmediately: config.isExpectedToExit || isClient,
+        hasNote: !isUnknownImageEntrypoint,
+      });
 
     this.task = kernel.replaceMainProcess({ args, program }, this.initialState);
     kernel.endSupervised(supervisor);
@@ -162,7 +166,7 @@ export class MainProcess {
       return;
     }
     // Passing no name reports the whole command as skipped.
-    config.skipped?.(undefined);
-    if (!isStrict) config.abandoned?.();
+    config.onSkipped?.(undefined);
+    if (!isStrict) config.onAbandoned?.();
   }
 }

@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 import type { ByteSink } from "../kernel/descriptor.js";
-import type { Time } from "../kernel/kernel.js";
+import type { KernelClock } from "../kernel/kernel.js";
 import { toByteSink } from "../kernel/node-streams.js";
 
 /** An attached client that does not read its output for this long is disconnected. */
@@ -19,7 +19,7 @@ export class ContainerOutput implements ByteSink {
   /** With `expectsClient`, early output is kept for a client that is expected to attach. */
   constructor(
     private readonly log: ByteSink,
-    private readonly time: Time,
+    private readonly time: KernelClock,
     expectsClient: boolean,
   ) {
     if (expectsClient) this.replay = Buffer.alloc(0);

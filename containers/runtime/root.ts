@@ -7,7 +7,7 @@ import type { ProcessFiles } from "../files/files.js";
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { memoryVolume } from "../files/memory.js";
 import { createMounts } from "../files/mounts.js";
-import { type ContainerVolume, DISK, type FolderNode } from "../files/node.js";
+import { type ContainerVolume, DISK_DEVICE, type FolderNode } from "../files/node.js";
 import { procVolume, sysVolume } from "../files/proc.js";
 import type { FileQuota } from "../files/quota.js";
 import { FileTree } from "../files/tree.js";
@@ -21,15 +21,15 @@ const TERMINATION_LOG_BYTES = 64 * 1024;
 const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 /** The type of the file at a path in the image, ignoring mounts. */
-export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>
-  new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT_USER).kind(path);
+export const imageFileKind = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>
+  new FileTreeView(new FileTree(memoryVolume({ layer, capacityBytes: 0, now: () => 0 })), ROOT_USER).kind(path);
 
 /** Creates a volume that holds only the file for the container's termination message. */
 function terminationLogVolume(now: () => number): ContainerVolume {
   const { root, ...volume } = memoryVolume({
     layer: folder({ file: file("", { mode: 0o666 }) }),
-    size: TERMINATION_LOG_BYTES,
-    ...DISK,
+    capacityBytes: TERMINATION_LOG_BYTES,
+    ...DISK_DEVICE,
     now,
   });
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
@@ -60,7 +60,7 @@ export function createRootFileSystem(
   const now = (): number => kernel.now();
   const root = memoryVolume({
     layer: withGpuTools(config, layerOf(config.image)),
-    size: WRITABLE_LAYER_BYTES,
+    capacityBytes: WRITABLE_LAYER_BYTES,
     quota,
     device: "overlay",
     type: "overlay",
@@ -79,7 +79,7 @@ export function createRootFileSystem(
     sysctls: new Map(config.sysctls),
     mounts: () => tree.listMounts(),
   };
-  const system = [
+  const systemMounts = [
     { path: "/dev", volume: devVolume(now, quota) },
     { path: "/proc", volume: procVolume(procContext) },
     { path: "/sys", volume: sysVolume(procContext), readOnly: true },
@@ -89,7 +89,7 @@ export function createRootFileSystem(
       : []),
   ];
 
-  const mounts = createMounts(config.mounts, { root, disks, now, system, layerOf });
+  const mounts = createMounts(config.mounts, { root, disks, now, systemMounts, layerOf });
   const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);
   return {
     root: new FileTreeView(tree, ROOT_USER),

@@ -1,7 +1,7 @@
 import type {
   ContainerCommand,
-  Execution,
   OnSkipped,
+  ProcessSession,
   ProcessStreams,
   RunningContainer,
   Signal,
@@ -23,7 +23,7 @@ interface ContainerParts {
   readonly kernel: Kernel;
   readonly main: MainProcess;
   /** The environment, files and streams that the main process started with. */
-  readonly boot: RootProcessState;
+  readonly initialState: RootProcessState;
   /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
   /** Whether the container has created or written files outside its volumes. */
@@ -58,7 +58,7 @@ export class KernelContainer implements RunningContainer {
     return this.parts.main.supervisor.hasGap("program");
   }
 
-  get hasWritten(): boolean {
+  get hasWrittenToRootFs(): boolean {
     return this.parts.hasWritten();
   }
 
@@ -79,7 +79,7 @@ export class KernelContainer implements RunningContainer {
   }
 
   exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, onSkipped?: OnSkipped): ContainerCommand {
-    const { kernel, boot, main } = this.parts;
+    const { kernel, initialState: boot, main } = this.parts;
     if (this.hasExited) throw new SystemError("ESRCH");
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
@@ -95,7 +95,7 @@ export class KernelContainer implements RunningContainer {
     return {
       exited: task.exited,
       resize: (newSize) => stdio.terminal?.resize(newSize),
-      end() {
+      disconnect() {
         // Without a terminal, the command gets no signal. Its input ends, and its output is dropped. Source:
         // containerd, execInContainer.
         if (!stdio.terminal) return;
@@ -109,7 +109,7 @@ export class KernelContainer implements RunningContainer {
     };
   }
 
-  attach({ stdin, stdout, stderr }: ProcessStreams): Execution {
+  attach({ stdin, stdout, stderr }: ProcessStreams): ProcessSession {
     const { kernel, main, input, isOnce, terminal } = this.parts;
     let detach = (): void => {};
     const detached = new Promise<number>((resolve) => {
@@ -126,13 +126,13 @@ export class KernelContainer implements RunningContainer {
       stdout && this.parts.stdout.attach(stdout),
       stderr && this.parts.stderr.attach(stderr),
     ];
-    const end = (): void => {
+    const disconnect = (): void => {
       for (const cleanup of cleanups) cleanup?.();
     };
     return {
-      exited: Promise.race([main.exited, detached.finally(end)]),
+      exited: Promise.race([main.exited, detached.finally(disconnect)]),
       resize: (size) => terminal?.resize(size),
-      end,
+      disconnect,
     };
   }
 
@@ -141,7 +141,7 @@ export class KernelContainer implements RunningContainer {
     this.parts.stderr.markLogRead();
   }
 
-  read(path: string, length: number): Uint8Array | undefined {
+  readFileHead(path: string, length: number): Uint8Array | undefined {
     try {
       return this.parts.root.read(path, length);
     } catch (error) {
@@ -151,7 +151,7 @@ export class KernelContainer implements RunningContainer {
   }
 
   /** Returns the number of bytes used in the container's writable layer. */
-  used(): number {
+  rootFsUsedBytes(): number {
     const [writableLayer] = this.parts.root.mounts();
     return writableLayer.used;
   }

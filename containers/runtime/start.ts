@@ -4,7 +4,7 @@ import { FileQuota } from "../files/quota.js";
 import type { Image } from "../images/image.js";
 import { makeFolders } from "../images/write.js";
 import { DEV_NULL, writableDescriptor } from "../kernel/descriptor.js";
-import { PATH } from "../kernel/find.js";
+import { DEFAULT_PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { PidNamespaces } from "../kernel/pids.js";
 import { resolveAccount } from "./account.js";
@@ -22,7 +22,7 @@ const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
 /** Builds the container's environment variables, in the order that containerd sets them. */
 const buildEnvironment = ({ env, hostname, tty }: ContainerConfig, image: Image, home: string): Map<string, string> =>
   new Map([
-    ["PATH", PATH],
+    ["PATH", DEFAULT_PATH],
     ["HOSTNAME", hostname],
     ...(tty ? [["TERM", "xterm"] as const] : []),
     ...Object.entries(image.env ?? {}),
@@ -31,7 +31,7 @@ const buildEnvironment = ({ env, hostname, tty }: ContainerConfig, image: Image,
   ]);
 
 /** Creates the container's streams, to which clients attach, and `stdio`, which connects the main process to them. */
-function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOptions["time"]) {
+function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOptions["clock"]) {
   const hasStdin = config.stdin === true;
   const stdout = new ContainerOutput(config.stdout, time, hasStdin);
   const stderr = new ContainerOutput(config.stderr, time, hasStdin);
@@ -54,16 +54,16 @@ export function startContainer(
   pidNamespaces: PidNamespaces,
 ): RunningContainer {
   const image = imageOf(config.image);
-  const clock = new ContainerClock(kernelOptions.time, config.startedAt, config.isRoutine);
+  const clock = new ContainerClock(kernelOptions.clock, config.startedAt, config.isBackgroundWork);
   const kernel: Kernel = new Kernel({
     ...kernelOptions,
-    isTracing: image.main !== undefined,
+    printsStackTraces: image.main !== undefined,
     hostname: config.hostname,
     noNewPrivileges: config.noNewPrivileges,
-    memoryLimit: () => config.limits?.().memory,
+    memoryLimit: () => config.limits?.().memoryBytes,
     capabilities: computeCapabilities(config.isPrivileged, config.capabilities),
-    pids: config.processes && pidNamespaces.getOrCreate(config.processes),
-    time: clock,
+    pids: config.pidNamespace && pidNamespaces.getOrCreate(config.pidNamespace),
+    clock,
   });
 
   // Attach this quota to the shared quota only after the program has started, so that a failed start leaks no space.
@@ -81,15 +81,15 @@ export function startContainer(
   files.enter(workingDir);
 
   const env = buildEnvironment(config, image, home);
-  const { stdio, ...streams } = createStreams(config, kernel, kernelOptions.time);
+  const { stdio, ...streams } = createStreams(config, kernel, kernelOptions.clock);
   const skip = (name?: string): boolean => {
-    config.skipped?.(name);
+    config.onSkipped?.(name);
     return !isStrict;
   };
-  const boot = { env, files, descriptors: stdio.descriptors, skip };
-  const main = new MainProcess(kernel, config, image, boot, isStrict);
+  const initialState = { env, files, descriptors: stdio.descriptors, skip };
+  const main = new MainProcess(kernel, config, image, initialState, isStrict);
 
-  const { changes: changesAtStart } = quota;
+  const { changeCount: changesAtStart } = quota;
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
@@ -97,9 +97,9 @@ export function startContainer(
   return new KernelContainer({
     kernel,
     main,
-    boot,
+    initialState,
     root,
-    hasWritten: () => quota.changes !== changesAtStart,
+    hasWritten: () => quota.changeCount !== changesAtStart,
     ...streams,
     terminal: stdio.terminal,
   });

@@ -10,9 +10,9 @@ const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 function checkWriteAccess(
   { layer, uid: imageUid = 0, writes = [] }: Image,
-  { uid, isRootReadOnly, open: writableMounts }: WriteRestriction,
+  { uid, isRootReadOnly, writablePaths: writableMounts }: WriteRestriction,
 ): boolean {
-  const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
+  const tree = new FileTree(memoryVolume({ layer, capacityBytes: 0, now: () => 0 }));
   const filesAsRoot = new FileTreeView(tree, ROOT_USER);
   const { user } = resolveAccount(uid === undefined ? {} : { uid }, imageUid, filesAsRoot);
   const filesAsUser = new FileTreeView(tree, user);
@@ -33,7 +33,7 @@ const lastResults = new WeakMap<Image, { readonly key: string; readonly canWrite
  * until the server starts, for example because a PVC is mounted at one of the paths.
  */
 export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
-  const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;
+  const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.writablePaths.join(" ")}`;
   const cached = lastResults.get(image);
   if (cached?.key === key) return cached.canWrite;
   const canWrite = checkWriteAccess(image, restriction);

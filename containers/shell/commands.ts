@@ -2,7 +2,7 @@ import type { Program } from "../program.js";
 import { busybox } from "./busybox.js";
 import { withErrorReporting } from "./complain.js";
 import * as files from "./files/index.js";
-import { LANGUAGE } from "./language/index.js";
+import { SHELL_PROGRAMS } from "./language/index.js";
 import * as system from "./system/index.js";
 import * as text from "./text/index.js";
 
@@ -14,6 +14,6 @@ export const COMMANDS: Readonly<Record<string, Program>> = {
       withErrorReporting(program),
     ]),
   ),
-  ...LANGUAGE,
+  ...SHELL_PROGRAMS,
   busybox,
 };

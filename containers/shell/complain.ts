@@ -1,7 +1,7 @@
 /** Helpers with which commands report errors. */
 import { SystemError } from "../errors.js";
 import type { Process, Program } from "../program.js";
-import { toGnuMessage, usageCode, usageHint } from "./gnu.js";
+import { toGnuMessage, usageExitCode, usageHint } from "./gnu.js";
 import { CommandError, HelpRequested, UsageError } from "./options.js";
 import { isGnu } from "./users.js";
 
@@ -32,7 +32,7 @@ export const withErrorReporting =
       }
       const isGnuUsageError = isGnu(process.files) && error instanceof UsageError;
       await printError(process, error.message, isGnuUsageError ? usageHint(name, error.message) : "");
-      return isGnuUsageError ? usageCode(name) : 1;
+      return isGnuUsageError ? usageExitCode(name) : 1;
     }
   };
 

@@ -20,10 +20,10 @@ const DAY_MS = 86_400_000;
 export interface DateZone {
   readonly name: string;
   /** Minutes east of Greenwich. */
-  readonly offset: number;
+  readonly offsetMinutes: number;
 }
 
-export const UTC: DateZone = { name: "UTC", offset: 0 };
+export const UTC: DateZone = { name: "UTC", offsetMinutes: 0 };
 
 /** Parses TZ. Names such as `Europe/Paris` fall back to UTC, as in real images without tzdata. */
 export function parseTimeZone(text: string | undefined): DateZone {
@@ -33,7 +33,7 @@ export function parseTimeZone(text: string | undefined): DateZone {
   if (name === undefined) return UTC;
   // POSIX offsets are positive west of Greenwich, so the sign is inverted.
   const offsetMinutes = Number(hours) * 60 + Number(minutes);
-  return { name: name.replace(/[<>]/g, ""), offset: sign === "-" ? offsetMinutes : -offsetMinutes };
+  return { name: name.replace(/[<>]/g, ""), offsetMinutes: sign === "-" ? offsetMinutes : -offsetMinutes };
 }
 
 const zeroPad = (n: number): string => String(n).padStart(2, "0");
@@ -60,9 +60,9 @@ const yearDay = (date: Date): number => Math.floor((date.getTime() - Date.UTC(da
 const hour12 = (date: Date): number => date.getUTCHours() % 12 || 12;
 
 /** Formats a zone's offset, such as `+0100`. */
-function formatOffset({ offset }: DateZone): string {
-  const sign = offset < 0 ? "-" : "+";
-  const minutes = Math.abs(offset);
+function formatOffset({ offsetMinutes }: DateZone): string {
+  const sign = offsetMinutes < 0 ? "-" : "+";
+  const minutes = Math.abs(offsetMinutes);
   return `${sign}${zeroPad(Math.floor(minutes / 60))}${zeroPad(minutes % 60)}`;
 }
 
@@ -88,7 +88,7 @@ const DIRECTIVES: Readonly<Record<string, DateFormatter>> = {
   N: (date) => String(date.getUTCMilliseconds() * 1e6).padStart(9, "0"),
   p: (date) => (date.getUTCHours() < 12 ? "AM" : "PM"),
   P: (date) => (date.getUTCHours() < 12 ? "am" : "pm"),
-  s: (date, { offset }) => Math.floor(date.getTime() / 1000) - offset * 60,
+  s: (date, { offsetMinutes }) => Math.floor(date.getTime() / 1000) - offsetMinutes * 60,
   S: (date) => zeroPad(date.getUTCSeconds()),
   t: () => "\t",
   u: isoWeekday,
@@ -115,7 +115,7 @@ const COMPOSITE_DIRECTIVES: Readonly<Record<string, string>> = {
 };
 
 export function strftime(format: string, ms: number, zone = UTC): string {
-  const date = new Date(ms + zone.offset * 60_000);
+  const date = new Date(ms + zone.offsetMinutes * 60_000);
   const expanded = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) =>
     letter ? COMPOSITE_DIRECTIVES[letter] : all,
   );

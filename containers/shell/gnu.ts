@@ -120,4 +120,4 @@ const USAGE_EXIT_CODES: Readonly<Record<string, number>> = {
   ...{ cmp: 2, diff: 2, expr: 2, getopt: 2, grep: 2, ls: 2, sort: 2, tar: 2 },
 };
 /** The exit code for an error in the command line. */
-export const usageCode = (command: string): number => USAGE_EXIT_CODES[command] ?? 1;
+export const usageExitCode = (command: string): number => USAGE_EXIT_CODES[command] ?? 1;

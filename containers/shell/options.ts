@@ -23,13 +23,13 @@ export interface CommandOptions {
   /** All values given, in order. */
   values(name: string): readonly string[];
   /** The operands: the arguments that are not options. */
-  readonly rest: readonly string[];
+  readonly operands: readonly string[];
 }
 
 export interface CommandOptionRule {
   readonly name: string;
   /** `:` for a required value, `::` for an optional one, and "" for a flag. */
-  readonly takes: string;
+  readonly valueSpec: string;
 }
 
 /** Parses an option specification (see `readOptions`) into rules, keyed by each name. */
@@ -40,10 +40,10 @@ export const parseOptionSpec = memoize((spec): ReadonlyMap<string, CommandOption
     // value.
     if (/^--|,/.test(names)) {
       const spellings = names.replace("--", "").split(",");
-      for (const name of spellings) rules.set(name, { name: spellings[0], takes });
+      for (const name of spellings) rules.set(name, { name: spellings[0], valueSpec: takes });
     } else {
       for (const [i, letter] of [...names].entries())
-        rules.set(letter, { name: letter, takes: i === names.length - 1 ? takes : "" });
+        rules.set(letter, { name: letter, valueSpec: i === names.length - 1 ? takes : "" });
     }
   }
   return rules;
@@ -56,7 +56,9 @@ function formatOptionHelp(rules: ReadonlyMap<string, CommandOptionRule>): readon
     names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
   const values: Readonly<Record<string, string>> = { ":": " VALUE", "::": " [VALUE]" };
   return [...names]
-    .map(([canonicalName, spellings]) => spellings.join(", ") + (values[rules.get(canonicalName)?.takes ?? ""] ?? ""))
+    .map(
+      ([canonicalName, spellings]) => spellings.join(", ") + (values[rules.get(canonicalName)?.valueSpec ?? ""] ?? ""),
+    )
     .sort((a, b) => a.localeCompare(b));
 }
 
@@ -101,15 +103,19 @@ class GetoptParser {
       const rule = this.rules.get(word[i]);
       if (!rule) throw new UsageError(unsimulatedOrUnknown(`option -${word[i]}`));
       this.recordOption(word[i], rule, word.slice(i + 1) || undefined);
-      if (rule.takes) break;
+      if (rule.valueSpec) break;
     }
   }
 
-  private recordOption(spelling: string, { name, takes }: CommandOptionRule, attachedValue: string | undefined): void {
+  private recordOption(
+    spelling: string,
+    { name, valueSpec }: CommandOptionRule,
+    attachedValue: string | undefined,
+  ): void {
     // A flag has an empty value. A required value that is not attached to the option is the next argument.
     let value: string | undefined = "";
-    if (takes === "::") value = attachedValue ?? "";
-    else if (takes !== "") value = attachedValue ?? this.remaining.shift();
+    if (valueSpec === "::") value = attachedValue ?? "";
+    else if (valueSpec !== "") value = attachedValue ?? this.remaining.shift();
     if (value === undefined) throw new UsageError(`option requires an argument -- '${spelling}'`);
     this.valuesByName.set(name, [...(this.valuesByName.get(name) ?? []), value]);
   }
@@ -128,6 +134,6 @@ export function readOptions(args: readonly string[], spec: string): CommandOptio
     has: (name) => valuesByName.has(name),
     value: (name) => valuesByName.get(name)?.at(-1),
     values: (name) => valuesByName.get(name) ?? [],
-    rest: operands,
+    operands,
   };
 }

@@ -69,7 +69,7 @@ function parseNumericDate(text: string, currentYear: number): number | undefined
 /** Returns milliseconds since the epoch, or undefined for an invalid date. `zone` is the default time zone. */
 export function parseDate(text: string, now: number, zone: DateZone): number | undefined {
   const trimmed = text.trim();
-  const zoneOffsetMs = zone.offset * 60_000;
+  const zoneOffsetMs = zone.offsetMinutes * 60_000;
 
   const epochSeconds = /^@(-?\d+)(?:\.\d+)?$/.exec(trimmed)?.[1];
   if (epochSeconds !== undefined) return Number(epochSeconds) * 1000;

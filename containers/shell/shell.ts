@@ -13,13 +13,13 @@ import { ShellError, ShellExit } from "./language/errors.js";
 import { runInteractive } from "./language/interactive/session.js";
 import type { StartupOptions } from "./language/interactive/startup.js";
 import { Shell } from "./language/shell.js";
-import { importFunctions, runInput, runText } from "./language/source.js";
+import { importFunctions, runFromStdin, runScriptText } from "./language/source.js";
 
 export const createShellProgram =
   (dialect: Dialect): Program =>
   (process) => {
     const shell = new Shell(process, dialect);
-    return shell.main(() => runShell(shell));
+    return shell.runMain(() => runShell(shell));
   };
 
 async function runShell(shell: Shell): Promise<number> {
@@ -31,8 +31,8 @@ async function runShell(shell: Shell): Promise<number> {
 
   const { args, startup } = extractStartupOptions(process.args);
   // Besides the options of `set`, the command line accepts -c, -i, -l, -s and -h.
-  const { next, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
-  const operands = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
+  const { nextIndex, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
+  const operands = args.slice(args[nextIndex] === "--" || args[nextIndex] === "-" ? nextIndex + 1 : nextIndex);
   initializeVariables(shell);
   if (shell.isBash) await importFunctions(shell);
 
@@ -44,27 +44,27 @@ async function runShell(shell: Shell): Promise<number> {
     return runStandardInput(shell, { ...startup, isLogin }, flags.includes("i"));
   }
   shell.name = path;
-  shell.isNamed = true;
+  shell.hasScriptName = true;
   shell.positional = positional;
-  return runText(shell, await readScriptFile(shell, path), true);
+  return runScriptText(shell, await readScriptFile(shell, path), true);
 }
 
 /** Runs `sh -c text [name [argument…]]`. */
 function runCommandString(shell: Shell, operands: readonly string[], hasInteractiveFlag: boolean): Promise<number> {
-  if (shell.isBash) shell.textName = "-c";
+  if (shell.isBash) shell.inlineSourceName = "-c";
   const [text, name, ...positional] = operands;
   if (text === undefined) throw new ShellError("-c requires an argument");
   if (name !== undefined) {
     shell.name = name;
-    shell.isNamed = true;
+    shell.hasScriptName = true;
   }
   shell.positional = positional;
 
   // An interactive shell handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
   if (hasInteractiveFlag) shell.traps.set("INT", "exit 130");
   // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
-  const firstLine = shell.dialect !== "ash" || shell.isNamed ? 1 : 0;
-  return runText(shell, text, true, firstLine);
+  const firstLine = shell.dialect !== "ash" || shell.hasScriptName ? 1 : 0;
+  return runScriptText(shell, text, true, firstLine);
 }
 
 function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveFlag: boolean): Promise<number> {
@@ -78,7 +78,7 @@ function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveF
   if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
 
   const isInteractive = input && terminal && (stderr?.terminal || hasInteractiveFlag);
-  return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runInput(shell);
+  return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runFromStdin(shell);
 }
 
 /** Takes bash's long options out of the command line. */
@@ -129,7 +129,7 @@ async function readScriptFile(shell: Shell, path: string): Promise<string> {
       `${name}: can't open '${path}': ${error.message}\n`,
       `${name}: ${path}: ${error.message}\n`,
     ] as const;
-    await shell.print(forDialect(messages, shell.dialect));
+    await shell.printStderr(forDialect(messages, shell.dialect));
     throw new ShellExit(
       error.code === "ENOENT" ? forDialect([2, 2, 127], shell.dialect) : forDialect([2, 2, 126], shell.dialect),
     );

@@ -24,7 +24,7 @@ function closeIfUnused(stream: Descriptor): void {
  * Waits for the next chunk. If the process ends first, cancels the read, so that the bytes go to the next reader, such
  * as the shell after ^C.
  */
-export async function takeNext(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
+export async function readNextChunk(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
   let cancel = (): void => {};
   const pendingRead = new Promise<Uint8Array | undefined>((resolve) => {
     cancel = source.read(resolve);
@@ -39,7 +39,7 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 
 /** Adapts a byte source to a program's input. */
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
-  read: () => takeNext(process, source),
+  read: () => readNextChunk(process, source),
   unread(bytes) {
     // Never push back an empty chunk, which the next read would take for EOF.
     if (bytes.length > 0) source.unread(bytes);

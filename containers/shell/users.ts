@@ -1,6 +1,6 @@
 /** The users and groups in /etc/passwd and /etc/group. */
 import type { ProcessFiles } from "../files/files.js";
-import { unobserved } from "../files/observer.js";
+import { runUnobserved } from "../files/observer.js";
 
 interface AccountLine {
   readonly name: string;
@@ -37,4 +37,4 @@ export function lookUpId(list: readonly AccountLine[], word: string): number | u
 
 /** Whether the container has GNU commands rather than busybox, as Debian-based images do. */
 export const isGnu = (files: ProcessFiles): boolean =>
-  unobserved(files, () => files.kind("/etc/debian_version")) !== undefined;
+  runUnobserved(files, () => files.kind("/etc/debian_version")) !== undefined;

@@ -8,7 +8,7 @@ import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
-import { INCOMPLETE_MARKER, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
+import { DEFAULT_PATH, INCOMPLETE_MARKER, mayExistInRealImage, PACKAGE_FOLDER } from "../kernel/find.js";
 
 /** Matches temporary folders and their direct children, where images ship no files. */
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
@@ -116,8 +116,9 @@ export class ContainerKnowledge {
     // `nvidia-smi` comes from the runtime, not the image, so it is certainly missing in a container without GPUs.
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
 
-    const pathFolders = (env.get("PATH") ?? PATH).split(":");
-    const mayBeInImage = mayExist(files, name) || this.mayHaveInstalled(files, name) || !this.imageDeclaresPrograms;
+    const pathFolders = (env.get("PATH") ?? DEFAULT_PATH).split(":");
+    const mayBeInImage =
+      mayExistInRealImage(files, name) || this.mayHaveInstalled(files, name) || !this.imageDeclaresPrograms;
     const isPath = name.includes("/");
     if (!isPath) return mayBeInImage || pathFolders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
 

@@ -98,7 +98,7 @@ export class Supervisor {
   }
 
   /** Whether the process writes to a pipe or a file, where something else can read it. */
-  isCaptured({ descriptors }: Process): boolean {
+  isOutputCaptured({ descriptors }: Process): boolean {
     const { streams } = this.options;
     const stdout = descriptors.get(1);
     const isDiscarded = stdout === undefined || stdout === DEV_NULL;

@@ -4,7 +4,7 @@
  * missing file is usually reported to the supervisor only if the process then fails.
  */
 import type { Duplex } from "node:stream";
-import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
+import { type FileAccess, type FileObserver, runUnobserved } from "../files/observer.js";
 import { type Connected, isLoopback } from "../kernel/network.js";
 import { isNotSimulatedError } from "../kernel/unsimulated.js";
 import type { Process } from "../program.js";
@@ -48,7 +48,7 @@ export class ProcessTrace implements FileObserver {
    */
   onFilePolled(path: string): void {
     const { supervisor, process } = this;
-    const isAwaited = !this.isBackground && !this.hasBackgroundAncestor && supervisor.isCaptured(process);
+    const isAwaited = !this.isBackground && !this.hasBackgroundAncestor && supervisor.isOutputCaptured(process);
     if (isAwaited) this.abandonIfWriterSkipped(path);
   }
 
@@ -161,7 +161,7 @@ export class ProcessTrace implements FileObserver {
     if (isTest) this.missingAccountOrVariable = undefined;
     if (code !== 0 || isTest) {
       this.classifyFailure();
-    } else if (uncertainInput && (this.hasWrittenFile || supervisor.isCaptured(this.process))) {
+    } else if (uncertainInput && (this.hasWrittenFile || supervisor.isOutputCaptured(this.process))) {
       // The command succeeded, but may have passed the uncertain data on in a file or in its output.
       supervisor.addGap({ ...uncertainInput, isLatent: true });
     }
@@ -179,7 +179,7 @@ export class ProcessTrace implements FileObserver {
     const { supervisor, knowledge, process, uncertainInput } = this;
     const { files } = process;
     // Ignore files that have been created since. `unobserved` keeps these lookups out of the trace.
-    const missingFiles = unobserved(files, () =>
+    const missingFiles = runUnobserved(files, () =>
       this.missingFiles.filter(({ path }) => files.kind(path) === undefined),
     );
     if (this.hasCertainError || missingFiles.some((access) => knowledge.isFromApi(access))) {
@@ -187,11 +187,11 @@ export class ProcessTrace implements FileObserver {
       return;
     }
 
-    const possibleFile = unobserved(files, () =>
+    const possibleFile = runUnobserved(files, () =>
       missingFiles.findLast((access) => knowledge.mayHaveFile(files, access)),
     );
     if (possibleFile) {
-      supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isCaptured(process));
+      supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isOutputCaptured(process));
     } else if (uncertainInput) {
       supervisor.addGap(uncertainInput);
     } else if (
@@ -199,7 +199,7 @@ export class ProcessTrace implements FileObserver {
       this.missingAccountOrVariable !== undefined &&
       !supervisor.hasCertainError
     ) {
-      supervisor.addGap({ kind: "content", name: this.missingAccountOrVariable }, supervisor.isCaptured(process));
+      supervisor.addGap({ kind: "content", name: this.missingAccountOrVariable }, supervisor.isOutputCaptured(process));
     }
   }
 }

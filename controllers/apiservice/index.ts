@@ -11,7 +11,7 @@ import type {
 } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { exponentialBackoff } from "../../client/workqueue/backoff.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { type APIServiceBackend, findBackendProblem, planAvailability } from "./plan.js";
 
 const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
@@ -27,7 +27,7 @@ interface BackendLookup {
 /** The API server's access to aggregated API servers. */
 export interface AggregatedServers {
   /** Whether the server runs outside the cluster, in which case its Service needs no pods. */
-  isOutside(spec: APIServiceSpec): boolean;
+  isExternal(spec: APIServiceSpec): boolean;
   /** Sends a discovery request to the server. Resolves to the error message if it fails. */
   check(spec: APIServiceSpec): Promise<string | undefined>;
 }
@@ -75,7 +75,7 @@ class APIServiceMonitor {
         delete: (object) => aggregatedNames.delete(object.metadata.name ?? ""),
       }),
     );
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   }
 
   private async reconcile(name: string): Promise<ReconcileResult> {
@@ -87,7 +87,7 @@ class APIServiceMonitor {
     const shouldCheck = apiService.spec?.service !== undefined && !findBackendProblem(apiService, backend);
     const discoveryError = shouldCheck ? await servers.check(apiService.spec) : undefined;
     if (discoveryError === undefined) backoff.forget(name);
-    const requeueAfterMs = discoveryError === undefined ? RESYNC_MS : backoff.next(name);
+    const requeueAfterMs = discoveryError === undefined ? RESYNC_MS : backoff.nextDelayMs(name);
 
     /** Returns the APIService with an updated Available condition, or undefined if it is unchanged. */
     const withAvailability = (current: APIService): APIService | undefined => {
@@ -105,8 +105,8 @@ class APIServiceMonitor {
     const serviceRef = apiService.spec?.service as { namespace: string; name: string } | undefined;
     if (!serviceRef) return NO_BACKEND;
     this.backends ??= this.watchBackends();
-    const isOutside = this.servers.isOutside(apiService.spec);
-    return { ...this.backends.find(serviceRef.namespace, serviceRef.name), isOutside };
+    const isExternal = this.servers.isExternal(apiService.spec);
+    return { ...this.backends.find(serviceRef.namespace, serviceRef.name), isExternal };
   }
 
   /**

@@ -9,7 +9,7 @@ export interface APIServiceBackend {
   readonly service: Service | undefined;
   readonly slices: readonly EndpointSlice[];
   /** The Service points outside the cluster, so its endpoints do not matter. */
-  readonly isOutside?: boolean;
+  readonly isExternal?: boolean;
 }
 
 const hasReadyEndpoint = (slices: readonly EndpointSlice[], portName: string): boolean =>
@@ -25,7 +25,7 @@ const hasReadyEndpoint = (slices: readonly EndpointSlice[], portName: string): b
  */
 export function findBackendProblem(
   apiService: APIService,
-  { service, slices, isOutside }: APIServiceBackend,
+  { service, slices, isExternal }: APIServiceBackend,
 ): readonly [reason: string, message: string] | undefined {
   const ref = apiService.spec.service ?? {};
   const port: number = ref.port ?? 443;
@@ -36,7 +36,7 @@ export function findBackendProblem(
 
   const servicePort = ports.find((p) => p.port === port);
   if (!servicePort) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
-  if (isOutside) return undefined;
+  if (isExternal) return undefined;
 
   if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${serviceLabel}`];
   const name = servicePort.name ?? "";

@@ -15,7 +15,7 @@ import type {
   RunningController,
 } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { explainRequest } from "./explanations.js";
 import { isDueForDeletion, planApproval, planSigning } from "./plan.js";
 
@@ -27,13 +27,13 @@ const CLEANUP_KEY = "";
 /** The usages and lifetime of a new certificate. */
 interface CertificateRequirements {
   readonly usages: readonly string[];
-  readonly seconds: number;
+  readonly durationSeconds: number;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
 
 /** Signs a request with the cluster's CA. The request and the returned certificate are base64-encoded PEM. */
-export type Sign = (request: string, requirements: CertificateRequirements) => Promise<string>;
+export type CertificateSigner = (request: string, requirements: CertificateRequirements) => Promise<string>;
 
 type SigningRequestClient = ResourceClient<CertificateSigningRequest>;
 
@@ -72,7 +72,7 @@ async function autoApprove(
 async function issueCertificate(
   client: SigningRequestClient,
   request: CertificateSigningRequest,
-  sign: Sign,
+  sign: CertificateSigner,
   clock: Clock,
 ): Promise<void> {
   const plan = planSigning(request);
@@ -94,7 +94,7 @@ async function issueCertificate(
 
   const certificate = await sign(request.spec.request, {
     usages: request.spec.usages ?? [],
-    seconds: plan.seconds,
+    durationSeconds: plan.durationSeconds,
     now: clock.now(),
   });
   await writeStatus(client, request, "status", { ...request.status, certificate });
@@ -133,7 +133,7 @@ async function cleanUp(
  * Auto-approves the CSRs of nodes, signs approved CSRs for the built-in signers, and deletes old CSRs. Sources:
  * pkg/controller/certificates approver, signer, cleaner.
  */
-export const createCertificatesController = ({ sign }: { readonly sign: Sign }): Controller => ({
+export const createCertificatesController = ({ sign }: { readonly sign: CertificateSigner }): Controller => ({
   name: "certificate-controller",
   start(ctx: ControllerContext): RunningController {
     const controllerClient = ctx.client.as(
@@ -157,11 +157,11 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
 
     const enqueue = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");
     const stop = requests.handle({ add: enqueue, update: enqueue });
-    const stopExplaining = ctx.journal.source(
+    const stopExplaining = ctx.journal.registerSource(
       "certificate-controller",
       explainKind("CertificateSigningRequest", requests, explainRequest),
     );
     queue.add(CLEANUP_KEY);
-    return stoppable(stopExplaining, stop, queue.stop);
+    return toRunningController(stopExplaining, stop, queue.stop);
   },
 });

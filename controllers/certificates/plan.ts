@@ -53,7 +53,7 @@ export function planApproval(request: CertificateSigningRequest): readonly AutoA
 }
 
 /** The certificate's lifetime in seconds, or the reason why the CSR fails. */
-type SigningPlan = { readonly seconds: number } | { readonly fault: string };
+type SigningPlan = { readonly durationSeconds: number } | { readonly fault: string };
 
 /**
  * Decides whether a built-in signer signs or fails a CSR. Returns undefined if there is nothing to do. Source:
@@ -73,7 +73,7 @@ export function planSigning(request: CertificateSigningRequest): SigningPlan | u
   if (fault !== undefined) return { fault };
 
   const requestedSeconds = request.spec?.expirationSeconds ?? YEAR_SECONDS;
-  return { seconds: Math.min(Math.max(requestedSeconds, MIN_LIFETIME_SECONDS), YEAR_SECONDS) };
+  return { durationSeconds: Math.min(Math.max(requestedSeconds, MIN_LIFETIME_SECONDS), YEAR_SECONDS) };
 }
 
 /** Each validator returns an error message, or undefined if the signer accepts the CSR. */

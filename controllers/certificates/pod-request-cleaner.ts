@@ -4,7 +4,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 const NAME = "podcertificaterequestcleaner";
 const RETENTION_MS = 15 * 60_000;
@@ -30,6 +30,9 @@ export const podCertificateRequestCleaner: Controller = {
         return undefined;
       },
     });
-    return stoppable(requests.handle({ canWait: true, add: (request) => queue.add(keyOf(request)) }), queue.stop);
+    return toRunningController(
+      requests.handle({ canWait: true, add: (request) => queue.add(keyOf(request)) }),
+      queue.stop,
+    );
   },
 };

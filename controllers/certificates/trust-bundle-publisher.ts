@@ -5,7 +5,7 @@ import { trustBundlePrefix } from "../../api/kinds/validation/signer-name.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 const NAME = "kube-apiserver-serving-clustertrustbundle-publisher";
 const SIGNER = "kubernetes.io/kube-apiserver-serving";
@@ -40,6 +40,6 @@ export const createTrustBundlePublisher = (caCert: string): Controller => ({
       if (isServingTrustBundle(bundle)) queue.add(name);
     };
     queue.add(name);
-    return stoppable(bundles.handle({ add: enqueue, update: enqueue, delete: enqueue }), queue.stop);
+    return toRunningController(bundles.handle({ add: enqueue, update: enqueue, delete: enqueue }), queue.stop);
   },
 });

@@ -1,7 +1,7 @@
 import { typedResource } from "../../api/kinds/resources.js";
 import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planAggregation } from "./plan.js";
 
 const CLUSTER_ROLES = typedResource<ClusterRole>("rbac.authorization.k8s.io", "clusterroles");
@@ -38,6 +38,6 @@ export const clusterRoleAggregationController: Controller = {
     });
     const enqueue = (): void => queue.add(QUEUE_KEY);
     const stop = roles.handle({ update: enqueue, delete: enqueue, add: enqueue });
-    return stoppable(stop, queue.stop);
+    return toRunningController(stop, queue.stop);
   },
 };

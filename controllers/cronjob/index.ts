@@ -3,7 +3,7 @@ import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../../c
 import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { explainCronJob } from "./explanations.js";
 import { CRON_JOB, msUntilNextStart } from "./plan.js";
@@ -54,7 +54,7 @@ export const cronJobController: Controller = {
     };
 
     const cleanups = [
-      ctx.journal.source(
+      ctx.journal.registerSource(
         "cronjob-controller",
         explainKind("CronJob", cronJobs, (cronJob) => explainCronJob(cronJob, nextStart(cronJob))),
       ),
@@ -69,6 +69,6 @@ export const cronJobController: Controller = {
       }),
       jobs.handle({ add: enqueueOwner, update: enqueueOwner, delete: enqueueOwner }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

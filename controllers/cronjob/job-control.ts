@@ -6,7 +6,7 @@ import type { CronJob, Job } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { errorMessage, isAlreadyExists, isNamespaceTerminating } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
 import { buildJob, finishedConditionType, jobName, referenceTo } from "./plan.js";
 import { loadTimeZone } from "./schedule.js";
 
@@ -94,7 +94,7 @@ export class JobControl {
 
   recordStart(job: Job, scheduledAt: number): void {
     const active = [...(this.status.active ?? []), referenceTo(job)];
-    this.status = { ...this.status, active, lastScheduleTime: timestamp(scheduledAt) };
+    this.status = { ...this.status, active, lastScheduleTime: formatTimestamp(scheduledAt) };
   }
 
   private observeJob(job: Job): void {

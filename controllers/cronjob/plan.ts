@@ -5,7 +5,7 @@
 import type { Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ObjectReference } from "../../api/kinds/schema/api/core.v1.js";
-import { milliseconds } from "../../api/machinery/int64.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import type { TimeZone } from "../../api/machinery/time-zone.js";
 import type { CronJob, Gvk, Job } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
@@ -79,7 +79,7 @@ export function msUntilNextStart(cronJob: CronJob, status: CronJobStatus, schedu
 
 interface CronJobDecision {
   /** The scheduled time that is due, if any. */
-  readonly at?: number;
+  readonly scheduledAt?: number;
   /**
    * What to do about the scheduled time.
    * - `none`: nothing is due, or its Job already exists.
@@ -97,12 +97,12 @@ export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: S
   // Ignore scheduled times that are older than the starting deadline.
   const deadline = cronJob.spec.startingDeadlineSeconds;
   let since = lastScheduledAt(cronJob, status);
-  if (deadline !== undefined) since = Math.max(since, now - milliseconds(deadline));
+  if (deadline !== undefined) since = Math.max(since, now - secondsToMs(deadline));
 
   const { at: scheduledAt, count } = findMissedSchedules(schedule, since, now);
   if (scheduledAt === undefined) return { action: "none", hasTooManyMissedStarts: false };
   return {
-    at: scheduledAt,
+    scheduledAt,
     action: chooseAction(cronJob, status, scheduledAt, now),
     hasTooManyMissedStarts: count > MAX_MISSED_SCHEDULES,
   };
@@ -115,7 +115,7 @@ function chooseAction(
   now: number,
 ): CronJobDecision["action"] {
   const deadline = cronJob.spec.startingDeadlineSeconds;
-  if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now) return "late";
+  if (deadline !== undefined && scheduledAt + secondsToMs(deadline) < now) return "late";
   const active = status.active ?? [];
   const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
@@ -133,7 +133,7 @@ export const jobName = (cronJob: CronJob, scheduledAt: number): string =>
 
 /** Formats a time as RFC 3339 in the given time zone. */
 function formatLocalTime(scheduledAt: number, zone: TimeZone): string {
-  const offsetMinutes = Math.round(zone.offset(scheduledAt) / 60_000);
+  const offsetMinutes = Math.round(zone.offsetMsAt(scheduledAt) / 60_000);
   const local = new Date(scheduledAt + offsetMinutes * 60_000).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
   if (offsetMinutes === 0) return `${local}Z`;
   const twoDigits = (n: number): string => String(n).padStart(2, "0");

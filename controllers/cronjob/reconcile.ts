@@ -78,15 +78,15 @@ function decideAndReport(
     return undefined;
   }
 
-  const { at, action, hasTooManyMissedStarts } = decision;
+  const { scheduledAt, action, hasTooManyMissedStarts } = decision;
   if (hasTooManyMissedStarts)
     recordEvent(
       "Warning",
       "TooManyMissedTimes",
       "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
     );
-  if (at !== undefined && action === "late")
-    recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${formatRfc1123(at)}`);
+  if (scheduledAt !== undefined && action === "late")
+    recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${formatRfc1123(scheduledAt)}`);
   if (action === "blocked")
     recordEvent(
       "Normal",
@@ -109,7 +109,7 @@ async function startDueJob(
   const decision = decideAndReport(cronJob, jobControl.status, schedule, now, recordEvent);
   if (!decision) return undefined;
 
-  const { at: scheduledAt, action } = decision;
+  const { scheduledAt, action } = decision;
   if (scheduledAt !== undefined && action === "start") {
     if (cronJob.spec.concurrencyPolicy === "Replace") {
       for (const ref of jobControl.status.active ?? []) await jobControl.removeForReplacement(ref);

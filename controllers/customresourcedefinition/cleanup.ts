@@ -1,6 +1,6 @@
 /** Deletes the custom objects of a terminating CRD, and then removes the CRD's finalizer. */
 import {
-  hasObjects,
+  canHaveObjects,
   markDeletionFinished,
   markDeletionInProgress,
 } from "../../api/kinds/apiextensions/definition/deletion.js";
@@ -9,7 +9,7 @@ import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiext
 import type { Client, ResourceRef } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
 import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
-import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
+import { aggregateErrors, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import { explainTerminatingDefinition } from "./explanations.js";
 
 /**
@@ -78,7 +78,7 @@ async function deleteAll(client: Client, ref: ResourceRef, items: readonly ApiOb
     }
   }
 
-  const failure = aggregate(errors);
+  const failure = aggregateErrors(errors);
   if (failure) throw failure;
   return (await resource.list("")).items;
 }
@@ -112,7 +112,7 @@ export function createCleanup(ctx: ControllerContext, { client, modifyCrd, reque
     async run(name) {
       const crd = await modifyCrd(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
       try {
-        const remaining = hasObjects(crd) ? await deleteObjects(crd) : [];
+        const remaining = canHaveObjects(crd) ? await deleteObjects(crd) : [];
         notes.record(name, explainTerminatingDefinition(crd, remaining));
         if (remaining.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {

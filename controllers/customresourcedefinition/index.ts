@@ -10,7 +10,7 @@ import type {
   RunningController,
 } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./explanations.js";
 
@@ -29,7 +29,7 @@ export const customResourceDefinitionController: Controller = {
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as("system:apiserver", "kube-apiserver");
     const crds = ctx.informers.informer(CRDS);
-    const notes = ctx.journal.notes("customresourcedefinition-controller", "CustomResourceDefinition");
+    const notes = ctx.journal.createNotes("customresourcedefinition-controller", "CustomResourceDefinition");
 
     const modifyStatus = (
       name: string,
@@ -118,6 +118,6 @@ export const customResourceDefinitionController: Controller = {
         enqueueConflicting(crd);
       },
     });
-    return stoppable(unsubscribe, cleanup.stop, queue.stop);
+    return toRunningController(unsubscribe, cleanup.stop, queue.stop);
   },
 };

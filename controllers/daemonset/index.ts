@@ -3,10 +3,10 @@ import { CONTROLLER_REVISIONS, DAEMON_SETS, type DaemonSet, keyOf, NODES, PODS }
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
-import { shouldRun } from "./nodes.js";
+import { nodeEligibility } from "./nodes.js";
 import { createReconcile } from "./reconcile.js";
 
 const NAME = "daemonset-controller";
@@ -24,7 +24,7 @@ function start(ctx: ControllerContext): RunningController {
   const queue = createWorkQueue(ctx, {
     name: "daemonset",
     workers: 2,
-    sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled),
+    podCountOf: podCountBy(sets, (set) => set.status?.desiredNumberScheduled),
     reconcile: createReconcile(deps),
   });
 
@@ -46,7 +46,7 @@ function start(ctx: ControllerContext): RunningController {
       if (!node) return;
       const setsWithPods = setKeysWithPodsOn(name);
       for (const set of sets.list()) {
-        const { run: shouldStartPod, stay: mayKeepPod } = shouldRun(set, node);
+        const { shouldRun: shouldStartPod, shouldContinueRunning: mayKeepPod } = nodeEligibility(set, node);
         const hasPod = setsWithPods.has(keyOf(set));
         const hasMisscheduledPods = (set.status?.numberMisscheduled ?? 0) > 0;
         const needsSync = hasPod ? !mayKeepPod || hasMisscheduledPods : shouldStartPod;
@@ -87,5 +87,5 @@ function start(ctx: ControllerContext): RunningController {
       },
     }),
   ];
-  return stoppable(...removeHandlers, nodeQueue.stop, queue.stop);
+  return toRunningController(...removeHandlers, nodeQueue.stop, queue.stop);
 }

@@ -11,7 +11,7 @@ import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
 export const DAEMON_SET = { apiVersion: "apps/v1", kind: "DaemonSet" } as const;
 /** The label that holds the template hash on pods and revisions. */
-export const REVISION_HASH = "controller-revision-hash";
+export const REVISION_HASH_LABEL = "controller-revision-hash";
 /**
  * A pod label that identified the template before ControllerRevisions existed. Its value is copied from the DaemonSet's
  * TEMPLATE_GENERATION annotation.
@@ -49,15 +49,19 @@ export function daemonTolerations(spec: PodSpec): Toleration[] {
 }
 
 /** Decides whether the node should get a pod (`run`), and whether an existing pod may remain there (`stay`). */
-export function shouldRun(set: DaemonSet, node: Node): { readonly run: boolean; readonly stay: boolean } {
+export function nodeEligibility(
+  set: DaemonSet,
+  node: Node,
+): { readonly shouldRun: boolean; readonly shouldContinueRunning: boolean } {
   const spec: PodSpec = set.spec.template.spec ?? { containers: [] };
   const name = node.metadata.name ?? "";
-  if (spec.nodeName && spec.nodeName !== name) return { run: false, stay: false };
-  if (!fitsNodeAffinity(spec, { name, labels: node.metadata.labels ?? {} })) return { run: false, stay: false };
+  if (spec.nodeName && spec.nodeName !== name) return { shouldRun: false, shouldContinueRunning: false };
+  if (!fitsNodeAffinity(spec, { name, labels: node.metadata.labels ?? {} }))
+    return { shouldRun: false, shouldContinueRunning: false };
   const tolerations = daemonTolerations(spec);
   const toleratesAll = (...effects: string[]): boolean => !untoleratedTaint(tolerations, node.spec?.taints, effects);
-  if (toleratesAll("NoSchedule", "NoExecute")) return { run: true, stay: true };
-  return { run: false, stay: toleratesAll("NoExecute") };
+  if (toleratesAll("NoSchedule", "NoExecute")) return { shouldRun: true, shouldContinueRunning: true };
+  return { shouldRun: false, shouldContinueRunning: toleratesAll("NoExecute") };
 }
 
 const templateGeneration = (set: DaemonSet): string | undefined =>
@@ -69,7 +73,7 @@ export function buildDaemonPod(set: DaemonSet, node: string, hash: string): Pod 
   const generation = templateGeneration(set);
   Object.assign(pod.metadata.labels as object, {
     ...(generation === undefined ? {} : { [POD_GENERATION]: generation }),
-    [REVISION_HASH]: hash,
+    [REVISION_HASH_LABEL]: hash,
   });
 
   const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
@@ -86,7 +90,9 @@ export function buildDaemonPod(set: DaemonSet, node: string, hash: string): Pod 
 export function isUpdated(set: DaemonSet, pod: Pod, hash: string): boolean {
   const { labels } = pod.metadata;
   const generation = templateGeneration(set);
-  return labels?.[REVISION_HASH] === hash || (generation !== undefined && labels?.[POD_GENERATION] === generation);
+  return (
+    labels?.[REVISION_HASH_LABEL] === hash || (generation !== undefined && labels?.[POD_GENERATION] === generation)
+  );
 }
 
 /** The node that a pod runs on or was created for; undefined when the pod names none. */

@@ -6,13 +6,13 @@ import type { DaemonSet, Node, Pod } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
-import { isUpdated, REVISION_HASH, shouldRun } from "./nodes.js";
+import { isUpdated, nodeEligibility, REVISION_HASH_LABEL } from "./nodes.js";
 
 export interface DaemonSetState {
   readonly set: DaemonSet;
   readonly nodes: readonly Node[];
   /** The DaemonSet's pods by node name, excluding terminated pods that are being deleted. */
-  readonly pods: ReadonlyMap<string, readonly Pod[]>;
+  readonly podsByNode: ReadonlyMap<string, readonly Pod[]>;
   /** The hash of the current template. */
   readonly hash: string;
   /** Milliseconds since the epoch. */
@@ -21,15 +21,15 @@ export interface DaemonSetState {
 
 export interface DaemonSetPlan {
   /** The names of the nodes that need a pod. */
-  readonly create: readonly string[];
+  readonly nodesNeedingPods: readonly string[];
   /** The names of the pods to delete. */
-  readonly delete: readonly string[];
+  readonly podsToDelete: readonly string[];
 }
 
 /** The first step of each sync: the pods to create and delete, apart from a rolling update. */
 export interface DaemonSetUpkeep extends DaemonSetPlan {
   /** Terminated pods that will be replaced. */
-  readonly ended: readonly { readonly pod: Pod; readonly node: string }[];
+  readonly terminatedPods: readonly { readonly pod: Pod; readonly node: string }[];
   /** Milliseconds until the next failed pod may be replaced. */
   readonly retryMs: number | undefined;
 }
@@ -64,21 +64,26 @@ class DaemonSetUpkeepPlanner {
   ) {}
 
   plan(): DaemonSetUpkeep {
-    const { nodes, pods } = this.state;
+    const { nodes, podsByNode } = this.state;
     for (const node of nodes) this.planNode(node);
 
     // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
     const existingNodes = new Set(nodes.map(nameOf));
-    for (const [node, nodePods] of pods) {
+    for (const [node, nodePods] of podsByNode) {
       if (!existingNodes.has(node)) this.planDeletion(nodePods.filter((pod) => !pod.spec.nodeName));
     }
-    return { create: this.nodesNeedingPods, delete: this.podsToDelete, ended: this.ended, retryMs: this.retryMs };
+    return {
+      nodesNeedingPods: this.nodesNeedingPods,
+      podsToDelete: this.podsToDelete,
+      terminatedPods: this.ended,
+      retryMs: this.retryMs,
+    };
   }
 
   private planNode(node: Node): void {
     const name = nameOf(node);
-    const { run: needsPod, stay: mayKeepPods } = shouldRun(this.state.set, node);
-    const nodePods = this.state.pods.get(name);
+    const { shouldRun: needsPod, shouldContinueRunning: mayKeepPods } = nodeEligibility(this.state.set, node);
+    const nodePods = this.state.podsByNode.get(name);
     if (needsPod && !nodePods) this.nodesNeedingPods.push(name);
     else if (mayKeepPods) this.keepOnePod(name, nodePods ?? [], needsPod);
     else if (nodePods) this.planDeletion(nodePods.filter((pod) => !isTerminating(pod)));
@@ -136,7 +141,7 @@ function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number):
   let fresh: Pod | undefined;
   let stale: Pod | undefined;
   for (const pod of running.sort(byNodeAndAge)) {
-    const isFresh = pod.metadata.labels?.[REVISION_HASH] === hash;
+    const isFresh = pod.metadata.labels?.[REVISION_HASH_LABEL] === hash;
     if (isFresh && !fresh) fresh = pod;
     else if (!isFresh && !stale) stale = pod;
     else surplus.push(pod);
@@ -168,10 +173,10 @@ function findFreshAndStalePod(
 /** Plans the next step of a rolling update. */
 export function planRollingUpdate(state: DaemonSetState): DaemonSetPlan {
   const { set, nodes } = state;
-  const selectedNodes = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
+  const selectedNodes = nodes.filter((node) => nodeEligibility(set, node).shouldRun).map(nameOf);
   const { surge, unavailable } = rollingUpdateLimits(set, selectedNodes.length);
   // Include selected nodes that have no pod yet, because they count as unavailable.
-  const nodeNames = [...new Set([...state.pods.keys(), ...selectedNodes])].sort();
+  const nodeNames = [...new Set([...state.podsByNode.keys(), ...selectedNodes])].sort();
   return surge === 0
     ? replaceInPlace(state, nodeNames, unavailable)
     : replaceBySurge(state, nodeNames, surge, new Set(selectedNodes));
@@ -179,7 +184,7 @@ export function planRollingUpdate(state: DaemonSetState): DaemonSetPlan {
 
 /** Deletes old pods within the maxUnavailable limit. `planDaemonSetUpkeep` creates the replacements. */
 function replaceInPlace(
-  { set, pods, hash, now }: DaemonSetState,
+  { set, podsByNode, hash, now }: DaemonSetState,
   nodeNames: readonly string[],
   limit: number,
 ): DaemonSetPlan {
@@ -188,7 +193,7 @@ function replaceInPlace(
   const availableOldPods: string[] = [];
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
-    const { fresh, stale } = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash) ?? {};
+    const { fresh, stale } = findFreshAndStalePod(set, podsByNode.get(nodeName) ?? [], hash) ?? {};
     // A node counts as unavailable unless it has exactly one pod, and that pod is available.
     const onlyPod = fresh && stale ? undefined : (fresh ?? stale);
     const isNodeAvailable = onlyPod !== undefined && isAvailable(onlyPod);
@@ -200,14 +205,14 @@ function replaceInPlace(
   }
 
   return {
-    create: [],
-    delete: [...unavailableOldPods, ...availableOldPods.slice(0, Math.max(0, limit - unavailableCount))],
+    nodesNeedingPods: [],
+    podsToDelete: [...unavailableOldPods, ...availableOldPods.slice(0, Math.max(0, limit - unavailableCount))],
   };
 }
 
 /** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
 function replaceBySurge(
-  { set, pods, hash, now }: DaemonSetState,
+  { set, podsByNode, hash, now }: DaemonSetState,
   nodeNames: readonly string[],
   limit: number,
   selectedNodes: ReadonlySet<string>,
@@ -232,7 +237,7 @@ function replaceBySurge(
   };
 
   for (const nodeName of nodeNames) {
-    const pair = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash);
+    const pair = findFreshAndStalePod(set, podsByNode.get(nodeName) ?? [], hash);
     if (!pair) {
       surgeCount++;
       continue;
@@ -250,7 +255,7 @@ function replaceBySurge(
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
   const spareCount = Math.max(0, availableCount - selectedNodes.size);
   return {
-    create: [...immediateNodes, ...candidateNodes.slice(0, Math.max(0, limit - surgeCount))],
-    delete: [...podsToDelete, ...podsOnUnselectedNodes.slice(0, spareCount)],
+    nodesNeedingPods: [...immediateNodes, ...candidateNodes.slice(0, Math.max(0, limit - surgeCount))],
+    podsToDelete: [...podsToDelete, ...podsOnUnselectedNodes.slice(0, spareCount)],
   };
 }

@@ -12,9 +12,9 @@ import {
 } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { EventRecorder, Reconcile, ReconcileResult } from "../../client/component/types.js";
-import { aggregate, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { aggregateErrors, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
@@ -36,9 +36,9 @@ import { calculateStatus } from "./status.js";
 /** The maximum number of pods created or deleted in one sync. */
 const MAX_PODS_PER_SYNC = 250;
 
-function recordEndedPods(recorder: EventRecorder, set: DaemonSet, { ended }: DaemonSetUpkeep): void {
+function recordEndedPods(recorder: EventRecorder, set: DaemonSet, { terminatedPods }: DaemonSetUpkeep): void {
   const involvedObject = withGvk(set, DAEMON_SET);
-  for (const { pod, node } of ended) {
+  for (const { pod, node } of terminatedPods) {
     const podLabel = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
     if (pod.status?.phase === "Failed") {
       recorder.event(involvedObject, "Warning", "FailedDaemonPod", `Found failed ${podLabel}, will try to kill it`);
@@ -89,12 +89,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     return claimObjects({
       owner: set,
-      gvk: DAEMON_SET,
+      ownerGvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
-      kind: "Pod",
-      candidates: [...ownedBy(pods, uid), ...orphans(pods, namespace)],
+      candidateKind: "Pod",
+      candidates: [...listControlledBy(pods, uid), ...listOrphans(pods, namespace)],
       resource: podClient,
-      fresh: () => setClient.get(namespace, name),
+      getLatestOwner: () => setClient.get(namespace, name),
     });
   };
 
@@ -106,20 +106,20 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       const node = targetNode(pod);
       if (node !== undefined) byNode.set(node, [...(byNode.get(node) ?? []), pod]);
     }
-    return { set, nodes: nodes.list(), pods: byNode, hash, now: clock.now() };
+    return { set, nodes: nodes.list(), podsByNode: byNode, hash, now: clock.now() };
   };
 
   /** Attempts the planned creations and deletions, then throws their aggregated errors. */
   const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
-    const createCount = Math.min(plan.create.length, MAX_PODS_PER_SYNC);
+    const createCount = Math.min(plan.nodesNeedingPods.length, MAX_PODS_PER_SYNC);
     const { errors: createErrors } = await slowStartBatch(createCount, (i) =>
-      podControl.create(set, buildDaemonPod(set, plan.create[i], hash)),
+      podControl.create(set, buildDaemonPod(set, plan.nodesNeedingPods[i], hash)),
     );
     const deletions = await Promise.allSettled(
-      plan.delete.slice(0, MAX_PODS_PER_SYNC).map((name) => podControl.delete(set, name)),
+      plan.podsToDelete.slice(0, MAX_PODS_PER_SYNC).map((name) => podControl.delete(set, name)),
     );
     const deleteErrors = deletions.filter((result) => result.status === "rejected").map(({ reason }) => reason);
-    const failure = aggregate([...createErrors, ...deleteErrors]);
+    const failure = aggregateErrors([...createErrors, ...deleteErrors]);
     if (failure) throw failure;
   };
 
@@ -136,7 +136,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     await applyPlan(state, upkeep);
 
     // If pods were just created or deleted, postpone the rolling update. Those pod changes trigger another sync.
-    const isUpkeepComplete = upkeep.create.length === 0 && upkeep.delete.length === 0;
+    const isUpkeepComplete = upkeep.nodesNeedingPods.length === 0 && upkeep.podsToDelete.length === 0;
     if (isUpkeepComplete && set.spec.updateStrategy?.type === "RollingUpdate")
       await applyPlan(state, planRollingUpdate(state));
 
@@ -151,7 +151,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     // deleted before its pods.
     if (!set || set.metadata.deletionTimestamp) return notes.record(key);
 
-    const { hash, old: oldRevisions } = await revisions.sync(set, () => claimPods(set));
+    const { hash, oldRevisions } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;
     let failure: unknown;
     try {
@@ -163,7 +163,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
     const state = await claimPodsAndReadState(set, hash);
     await updateStatus(setClient, state);
-    const allPods = [...state.pods.values()].flat();
+    const allPods = [...state.podsByNode.values()].flat();
     const activePods = allPods.filter((pod) => !isPodTerminal(pod));
     notes.record(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
     if (failure !== undefined) throw failure;

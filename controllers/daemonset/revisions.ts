@@ -11,17 +11,17 @@ import type { Informer, ResourceClient } from "../../client/client.js";
 import { isAlreadyExists } from "../../client/errors.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { nextRevision, sortRevisions } from "../history/history.js";
-import { dataText, patchText, templatePatch } from "../history/patch.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { serializeRevisionData, serializeTemplatePatch, templatePatch } from "../history/patch.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
+import { DAEMON_SET, REVISION_HASH_LABEL } from "./nodes.js";
 
 interface DaemonSetHistory {
   /** The hash label of the current template. */
   readonly hash: string;
   /** The revisions of earlier templates. */
-  readonly old: readonly ControllerRevision[];
+  readonly oldRevisions: readonly ControllerRevision[];
 }
 
 interface DaemonRevisionsDeps {
@@ -44,13 +44,13 @@ export class DaemonRevisions {
   async sync(set: DaemonSet, claimPods: () => Promise<Pod[]>): Promise<DaemonSetHistory> {
     const claimed = await this.claimRevisions(set);
     const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
-    const templateText = patchText(set.spec.template);
-    const old = labelled.filter((revision) => dataText(revision) !== templateText);
-    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === templateText));
+    const templateText = serializeTemplatePatch(set.spec.template);
+    const oldRevisions = labelled.filter((revision) => serializeRevisionData(revision) !== templateText);
+    const matching = sortRevisions(labelled.filter((revision) => serializeRevisionData(revision) === templateText));
 
-    const revisionNumber = nextRevision(sortRevisions(old));
+    const revisionNumber = nextRevision(sortRevisions(oldRevisions));
     const current = matching.at(-1);
-    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), old };
+    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), oldRevisions };
 
     const duplicates = matching.slice(0, -1);
     if (duplicates.length > 0) await this.mergeDuplicates(current, duplicates, await claimPods());
@@ -58,7 +58,7 @@ export class DaemonRevisions {
       await this.deps.revisions.modify(set.metadata.namespace ?? "", current.metadata.name ?? "", (latest) =>
         latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
       );
-    return { hash: hashOf(current), old };
+    return { hash: hashOf(current), oldRevisions };
   }
 
   /** Returns the DaemonSet's revisions, after adopting matching orphans and releasing those that no longer match. */
@@ -67,25 +67,25 @@ export class DaemonRevisions {
     const { revisions, informer } = this.deps;
     return claimObjects({
       owner: set,
-      gvk: DAEMON_SET,
+      ownerGvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
-      kind: "ControllerRevision",
+      candidateKind: "ControllerRevision",
       candidates: [
-        ...ownedBy(informer, uid).filter((revision) => revision.metadata.namespace === namespace),
-        ...orphans(informer, namespace),
+        ...listControlledBy(informer, uid).filter((revision) => revision.metadata.namespace === namespace),
+        ...listOrphans(informer, namespace),
       ],
       resource: revisions,
-      fresh: () => this.deps.sets.get(namespace, name),
+      getLatestOwner: () => this.deps.sets.get(namespace, name),
     });
   }
 
   /** Adds the hash label to a revision that predates the label, using the revision's name as the hash. */
   private async ensureHashLabel(revision: ControllerRevision): Promise<ControllerRevision> {
     const { namespace = "", name = "", labels } = revision.metadata;
-    if (labels?.[REVISION_HASH] !== undefined) return revision;
+    if (labels?.[REVISION_HASH_LABEL] !== undefined) return revision;
     return this.deps.revisions.modify(namespace, name, (latest) => ({
       ...latest,
-      metadata: { ...latest.metadata, labels: { ...latest.metadata.labels, [REVISION_HASH]: name } },
+      metadata: { ...latest.metadata, labels: { ...latest.metadata.labels, [REVISION_HASH_LABEL]: name } },
     }));
   }
 
@@ -95,7 +95,7 @@ export class DaemonRevisions {
     const name = `${setName}-${hash}`;
     const labels = {
       ...set.spec.template.metadata?.labels,
-      [REVISION_HASH]: hash,
+      [REVISION_HASH_LABEL]: hash,
     };
     try {
       return await this.deps.revisions.create(namespace, {
@@ -114,7 +114,7 @@ export class DaemonRevisions {
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
       const existing = await this.deps.revisions.get(namespace, name);
-      if (dataText(existing) === patchText(set.spec.template)) return existing;
+      if (serializeRevisionData(existing) === serializeTemplatePatch(set.spec.template)) return existing;
       // Hash collision: increment the collision count, so that the retry gets a different name.
       await this.incrementCollisionCount(set);
       throw error;
@@ -142,8 +142,8 @@ export class DaemonRevisions {
   ): Promise<void> {
     const hash = hashOf(kept);
     for (const { metadata } of pods) {
-      if (metadata.labels?.[REVISION_HASH] === hash) continue;
-      const patch = { metadata: { labels: { [REVISION_HASH]: hash } } };
+      if (metadata.labels?.[REVISION_HASH_LABEL] === hash) continue;
+      const patch = { metadata: { labels: { [REVISION_HASH_LABEL]: hash } } };
       await this.deps.pods.patch(metadata.namespace ?? "", metadata.name ?? "", "application/merge-patch+json", patch);
     }
     for (const { metadata } of duplicates)
@@ -155,11 +155,11 @@ export class DaemonRevisions {
    * deleted.
    */
   async cleanUp(old: readonly ControllerRevision[], pods: readonly Pod[], limit: number): Promise<void> {
-    const hashesInUse = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH]));
+    const hashesInUse = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH_LABEL]));
     const unusedRevisions = sortRevisions(old).filter((revision) => !hashesInUse.has(hashOf(revision)));
     for (const { metadata } of unusedRevisions.slice(0, Math.max(0, old.length - limit)))
       await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
   }
 }
 
-const hashOf = (revision: ControllerRevision): string => revision.metadata.labels?.[REVISION_HASH] ?? "";
+const hashOf = (revision: ControllerRevision): string => revision.metadata.labels?.[REVISION_HASH_LABEL] ?? "";

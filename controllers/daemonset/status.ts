@@ -2,19 +2,19 @@
 import type { DaemonSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Pod } from "../../client/api.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
-import { isUpdated, shouldRun } from "./nodes.js";
+import { isUpdated, nodeEligibility } from "./nodes.js";
 import { byNodeAndAge, type DaemonSetState } from "./plan.js";
 
 type DaemonSetNodeCounts = Record<"desired" | "misscheduled" | "current" | "ready" | "available" | "updated", number>;
 
 /** Counts nodes by the state of their pod. If a node has several pods, only the first by `byNodeAndAge` counts. */
-function countNodes({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetNodeCounts {
+function countNodes({ set, nodes, podsByNode, hash, now }: DaemonSetState): DaemonSetNodeCounts {
   let desired = 0;
   let misscheduled = 0;
   const countedPods: Pod[] = [];
   for (const node of nodes) {
-    const nodePods = pods.get(node.metadata.name ?? "") ?? [];
-    if (!shouldRun(set, node).run) {
+    const nodePods = podsByNode.get(node.metadata.name ?? "") ?? [];
+    if (!nodeEligibility(set, node).shouldRun) {
       if (nodePods.length > 0) misscheduled++;
       continue;
     }

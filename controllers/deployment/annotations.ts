@@ -1,13 +1,13 @@
 /**
  * The annotations that a Deployment sets on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go.
  */
-import { compareInt64, type Int64, parseInt64, successor } from "../../api/machinery/int64.js";
+import { compareInt64, type Int64, incrementInt64, parseInt64 } from "../../api/machinery/int64.js";
 import type { ApiObject, Deployment, ReplicaSet } from "../../client/api.js";
 
-export const REVISION = "deployment.kubernetes.io/revision";
+export const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
 export const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";
-export const DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
-export const MAX_REPLICAS = "deployment.kubernetes.io/max-replicas";
+export const DESIRED_REPLICAS_ANNOTATION = "deployment.kubernetes.io/desired-replicas";
+export const MAX_REPLICAS_ANNOTATION = "deployment.kubernetes.io/max-replicas";
 export const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 
 /** The maximum length of the revision history annotation, in characters. */
@@ -19,16 +19,16 @@ type DeploymentAnnotations = Readonly<Record<string, string>>;
 /** Annotations that are never copied between a Deployment and its ReplicaSets. */
 const UNCOPIED_ANNOTATIONS = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
-  REVISION,
+  REVISION_ANNOTATION,
   REVISION_HISTORY,
-  DESIRED_REPLICAS,
-  MAX_REPLICAS,
+  DESIRED_REPLICAS_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
   ROLLBACK_TO,
 ]);
 
 /** The revision in the object's annotation: 0 when it has none, undefined when it is not a number. */
 export function revisionOf(object: ApiObject): Int64 | undefined {
-  const text = object.metadata.annotations?.[REVISION];
+  const text = object.metadata.annotations?.[REVISION_ANNOTATION];
   return text === undefined ? 0 : parseInt64(text);
 }
 
@@ -39,7 +39,7 @@ const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] =>
 /** Returns the revision for a new ReplicaSet: the highest old revision plus one. */
 export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
   const [highest = 0] = revisionsOf(oldSets);
-  return highest > 0 ? successor(highest) : 1;
+  return highest > 0 ? incrementInt64(highest) : 1;
 }
 
 /** The second highest revision, which is the default target of a rollback; 0 if there is none. */
@@ -59,7 +59,7 @@ export function withReplicaAnnotations(
   desired: number,
   max: number,
 ): DeploymentAnnotations | undefined {
-  const counts = { [DESIRED_REPLICAS]: String(desired), [MAX_REPLICAS]: String(max) };
+  const counts = { [DESIRED_REPLICAS_ANNOTATION]: String(desired), [MAX_REPLICAS_ANNOTATION]: String(max) };
   if (annotations && Object.entries(counts).every(([key, value]) => annotations[key] === value)) return undefined;
   return { ...annotations, ...counts };
 }
@@ -81,11 +81,11 @@ export function newSetAnnotations(
     changed = true;
   }
 
-  const revisionText = current?.[REVISION];
+  const revisionText = current?.[REVISION_ANNOTATION];
   const currentRevision = revisionText ? parseInt64(revisionText) : 0;
   if (currentRevision === undefined) return undefined;
   if (currentRevision < newRevision) {
-    next[REVISION] = String(newRevision);
+    next[REVISION_ANNOTATION] = String(newRevision);
     changed = true;
     // The ReplicaSet is being reused, so its previous revision goes into its history.
     if (revisionText !== undefined) {

@@ -3,13 +3,13 @@ import type { Deployment, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { adviceForRejectedWrite } from "../runtime/explanations.js";
-import { allSets, type Sets } from "./plan.js";
+import { allSets, type DeploymentReplicaSets } from "./plan.js";
 import {
   desiredReplicas,
   isRollingUpdate,
   maxSurge,
   maxUnavailable,
-  sizeOf,
+  replicasOf,
   totalAvailable,
 } from "./replica-counts.js";
 import { findCondition } from "./status.js";
@@ -24,7 +24,7 @@ const deploymentRef = (deployment: Deployment): NamedObject => ({
   namespace: deployment.metadata.namespace,
   name: deployment.metadata.name ?? "",
 });
-const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < sizeOf(set);
+const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < replicasOf(set);
 
 /** Explains a sync that failed. */
 export const explainFailedSync = (deployment: Deployment, because: string): DecisionStatement => ({
@@ -38,10 +38,14 @@ export const explainFailedSync = (deployment: Deployment, because: string): Deci
  * Explains a rollout's progress, given the ReplicaSets after the sync. `hasOldPods` matters only for the Recreate
  * strategy.
  */
-export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
+export function explainRollout(
+  deployment: Deployment,
+  sets: DeploymentReplicaSets,
+  hasOldPods: boolean,
+): DecisionStatement[] {
   if (deployment.metadata.deletionTimestamp) return [];
   const { newSet, oldSets } = sets;
-  const outdatedSets = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
+  const outdatedSets = oldSets.filter((set) => replicasOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
 
   if (deployment.spec.paused) {
     const isUpToDate = newSet && outdatedSets.length === 0;
@@ -53,7 +57,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   return hasOldPods ? [explainRecreate(deployment, outdatedSets)] : [];
 }
 
-const updatedCount = ({ newSet }: Sets): number => (newSet ? sizeOf(newSet) : 0);
+const updatedCount = ({ newSet }: DeploymentReplicaSets): number => (newSet ? replicasOf(newSet) : 0);
 
 /** Returns a clause to append if the progress deadline has passed. */
 function deadlineNote(deployment: Deployment): Phrase | "" {
@@ -63,7 +67,7 @@ function deadlineNote(deployment: Deployment): Phrase | "" {
     : "";
 }
 
-function explainPaused(deployment: Deployment, sets: Sets): DecisionStatement {
+function explainPaused(deployment: Deployment, sets: DeploymentReplicaSets): DecisionStatement {
   return {
     about: deploymentRef(deployment),
     state: say`is not rolled out`,
@@ -84,7 +88,7 @@ function explainRecreate(deployment: Deployment, outdatedSets: readonly ReplicaS
   };
 }
 
-function explainRollingUpdate(deployment: Deployment, sets: Sets): DecisionStatement {
+function explainRollingUpdate(deployment: Deployment, sets: DeploymentReplicaSets): DecisionStatement {
   const desired = desiredReplicas(deployment);
   const available = totalAvailable(allSets(sets));
   const minAvailable = desired - maxUnavailable(deployment);
@@ -100,7 +104,7 @@ function explainRollingUpdate(deployment: Deployment, sets: Sets): DecisionState
 }
 
 /** Explains a rollout in which all pods are updated, but some are unavailable. */
-function explainUnavailable(deployment: Deployment, { newSet }: Sets): DecisionStatement[] {
+function explainUnavailable(deployment: Deployment, { newSet }: DeploymentReplicaSets): DecisionStatement[] {
   if (!newSet || !hasUnavailableReplicas(newSet)) return [];
   return [
     {

@@ -1,6 +1,6 @@
 import { DEPLOYMENTS, type Deployment, keyOf, PODS, REPLICA_SETS } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler, resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { createReconcile } from "./reconcile.js";
@@ -39,6 +39,6 @@ export const deploymentController: Controller = {
         },
       }),
     ];
-    return stoppable(...removeHandlers, queue.stop);
+    return toRunningController(...removeHandlers, queue.stop);
   },
 };

@@ -5,7 +5,7 @@
 import { compareInt64 } from "../../api/machinery/int64.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { DESIRED_REPLICAS, getIntAnnotation, revisionOf } from "./annotations.js";
+import { DESIRED_REPLICAS_ANNOTATION, getIntAnnotation, revisionOf } from "./annotations.js";
 import {
   byAge,
   desiredReplicas,
@@ -14,9 +14,9 @@ import {
   maxUnavailable,
   newSetSize,
   proportionalSizes,
-  sizeOf,
+  replicasOf,
   totalAvailable,
-  totalSize,
+  totalSpecReplicas,
 } from "./replica-counts.js";
 
 export const HASH_LABEL = "pod-template-hash";
@@ -27,18 +27,19 @@ export const HASH_LABEL = "pod-template-hash";
  */
 export interface ScaleStep {
   readonly set: ReplicaSet;
-  readonly to: number;
+  readonly replicas: number;
   readonly force?: boolean;
 }
 
 /** A Deployment's ReplicaSets. `newSet` has the Deployment's current template, and `oldSets` are the others. */
-export interface Sets {
+export interface DeploymentReplicaSets {
   readonly newSet: ReplicaSet | undefined;
   readonly oldSets: readonly ReplicaSet[];
 }
 
-export const allSets = ({ newSet, oldSets }: Sets): ReplicaSet[] => (newSet ? [...oldSets, newSet] : [...oldSets]);
-const activeSets = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => sizeOf(set) > 0);
+export const allSets = ({ newSet, oldSets }: DeploymentReplicaSets): ReplicaSet[] =>
+  newSet ? [...oldSets, newSet] : [...oldSets];
+const activeSets = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => replicasOf(set) > 0);
 
 const serializedTemplates = new WeakMap<object, string>();
 /** Serializes a pod template without its hash label. */
@@ -56,16 +57,16 @@ export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec 
   serializeTemplate(a ?? {}) === serializeTemplate(b ?? {});
 
 /** Splits ReplicaSets into new and old. If several match the Deployment's template, the oldest counts as new. */
-export function splitNewAndOld(deployment: Deployment, sets: readonly ReplicaSet[]): Sets {
+export function splitNewAndOld(deployment: Deployment, sets: readonly ReplicaSet[]): DeploymentReplicaSets {
   const sorted = [...sets].sort(byAge);
   const newSet = sorted.find((set) => sameTemplate(set.spec.template, deployment.spec.template));
   return { newSet, oldSets: sorted.filter((set) => set !== newSet) };
 }
 
 /** Whether `spec.replicas` differs from the desired-replicas annotation of an active ReplicaSet. */
-export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
+export const isScalingEvent = (deployment: Deployment, sets: DeploymentReplicaSets): boolean =>
   activeSets(allSets(sets)).some((set) => {
-    const annotatedReplicas = getIntAnnotation(set, DESIRED_REPLICAS);
+    const annotatedReplicas = getIntAnnotation(set, DESIRED_REPLICAS_ANNOTATION);
     return annotatedReplicas !== undefined && annotatedReplicas !== desiredReplicas(deployment);
   });
 
@@ -74,46 +75,46 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
  * the new ReplicaSet is at full size and available, the old ReplicaSets are scaled to 0. Otherwise, with the
  * RollingUpdate strategy, the ReplicaSets are scaled in proportion to their sizes.
  */
-export function planScaling(deployment: Deployment, sets: Sets): ScaleStep[] {
+export function planScaling(deployment: Deployment, sets: DeploymentReplicaSets): ScaleStep[] {
   const replicaSets = allSets(sets);
   if (replicaSets.length === 0) return [];
   const active = activeSets(replicaSets);
   if (active.length <= 1) {
     const set = active[0] ?? sets.newSet ?? [...sets.oldSets].sort(byAge).at(-1)!;
-    return sizeOf(set) === desiredReplicas(deployment) ? [] : [{ set, to: desiredReplicas(deployment) }];
+    return replicasOf(set) === desiredReplicas(deployment) ? [] : [{ set, replicas: desiredReplicas(deployment) }];
   }
-  if (isSaturated(deployment, sets.newSet)) return activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
+  if (isSaturated(deployment, sets.newSet)) return activeSets(sets.oldSets).map((set) => ({ set, replicas: 0 }));
   if (!isRollingUpdate(deployment)) return [];
-  return proportionalSizes(deployment, active).map(({ set, size }) => ({ set, to: size, force: true }));
+  return proportionalSizes(deployment, active).map(({ set, size }) => ({ set, replicas: size, force: true }));
 }
 
 /** Plans the scale-up half of a rolling update, adding as many new pods as maxSurge allows. */
-export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Sets): ScaleStep[] {
-  const size = sizeOf(newSet);
+export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: DeploymentReplicaSets): ScaleStep[] {
+  const size = replicasOf(newSet);
   const desired = desiredReplicas(deployment);
-  const to = size >= desired ? desired : newSetSize(deployment, totalSize(allSets(sets)), size);
-  return to === size ? [] : [{ set: newSet, to }];
+  const replicas = size >= desired ? desired : newSetSize(deployment, totalSpecReplicas(allSets(sets)), size);
+  return replicas === size ? [] : [{ set: newSet, replicas }];
 }
 
 /**
  * Plans the scale-down half of a rolling update. Removes unhealthy old pods first, then as many healthy pods as
  * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
-export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Sets): ScaleStep[] {
+export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: DeploymentReplicaSets): ScaleStep[] {
   const activeOldSets = activeSets(sets.oldSets).sort(byAge);
   if (activeOldSets.length === 0) return [];
   const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
-  const newUnavailable = sizeOf(newSet) - (newSet.status?.availableReplicas ?? 0);
+  const newUnavailable = replicasOf(newSet) - (newSet.status?.availableReplicas ?? 0);
   // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
-  const maxScaleDown = totalSize(allSets(sets)) - minAvailable - newUnavailable;
+  const maxScaleDown = totalSpecReplicas(allSets(sets)) - minAvailable - newUnavailable;
   if (maxScaleDown <= 0) return [];
 
-  const sizes = new Map(activeOldSets.map((set) => [set, sizeOf(set)]));
+  const sizes = new Map(activeOldSets.map((set) => [set, replicasOf(set)]));
   const steps: ScaleStep[] = [];
   const shrink = (set: ReplicaSet, amount: number): void => {
-    const to = sizes.get(set)! - amount;
-    sizes.set(set, to);
-    steps.push({ set, to });
+    const replicas = sizes.get(set)! - amount;
+    sizes.set(set, replicas);
+    steps.push({ set, replicas });
   };
 
   // Remove unhealthy pods.
@@ -142,17 +143,20 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
 }
 
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
-export const planRecreate = (sets: Sets): ScaleStep[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
+export const planRecreate = (sets: DeploymentReplicaSets): ScaleStep[] =>
+  activeSets(sets.oldSets).map((set) => ({ set, replicas: 0 }));
 
 /** Whether a ReplicaSet neither has nor wants pods, and its status is up to date. */
 const isFullyScaledDown = (set: ReplicaSet): boolean =>
-  !set.status?.replicas && sizeOf(set) === 0 && (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
+  !set.status?.replicas &&
+  replicasOf(set) === 0 &&
+  (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
 
 /**
  * Selects the old ReplicaSets to delete, lowest revision first: those that exceed the history limit and have no pods
  * left.
  */
-export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
+export function planCleanup(deployment: Deployment, sets: DeploymentReplicaSets): ReplicaSet[] {
   const undeletedSets = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
   const surplus = undeletedSets.length - (deployment.spec.revisionHistoryLimit ?? 0);
   if (surplus <= 0) return [];

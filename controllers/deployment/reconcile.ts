@@ -25,13 +25,20 @@ import {
 } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { annotationsAfterRollback, previousRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
+import {
+  annotationsAfterRollback,
+  previousRevision,
+  REVISION_ANNOTATION,
+  ROLLBACK_TO,
+  revisionOf,
+} from "./annotations.js";
 import { explainFailedSync, explainRollout } from "./explanations.js";
 import {
   allSets,
+  type DeploymentReplicaSets,
   HASH_LABEL,
   isScalingEvent,
   planCleanup,
@@ -40,11 +47,10 @@ import {
   planRecreate,
   planScaling,
   type ScaleStep,
-  type Sets,
   sameTemplate,
   splitNewAndOld,
 } from "./plan.js";
-import { desiredReplicas, sizeOf } from "./replica-counts.js";
+import { desiredReplicas, replicasOf } from "./replica-counts.js";
 import { DEPLOYMENT, newReplicaSet, refreshNewSet, scaleSet } from "./sets.js";
 import {
   calculateRolloutStatus,
@@ -84,12 +90,15 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (!deployment) return deps.notes.record(key);
     const owned = await claimObjects({
       owner: deployment,
-      gvk: DEPLOYMENT,
+      ownerGvk: DEPLOYMENT,
       selector: labelSelectorAsSelector(deployment.spec.selector),
-      kind: "ReplicaSet",
-      candidates: [...ownedBy(context.sets, deployment.metadata.uid ?? ""), ...orphans(context.sets, namespace)],
+      candidateKind: "ReplicaSet",
+      candidates: [
+        ...listControlledBy(context.sets, deployment.metadata.uid ?? ""),
+        ...listOrphans(context.sets, namespace),
+      ],
       resource: context.replicaSets,
-      fresh: () => context.deployments.get(namespace, name),
+      getLatestOwner: () => context.deployments.get(namespace, name),
     });
     const sync = new DeploymentSync(context, deployment, owned);
     try {
@@ -145,7 +154,7 @@ class DeploymentSync {
     );
   }
 
-  private sets(): Sets {
+  private sets(): DeploymentReplicaSets {
     return splitNewAndOld(this.deployment, this.ownedSets);
   }
 
@@ -182,19 +191,19 @@ class DeploymentSync {
       sets = this.sets();
     }
     const newSet = sets.newSet!;
-    if (sizeOf(newSet) !== desiredReplicas(this.deployment))
-      await this.scaleAll([{ set: newSet, to: desiredReplicas(this.deployment) }]);
+    if (replicasOf(newSet) !== desiredReplicas(this.deployment))
+      await this.scaleAll([{ set: newSet, replicas: desiredReplicas(this.deployment) }]);
     if (isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
     return this.updateRolloutStatus(sets);
   }
 
   /** Whether an old ReplicaSet still has or reports pods. Terminating pods count, but finished ones do not. */
-  private hasOldPods({ newSet, oldSets }: Sets): boolean {
+  private hasOldPods({ newSet, oldSets }: DeploymentReplicaSets): boolean {
     if (oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return true;
     return this.ownedSets.some(
       (set) =>
         set.metadata.uid !== newSet?.metadata.uid &&
-        ownedBy(this.context.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
+        listControlledBy(this.context.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
     );
   }
 
@@ -206,19 +215,19 @@ class DeploymentSync {
     let resizedCount = 0;
     for (const step of steps) {
       const set = this.ownedSets.find((owned) => owned.metadata.uid === step.set.metadata.uid) ?? step.set;
-      const from = sizeOf(set);
+      const from = replicasOf(set);
       const updatedSet = await scaleSet(this.context.replicaSets, this.context.recorder, this.deployment, {
         ...step,
         set,
       });
       if (!updatedSet) continue;
       this.replaceOwnedSet(updatedSet);
-      if (from !== step.to) resizedCount++;
+      if (from !== step.replicas) resizedCount++;
     }
     return resizedCount;
   }
 
-  private async deleteOldRevisions(sets: Sets): Promise<void> {
+  private async deleteOldRevisions(sets: DeploymentReplicaSets): Promise<void> {
     if (!hasHistoryLimit(this.deployment)) return;
     for (const { metadata } of planCleanup(this.deployment, sets)) {
       await this.context.replicaSets
@@ -252,14 +261,14 @@ class DeploymentSync {
             this.context.clock.now(),
           )
         : undefined;
-    await this.writeRevision(newSet.metadata.annotations?.[REVISION], foundCondition);
+    await this.writeRevision(newSet.metadata.annotations?.[REVISION_ANNOTATION], foundCondition);
   }
 
   private async createNewSet(oldSets: readonly ReplicaSet[]): Promise<void> {
     const deployment = this.deployment;
     const wanted = newReplicaSet(deployment, oldSets, this.context.release);
     const { namespace = "", name = "" } = wanted.metadata;
-    const revision = wanted.metadata.annotations?.[REVISION];
+    const revision = wanted.metadata.annotations?.[REVISION_ANNOTATION];
     const now = this.context.clock.now();
 
     let newSet: ReplicaSet;
@@ -276,7 +285,7 @@ class DeploymentSync {
     }
 
     this.ownedSets = [...this.ownedSets, newSet];
-    const size = sizeOf(newSet);
+    const size = replicasOf(newSet);
     if (size > 0) {
       const message = `Scaled up replica set ${newSet.metadata.name} from 0 to ${size}`;
       this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
@@ -371,7 +380,7 @@ class DeploymentSync {
     this.ownedSets = this.ownedSets.map((owned) => (owned.metadata.uid === set.metadata.uid ? set : owned));
   }
 
-  private async updateRolloutStatus({ newSet, oldSets }: Sets): Promise<ReconcileResult> {
+  private async updateRolloutStatus({ newSet, oldSets }: DeploymentReplicaSets): Promise<ReconcileResult> {
     const now = this.context.clock.now();
     const status = calculateRolloutStatus(this.deployment, allSets({ newSet, oldSets }), newSet, now);
     if (!sameStatus(this.deployment.status, status)) return this.writeStatusIfChanged(status);
@@ -396,7 +405,8 @@ class DeploymentSync {
     revision: string | undefined,
     newCondition: DeploymentCondition | undefined,
   ): Promise<void> {
-    const isRevisionCurrent = revision === undefined || this.deployment.metadata.annotations?.[REVISION] === revision;
+    const isRevisionCurrent =
+      revision === undefined || this.deployment.metadata.annotations?.[REVISION_ANNOTATION] === revision;
     if (isRevisionCurrent && !newCondition) return;
     const conditions = newCondition
       ? { conditions: [...withCondition(this.deployment.status?.conditions ?? [], newCondition)] }
@@ -414,7 +424,7 @@ class DeploymentSync {
       metadata:
         revision === undefined
           ? current.metadata
-          : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION]: revision } },
+          : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION_ANNOTATION]: revision } },
       status,
     });
     await modifyIfSameUid(this.context.deployments, this.deployment, change, "status");

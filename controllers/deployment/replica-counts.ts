@@ -5,10 +5,10 @@
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
-import { DESIRED_REPLICAS, getIntAnnotation, MAX_REPLICAS } from "./annotations.js";
+import { DESIRED_REPLICAS_ANNOTATION, getIntAnnotation, MAX_REPLICAS_ANNOTATION } from "./annotations.js";
 
 export const desiredReplicas = (deployment: Deployment): number => deployment.spec.replicas ?? 1;
-export const sizeOf = (set: ReplicaSet): number => set.spec.replicas ?? 1;
+export const replicasOf = (set: ReplicaSet): number => set.spec.replicas ?? 1;
 export const isRollingUpdate = (deployment: Deployment): boolean => deployment.spec.strategy?.type === "RollingUpdate";
 
 /**
@@ -30,7 +30,8 @@ export function maxUnavailable(deployment: Deployment): number {
   return Math.min(resolveSurgeAndUnavailable(deployment).unavailable, desiredReplicas(deployment));
 }
 
-export const totalSize = (sets: readonly ReplicaSet[]): number => sets.reduce((sum, set) => sum + sizeOf(set), 0);
+export const totalSpecReplicas = (sets: readonly ReplicaSet[]): number =>
+  sets.reduce((sum, set) => sum + replicasOf(set), 0);
 export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
   sets.reduce((sum, set) => sum + (set.status?.availableReplicas ?? 0), 0);
 
@@ -58,8 +59,8 @@ export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
 /** Whether the ReplicaSet's size, available count and desired-replicas annotation all equal `spec.replicas`. */
 export const isSaturated = (deployment: Deployment, set: ReplicaSet | undefined): boolean =>
   set !== undefined &&
-  sizeOf(set) === desiredReplicas(deployment) &&
-  set.metadata.annotations?.[DESIRED_REPLICAS] === String(desiredReplicas(deployment)) &&
+  replicasOf(set) === desiredReplicas(deployment) &&
+  set.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] === String(desiredReplicas(deployment)) &&
   (set.status?.availableReplicas ?? 0) === desiredReplicas(deployment);
 
 const roundHalfAwayFromZero = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
@@ -68,12 +69,12 @@ const roundHalfAwayFromZero = (x: number): number => Math.trunc(x < 0 ? x - 0.5 
  * Computes how many pods a ReplicaSet must gain or lose to keep its share of the total when the Deployment is scaled.
  */
 function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
-  if (desiredReplicas(deployment) === 0) return -sizeOf(set);
-  const formerMaxReplicas = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
+  if (desiredReplicas(deployment) === 0) return -replicasOf(set);
+  const formerMaxReplicas = getIntAnnotation(set, MAX_REPLICAS_ANNOTATION) || (deployment.status?.replicas ?? 0);
   if (formerMaxReplicas === 0) return 0;
   const maxReplicas = desiredReplicas(deployment) + maxSurge(deployment);
-  const newSize = roundHalfAwayFromZero((sizeOf(set) * maxReplicas) / formerMaxReplicas);
-  return newSize - sizeOf(set);
+  const newSize = roundHalfAwayFromZero((replicasOf(set) * maxReplicas) / formerMaxReplicas);
+  return newSize - replicasOf(set);
 }
 
 /**
@@ -85,24 +86,24 @@ export function proportionalSizes(
   active: readonly ReplicaSet[],
 ): { set: ReplicaSet; size: number }[] {
   const allowedTotal = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
-  const totalChange = allowedTotal - totalSize(active);
-  if (totalChange === 0) return active.map((set) => ({ set, size: sizeOf(set) }));
+  const totalChange = allowedTotal - totalSpecReplicas(active);
+  if (totalChange === 0) return active.map((set) => ({ set, size: replicasOf(set) }));
 
   const sets = [...active];
   // Sort the largest ReplicaSets first. If sizes are equal, the newer one comes first when scaling up, and the older
   // one when scaling down.
-  if (totalChange > 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(b, a));
-  else sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
+  if (totalChange > 0) sets.sort((a, b) => replicasOf(b) - replicasOf(a) || byAge(b, a));
+  else sets.sort((a, b) => replicasOf(b) - replicasOf(a) || byAge(a, b));
 
   let undistributed = totalChange;
   const sizes = sets.map((set) => {
-    if (sizeOf(set) === 0 || undistributed === 0) return { set, size: sizeOf(set) };
+    if (replicasOf(set) === 0 || undistributed === 0) return { set, size: replicasOf(set) };
     const proportionalShare = proportionalChange(deployment, set);
     // Limit the share to the part of the change that has not been distributed yet.
     const share =
       totalChange > 0 ? Math.min(proportionalShare, undistributed) : Math.max(proportionalShare, undistributed);
     undistributed -= share;
-    return { set, size: sizeOf(set) + share };
+    return { set, size: replicasOf(set) + share };
   });
 
   const [largest] = sizes;

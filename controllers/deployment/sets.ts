@@ -13,7 +13,7 @@ import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicaAnnotations } from "./annotations.js";
 import { HASH_LABEL, type ScaleStep } from "./plan.js";
-import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./replica-counts.js";
+import { desiredReplicas, maxSurge, newSetSize, replicasOf, totalSpecReplicas } from "./replica-counts.js";
 
 export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const;
 const MAX_NAME_LENGTH = 253;
@@ -52,7 +52,7 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
       ownerReferences: [controllerRef(deployment, DEPLOYMENT)],
     },
     spec: {
-      replicas: newSetSize(deployment, totalSize(oldSets), currentSize),
+      replicas: newSetSize(deployment, totalSpecReplicas(oldSets), currentSize),
       ...(deployment.spec.minReadySeconds ? { minReadySeconds: deployment.spec.minReadySeconds } : {}),
       selector,
       template,
@@ -97,9 +97,9 @@ export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,
   deployment: Deployment,
-  { set, to, force }: ScaleStep,
+  { set, replicas: to, force }: ScaleStep,
 ): Promise<ReplicaSet | undefined> {
-  const from = sizeOf(set);
+  const from = replicasOf(set);
   if (!force && from === to) return undefined;
   const desired = desiredReplicas(deployment);
   const replicaAnnotations = withReplicaAnnotations(set.metadata.annotations, desired, desired + maxSurge(deployment));

@@ -4,9 +4,9 @@
  */
 import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Deployment, ReplicaSet } from "../../client/api.js";
-import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./replica-counts.js";
+import { desiredReplicas, maxUnavailable, totalAvailable, totalSpecReplicas } from "./replica-counts.js";
 
 /** As a progress deadline or history limit, this value means "unlimited". */
 const MAX_INT32 = 0x7fffffff;
@@ -26,8 +26,8 @@ export const condition = (
 ): DeploymentCondition => ({
   type,
   status,
-  lastUpdateTime: timestamp(now),
-  lastTransitionTime: timestamp(now),
+  lastUpdateTime: formatTimestamp(now),
+  lastTransitionTime: formatTimestamp(now),
   reason,
   message,
 });
@@ -86,7 +86,7 @@ export function calculateStatus(
     updatedReplicas: newSet?.status?.replicas,
     readyReplicas: sum(sets, (set) => set.status?.readyReplicas),
     availableReplicas: available,
-    unavailableReplicas: Math.max(0, totalSize(sets) - available),
+    unavailableReplicas: Math.max(0, totalSpecReplicas(sets) - available),
     terminatingReplicas: countTerminating(sets),
     conditions: [...conditions],
     collisionCount: deployment.status?.collisionCount,

@@ -7,10 +7,10 @@ import {
   type ResourceClaim,
   type ResourceSlice,
 } from "../../client/helpers/resource-claims.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
-import { claimDeadline, hasNoExecuteTaint, type PoolLookup, podDeadline } from "./plan.js";
+import { claimEvictionTime, hasNoExecuteTaint, type PoolLookup, podEvictionTime } from "./plan.js";
 import { trackTaintRules } from "./rules.js";
 
 const NAME = "device-taint-eviction-controller";
@@ -59,7 +59,7 @@ export const deviceTaintEvictionController: Controller = {
 
       const { uid = "" } = pod.metadata;
       const now = ctx.clock.now();
-      const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, ruleTracker?.list());
+      const evictAt = podEvictionTime(pod, (claim) => claims.get(namespace, claim), slicesOf, ruleTracker?.list());
       if (evictAt === NEVER) {
         const wasPending = pendingEvictions.delete(uid);
         if (wasPending) recordEvent(recorder, pod, "Cancelling deletion");
@@ -76,7 +76,7 @@ export const deviceTaintEvictionController: Controller = {
         pod,
         "DeletionByDeviceTaintManager",
         "Device Taint manager: deleting due to NoExecute taint",
-        timestamp(now),
+        formatTimestamp(now),
       );
       ruleTracker?.countEviction(evictingRules);
       return undefined;
@@ -84,7 +84,7 @@ export const deviceTaintEvictionController: Controller = {
     const queue = createWorkQueue(ctx, { name: NAME, workers: 8, reconcile });
 
     const enqueuePodsOf = (claim: ResourceClaim): void => {
-      const isTainted = claimDeadline(claim, slicesOf, ruleTracker?.list()) !== NEVER;
+      const isTainted = claimEvictionTime(claim, slicesOf, ruleTracker?.list()) !== NEVER;
       for (const { name, uid } of claim.status?.reservedFor ?? []) {
         if (isTainted || pendingEvictions.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
       }
@@ -96,7 +96,7 @@ export const deviceTaintEvictionController: Controller = {
       for (const claim of claims.byIndex(BY_POOL, poolKey(driver, pool.name))) enqueuePodsOf(claim);
     };
 
-    return stoppable(
+    return toRunningController(
       slices.handle({
         add: (slice) => onSliceChange(slice),
         update: onSliceChange,

@@ -58,7 +58,7 @@ function taintDeadline(taint: DeviceTaint, result: DeviceRequestAllocationResult
  * Computes when the pods that use a claim must be evicted, in milliseconds since the epoch. Returns Infinity if they
  * may stay.
  */
-export function claimDeadline(
+export function claimEvictionTime(
   { status }: ResourceClaim,
   slicesOf: PoolLookup,
   rules: readonly DeviceTaintRule[] = [],
@@ -71,7 +71,7 @@ export function claimDeadline(
 }
 
 /** Computes when a scheduled pod must be evicted: the earliest deadline among the claims that are reserved for it. */
-export function podDeadline(
+export function podEvictionTime(
   pod: Pod,
   claimOf: (name: string) => ResourceClaim | undefined,
   slicesOf: PoolLookup,
@@ -83,8 +83,8 @@ export function podDeadline(
     const claim = claimOf(reference.name);
     if (!claim) return [];
     // A claim that was generated from a template counts only if this pod owns it.
-    if (reference.own && !isClaimForPod(pod, claim)) return [];
+    if (reference.isGenerated && !isClaimForPod(pod, claim)) return [];
     return claim.status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ? [claim] : [];
   });
-  return Math.min(...claims.map((claim) => claimDeadline(claim, slicesOf, rules)));
+  return Math.min(...claims.map((claim) => claimEvictionTime(claim, slicesOf, rules)));
 }

@@ -11,10 +11,10 @@ import {
   type ResourceClaim,
   type ResourceSlice,
 } from "../../client/helpers/resource-claims.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ruleSelects } from "../runtime/device-taint-rules.js";
-import { type PoolLookup, podDeadline } from "./plan.js";
+import { type PoolLookup, podEvictionTime } from "./plan.js";
 import { evictionCondition, type RuleImpact } from "./rule-condition.js";
 
 /** The delay between a pod change and the update of a rule's status. Source: ruleStatusPeriod. */
@@ -53,7 +53,7 @@ export function trackTaintRules(
   /** Whether this rule alone would evict the pod, ignoring the taints in ResourceSlices. */
   function evicts(rule: DeviceTaintRule, pod: Pod): boolean {
     const getClaim = (name: string): ResourceClaim | undefined => claims.get(pod.metadata.namespace ?? "", name);
-    return Number.isFinite(podDeadline(pod, getClaim, NO_SLICES, [rule]));
+    return Number.isFinite(podEvictionTime(pod, getClaim, NO_SLICES, [rule]));
   }
 
   function measureImpact(rule: DeviceTaintRule): RuleImpact {
@@ -82,7 +82,7 @@ export function trackTaintRules(
     const rule = rules.get("", name);
     if (!rule) return;
     const { uid, generation } = rule.metadata;
-    const lastTransitionTime = timestamp(ctx.clock.now());
+    const lastTransitionTime = formatTimestamp(ctx.clock.now());
     const condition = {
       ...evictionCondition(rule.spec.taint?.effect, measureImpact(rule)),
       observedGeneration: generation,
@@ -138,6 +138,6 @@ export function trackTaintRules(
         if (spec.taint?.effect === "NoExecute") queue.addAfter(metadata.name ?? "", STATUS_DELAY_MS);
       }
     },
-    ...stoppable(unsubscribe, queue.stop),
+    ...toRunningController(unsubscribe, queue.stop),
   };
 }

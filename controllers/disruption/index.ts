@@ -14,8 +14,8 @@ import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
 import type { Controller, ControllerContext, Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { indexBySelector, listByLabels } from "../runtime/label-index.js";
@@ -136,7 +136,7 @@ function withDisruptionTargetReset(pod: Pod, observedGeneration: Pod["metadata"]
           observedGeneration,
           status: "False",
           lastProbeTime: null as never,
-          lastTransitionTime: timestamp(now),
+          lastTransitionTime: formatTimestamp(now),
         }
       : condition,
   );
@@ -183,7 +183,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
 
     const queue = createWorkQueue(ctx, {
       name: "disruption",
-      sizeOf: sizeBy(budgets, (budget) => budget.status?.expectedPods),
+      podCountOf: podCountBy(budgets, (budget) => budget.status?.expectedPods),
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const budget = budgets.get(namespace, name);
@@ -216,10 +216,10 @@ export const disruptionController = (served: ServedResources): Controller => ({
     };
 
     const cleanups = [
-      ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, explainBudget)),
+      ctx.journal.registerSource("disruption-controller", explainKind("PodDisruptionBudget", budgets, explainBudget)),
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
       pods.handle({ canWait: true, add: onPodChange, update: onPodChange, delete: enqueueBudget }),
     ];
-    return stoppable(...cleanups, queue.stop, staleConditionQueue.stop);
+    return toRunningController(...cleanups, queue.stop, staleConditionQueue.stop);
   },
 });

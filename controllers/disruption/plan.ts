@@ -3,7 +3,7 @@ import { disruptionCondition, withDisruptionCondition } from "../../api/kinds/po
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import type { Pod, PodDisruptionBudget } from "../../client/api.js";
 import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
-import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
 
 /** If an evicted pod is not deleted within this time, it counts as healthy again. */
 const DELETION_TIMEOUT_MS = 120_000;
@@ -106,7 +106,7 @@ export function buildStatus(
       budget.status?.conditions,
       disruptionCondition(allowed),
       generation,
-      timestamp(now),
+      formatTimestamp(now),
     ),
   };
 }
@@ -118,7 +118,7 @@ export function failedStatus(budget: PodDisruptionBudget, message: string, now: 
   return {
     ...status,
     disruptionsAllowed: 0,
-    conditions: withDisruptionCondition(status.conditions, update, status.observedGeneration, timestamp(now)),
+    conditions: withDisruptionCondition(status.conditions, update, status.observedGeneration, formatTimestamp(now)),
   };
 }
 

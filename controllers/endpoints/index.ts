@@ -2,7 +2,7 @@ import type { Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import {
   ENDPOINT_WEIGHT,
@@ -54,7 +54,7 @@ export const endpointsController: Controller = {
         const subsets = endpoints.get(namespace, name)?.subsets ?? [];
         return subsets.reduce((n, subset) => n + (subset.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
       },
-      sizeOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
+      podCountOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
@@ -86,6 +86,6 @@ export const endpointsController: Controller = {
       }),
     ];
     isStarting = false;
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

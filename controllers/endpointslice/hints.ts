@@ -27,7 +27,7 @@ interface HintInput {
   /** Slices that need no other update. */
   readonly unchanged: readonly EndpointSlice[];
   /** Returns each zone's share of the cluster's CPU, which topology-aware hints follow. */
-  shares?(): ZoneShares | undefined;
+  zoneShares?(): ZoneShares | undefined;
 }
 
 const mapEndpoints = (slice: EndpointSlice, change: (endpoint: Endpoint) => Endpoint): EndpointSlice =>
@@ -102,7 +102,7 @@ function withDistributionHints(input: HintInput, state: HintState): HintedSliceC
 
 function withTopologyHints(input: HintInput, state: HintState): HintedSliceChanges {
   const { type, changes, unchanged } = input;
-  const topologyHints = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
+  const topologyHints = hintsByTopology([...changes.create, ...changes.update], unchanged, input.zoneShares?.());
   if ("message" in topologyHints) {
     // Hints cannot be assigned, and the message says why.
     state.clearAllocation(type);
@@ -113,7 +113,7 @@ function withTopologyHints(input: HintInput, state: HintState): HintedSliceChang
   }
 
   const event = state.isAnnounced ? undefined : HINTS_ENABLED_EVENT;
-  state.setAllocation(type, topologyHints.perZone);
+  state.setAllocation(type, topologyHints.endpointsPerZone);
   const createCount = changes.create.length;
   return {
     event,

@@ -4,7 +4,7 @@ import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../c
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { Controller, EventRecorder } from "../../client/component/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import {
   ENDPOINT_WEIGHT,
@@ -17,7 +17,14 @@ import {
 import { explainService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices, type SlicePlan } from "./plan.js";
-import { isChanged, MANAGED_BY, SERVICE_NAME, type SliceChanges, serviceKeyOf, withTriggerTime } from "./slices.js";
+import {
+  MANAGED_BY,
+  SERVICE_NAME_LABEL,
+  type SliceChanges,
+  serviceKeyOf,
+  sliceNeedsSync,
+  withTriggerTime,
+} from "./slices.js";
 import { HintState } from "./topology.js";
 import { watchZones } from "./zones.js";
 
@@ -130,7 +137,7 @@ export const endpointSliceController: Controller = {
         pods: selected,
         node: (name) => nodes.get("", name),
         existing,
-        shares: zones.shares,
+        zoneShares: zones.shares,
         hints,
       });
 
@@ -153,7 +160,7 @@ export const endpointSliceController: Controller = {
       workers: 5,
       batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
       canDelay: (key) => countEndpoints(slices.byIndex(SERVICE_INDEX, key)) >= MIN_ENDPOINTS_TO_BATCH,
-      sizeOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
+      podCountOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
 
@@ -161,20 +168,20 @@ export const endpointSliceController: Controller = {
       if (isManaged(slice)) queue.add(serviceKeyOf(slice));
     };
     const cleanups = [
-      ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
+      ctx.journal.registerSource("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
         const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
         const hasManualEndpoints = slices
           .list(namespace)
-          .some((slice) => slice.metadata.labels?.[SERVICE_NAME] === name && (slice.endpoints?.length ?? 0) > 0);
+          .some((slice) => slice.metadata.labels?.[SERVICE_NAME_LABEL] === name && (slice.endpoints?.length ?? 0) > 0);
         return explainService(service, selected, hasManualEndpoints);
       }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
           const isOwnWrite = writer.untrack(slice);
-          if (isOwnWrite || !isChanged(slice, old)) return;
+          if (isOwnWrite || !sliceNeedsSync(slice, old)) return;
           enqueueServiceOf(old);
           enqueueServiceOf(slice);
         },
@@ -184,6 +191,6 @@ export const endpointSliceController: Controller = {
         },
       }),
     ];
-    return stoppable(...cleanups, zones.stop, queue.stop);
+    return toRunningController(...cleanups, zones.stop, queue.stop);
   },
 };

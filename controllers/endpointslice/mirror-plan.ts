@@ -11,7 +11,7 @@ import {
   nullIfEmpty,
   portsKey,
   reuseDeletedSlices,
-  SERVICE_NAME,
+  SERVICE_NAME_LABEL,
   type SliceChanges,
   sameEndpoint,
   sameMap,
@@ -19,7 +19,7 @@ import {
   updatePrecondition,
 } from "./slices.js";
 
-export const MIRRORING_NAME = "endpointslicemirroring-controller.k8s.io";
+export const MIRRORING_CONTROLLER_NAME = "endpointslicemirroring-controller.k8s.io";
 /** The default of --mirroring-max-endpoints-per-subset. */
 const MAX_PER_SUBSET = 1000;
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
@@ -156,7 +156,7 @@ function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointG
       const wanted = group.endpoints.get(endpointKey(endpoint));
       return wanted !== undefined && sameEndpoint(wanted, endpoint);
     }) &&
-    sameMap(endpoints.metadata.labels ?? {}, omitKeys(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
+    sameMap(endpoints.metadata.labels ?? {}, omitKeys(slice.metadata.labels, MANAGED_BY, SERVICE_NAME_LABEL)) &&
     sameMap(
       omitKeys(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED),
       slice.metadata.annotations ?? {},
@@ -173,7 +173,11 @@ function buildMirrorSlice(endpoints: Endpoints, group: EndpointGroup, old?: Endp
     metadata: {
       ...(old ? updatePrecondition(old) : { generateName: `${endpointsName}-` }),
       namespace,
-      labels: { ...endpoints.metadata.labels, [SERVICE_NAME]: endpointsName, [MANAGED_BY]: MIRRORING_NAME },
+      labels: {
+        ...endpoints.metadata.labels,
+        [SERVICE_NAME_LABEL]: endpointsName,
+        [MANAGED_BY]: MIRRORING_CONTROLLER_NAME,
+      },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
       ownerReferences: [
         { apiVersion: "v1", kind: "Endpoints", name: endpointsName, uid, controller: true, blockOwnerDeletion: true },

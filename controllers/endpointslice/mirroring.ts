@@ -5,13 +5,13 @@ import { ENDPOINT_SLICES, ENDPOINTS, keyOf, SERVICES, splitKey } from "../../cli
 import type { Informer } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
-import { isChanged, MANAGED_BY, serviceKeyOf } from "./slices.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { MIRRORING_CONTROLLER_NAME, planMirror } from "./mirror-plan.js";
+import { MANAGED_BY, serviceKeyOf, sliceNeedsSync } from "./slices.js";
 
 const BY_SERVICE = "endpointslicemirroring/service";
 
-const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
+const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_CONTROLLER_NAME;
 
 /** Endpoints are mirrored unless they have the skip-mirror label or are a legacy leader election record. */
 const shouldMirror = (endpoints: Endpoints): boolean =>
@@ -92,13 +92,13 @@ export const endpointSliceMirroringController: Controller = {
       }),
       slices.handle({
         update: (slice, old) => {
-          if (!isChanged(slice, old)) return;
+          if (!sliceNeedsSync(slice, old)) return;
           onSliceChange(old);
           onSliceChange(slice);
         },
         delete: onSliceChange,
       }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

@@ -11,8 +11,8 @@ import {
   type AddressType,
   endpointKey,
   endpointsOf,
+  isOwnedBy,
   newSlice,
-  ownedBy,
   portsKey,
   reuseDeletedSlices,
   type SliceChanges,
@@ -35,7 +35,7 @@ interface SlicePlanInput {
   /** The maximum number of endpoints in one slice. Defaults to 100. */
   readonly maxEndpoints?: number;
   /** Returns each zone's fraction of the cluster's CPUs, for topology hints, or undefined if it cannot be computed. */
-  shares?(): ZoneShares | undefined;
+  zoneShares?(): ZoneShares | undefined;
   /** The Service's current topology hints. */
   readonly hints?: HintState;
 }
@@ -140,7 +140,7 @@ function planAddressType(
   const changes: SliceChanges = { create: [], update: [], delete: [] };
   const existingByPorts = new Map<string, EndpointSlice[]>();
   for (const slice of existing) {
-    if (!ownedBy(slice, service)) changes.delete.push(slice);
+    if (!isOwnedBy(slice, service)) changes.delete.push(slice);
     else existingByPorts.set(portsKey(slice.ports), [...(existingByPorts.get(portsKey(slice.ports)) ?? []), slice]);
   }
 
@@ -156,8 +156,8 @@ function planAddressType(
 
   const changedNames = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
   const unchanged = existing.filter((slice) => !changedNames.has(slice.metadata.name));
-  const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
-  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
+  const hinted = withHints({ service, type, changes, unchanged, zoneShares: input.zoneShares }, hints);
+  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => isOwnedBy(slice, service)) };
 }
 
 /**

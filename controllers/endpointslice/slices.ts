@@ -13,13 +13,13 @@ export interface SliceChanges {
   readonly delete: EndpointSlice[];
 }
 
-export const SERVICE_NAME = "kubernetes.io/service-name";
+export const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
-const RESERVED_LABELS = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
+const RESERVED_LABELS = new Set([SERVICE_NAME_LABEL, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
 export const serviceKeyOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
-  `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
+  `${namespace}/${labels?.[SERVICE_NAME_LABEL] ?? ""}`;
 
 /** Copies a list, or returns null if it is empty. */
 export const nullIfEmpty = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
@@ -81,7 +81,7 @@ export function sliceLabels(
   const labels = {
     ...serviceLabels,
     ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}),
-    [SERVICE_NAME]: service.metadata.name ?? "",
+    [SERVICE_NAME_LABEL]: service.metadata.name ?? "",
     [MANAGED_BY]: manager,
   };
   return {
@@ -113,7 +113,7 @@ export function newSlice(
   };
 }
 
-export const ownedBy = (slice: EndpointSlice, service: Service): boolean =>
+export const isOwnedBy = (slice: EndpointSlice, service: Service): boolean =>
   (slice.metadata.ownerReferences ?? []).some(
     (owner) => owner.uid === service.metadata.uid && owner.kind === "Service" && owner.apiVersion === "v1",
   );
@@ -161,5 +161,5 @@ export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: Endp
  * Whether a change to a slice requires a sync. A slice's generation increases when its content or labels change, but
  * not when its owner references do. Source: k8s.io/endpointslice/util EndpointSliceTracker.ShouldSync.
  */
-export const isChanged = ({ metadata }: EndpointSlice, { metadata: old }: EndpointSlice): boolean =>
+export const sliceNeedsSync = ({ metadata }: EndpointSlice, { metadata: old }: EndpointSlice): boolean =>
   metadata.generation !== old.generation || metadata.uid !== old.uid;

@@ -4,7 +4,7 @@
  * with a surplus then give endpoints to zones with a deficit. Source: k8s.io/endpointslice topologycache.
  */
 
-import { ZONE } from "../../api/kinds/core/node/labels.js";
+import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Node } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
@@ -24,7 +24,7 @@ export interface HintEvent {
 
 /** An endpoint may receive at most 20% more traffic than it would with an even distribution. */
 const MAX_OVERLOAD = 0.2;
-export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
+export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE_LABEL];
 const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
 const addToZone = (counts: CountsByZone, zone: string, amount: number): void => {
@@ -197,7 +197,7 @@ interface TopologyHints {
    */
   readonly slices: EndpointSlice[];
   /** The number of endpoints whose hint names each zone. */
-  readonly perZone: ReadonlyMap<string, number>;
+  readonly endpointsPerZone: ReadonlyMap<string, number>;
 }
 
 /** Assigns zone hints to all ready endpoints, or returns the reason why that is impossible. Source: AddHints. */
@@ -211,12 +211,12 @@ export function hintsByTopology(
   if (typeof allocations === "string") return { message: allocations };
 
   // An unchanged slice keeps its hints if they are still valid. Otherwise, it must be written too.
-  const perZone: CountsByZone = new Map();
+  const endpointsPerZone: CountsByZone = new Map();
   const slices = [...slicesToWrite];
   for (const slice of unchanged) {
-    const hints = countValidHints(slice, perZone, allocations);
+    const hints = countValidHints(slice, endpointsPerZone, allocations);
     if (hints) {
-      for (const [zone, count] of hints) addToZone(perZone, zone, count);
+      for (const [zone, count] of hints) addToZone(endpointsPerZone, zone, count);
     } else {
       slices.push(slice);
     }
@@ -225,10 +225,10 @@ export function hintsByTopology(
   // In the slices to write, each endpoint first counts for its own zone.
   for (const endpoint of slices.flatMap(readyEndpoints)) {
     if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
-    addToZone(perZone, endpoint.zone, 1);
+    addToZone(endpointsPerZone, endpoint.zone, 1);
   }
 
-  const { toGive, toReceive } = planTransfers(allocations, perZone);
+  const { toGive, toReceive } = planTransfers(allocations, endpointsPerZone);
   /**
    * Sets the zone hint of a ready endpoint. The hint normally names the endpoint's own zone. If that zone must still
    * give endpoints away, the hint names a receiving zone instead, and the counts are updated.
@@ -239,14 +239,14 @@ export function hintsByTopology(
     const to = toGive.get(from) ? [...toReceive.keys()].find((zone) => toReceive.get(zone)) : undefined;
     if (to !== undefined) {
       addToZone(toGive, from, -1);
-      addToZone(perZone, from, -1);
+      addToZone(endpointsPerZone, from, -1);
       addToZone(toReceive, to, -1);
-      addToZone(perZone, to, 1);
+      addToZone(endpointsPerZone, to, 1);
     }
     return { ...endpoint, hints: { forZones: [{ name: to ?? from }] } };
   };
   return {
     slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(assignHint) } : slice)),
-    perZone,
+    endpointsPerZone,
   };
 }

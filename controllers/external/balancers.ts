@@ -1,4 +1,4 @@
-import { REGION } from "../../api/kinds/core/node/labels.js";
+import { REGION_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { LoadBalancerIngress, LoadBalancerStatus, Node, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
@@ -6,7 +6,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller, ControllerContext } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { exponentialBackoff } from "../../client/workqueue/backoff.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { explainFailedLoadBalancer } from "./explanations.js";
@@ -16,7 +16,7 @@ import {
   CLEANUP_FINALIZER,
   hasCleanupFinalizer,
   isBackendNode,
-  neededStep,
+  loadBalancerAction,
   needsLoadBalancerUpdate,
 } from "./plan.js";
 
@@ -116,7 +116,7 @@ class SimulatedLoadBalancers {
   }
 
   private chooseAddresses(service: Service): LoadBalancerIngress[] {
-    const region = this.nodes.list()[0]?.metadata.labels?.[REGION];
+    const region = this.nodes.list()[0]?.metadata.labels?.[REGION_LABEL];
     const isTaken = (ip: string): boolean => this.services.byIndex(BY_ADDRESS, ip).length > 0;
     const addressesOrError = allocateAddresses(this.environment, service, { region, isTaken });
     if (typeof addressesOrError === "string") throw new Error(`failed to ensure load balancer: ${addressesOrError}`);
@@ -139,7 +139,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const services: Informer<Service> = ctx.informers.informer(SERVICES);
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const balancers = new SimulatedLoadBalancers(ctx, environment, services, nodes);
-    const notes = ctx.journal.notes("service-controller", "Service");
+    const notes = ctx.journal.createNotes("service-controller", "Service");
     const backoff = exponentialBackoff(INITIAL_RETRY_MS, MAX_RETRY_MS);
 
     const queue = createWorkQueue(ctx, {
@@ -147,7 +147,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
-        const step = service && neededStep(service);
+        const step = service && loadBalancerAction(service);
         if (!step) return undefined;
         try {
           const work = step === "ensure" ? balancers.ensure(service) : balancers.delete(service);
@@ -160,7 +160,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
             "SyncLoadBalancerFailed",
             `Error syncing load balancer: ${errorMessage(error)}`,
           );
-          return { requeueAfterMs: backoff.next(key), periodic: "periodic" };
+          return { requeueAfterMs: backoff.nextDelayMs(key), periodic: "periodic" };
         }
         backoff.forget(key);
         // Clear the explanation of an earlier failure.
@@ -173,12 +173,13 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       services.handle({
         add: (service) => {
           const isProvisioned =
-            hasCleanupFinalizer(service) && addressesOf(service).length > 0 && neededStep(service) === "ensure";
+            hasCleanupFinalizer(service) && addressesOf(service).length > 0 && loadBalancerAction(service) === "ensure";
           if (isProvisioned) balancers.track(service);
-          else if (neededStep(service)) queue.add(keyOf(service));
+          else if (loadBalancerAction(service)) queue.add(keyOf(service));
         },
         update: (service, old) => {
-          if (neededStep(service) === "delete" || needsLoadBalancerUpdate(service, old)) queue.add(keyOf(service));
+          if (loadBalancerAction(service) === "delete" || needsLoadBalancerUpdate(service, old))
+            queue.add(keyOf(service));
         },
         delete: (service) => balancers.forget(service),
       }),
@@ -190,6 +191,6 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         delete: () => balancers.syncBackends(),
       }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 });

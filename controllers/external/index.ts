@@ -15,7 +15,7 @@ export const createExternalAddresses = (environment: ClusterEnvironment): Contro
   start(ctx) {
     const services = ctx.informers.informer(SERVICES);
     const ingresses = ctx.informers.informer(INGRESSES);
-    const stop = ctx.journal.source("mockube", ({ kind, namespace = "", name }) => {
+    const stop = ctx.journal.registerSource("mockube", ({ kind, namespace = "", name }) => {
       if (kind === "Service") {
         const service = services.get(namespace, name);
         return service ? explainLoadBalancer(service, hasBalancers(environment)) : [];

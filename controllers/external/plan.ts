@@ -29,7 +29,7 @@ export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => statu
  * Decides what to do with the Service's load balancer: create or update it ("ensure"), delete it, or nothing
  * (undefined).
  */
-export function neededStep(service: Service): "ensure" | "delete" | undefined {
+export function loadBalancerAction(service: Service): "ensure" | "delete" | undefined {
   if (wantsBalancer(service) && !service.metadata.deletionTimestamp) return "ensure";
   return hasCleanupFinalizer(service) ? "delete" : undefined;
 }

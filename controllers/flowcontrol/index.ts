@@ -5,8 +5,8 @@ import type { FlowSchema, PriorityLevelConfiguration } from "../../api/kinds/sch
 import type { ResourceClient } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { planUpkeep } from "./plan.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { planDefaultObjects } from "./plan.js";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
 const SCHEMAS = typedResource<FlowSchema>(GROUP, "flowschemas");
@@ -23,7 +23,7 @@ async function ensureDefaults(
   kind: "FlowSchema" | "PriorityLevelConfiguration",
   objects: readonly ApiObject[],
 ): Promise<void> {
-  for (const step of planUpkeep(kind, objects)) {
+  for (const step of planDefaultObjects(kind, objects)) {
     if (step.action === "create") {
       await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
     } else if (step.action === "update") {
@@ -87,6 +87,6 @@ export const flowControlController: Controller = {
       levels.handle({ add: onLevelChange, delete: onLevelChange }),
     ];
     queue.add(RESTORE_KEY);
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

@@ -1,6 +1,6 @@
 import { internalEqual } from "../../api/kinds/core/pod/internal.js";
 import {
-  AUTOUPDATE,
+  AUTO_UPDATE_SPEC_ANNOTATION,
   MANDATORY_LEVELS,
   MANDATORY_SCHEMAS,
   SUGGESTED_LEVELS,
@@ -31,7 +31,7 @@ function correctedObject(
   defaultSpec: object,
   isMandatory: boolean,
 ): SpecAndStatus | undefined {
-  const autoUpdateAnnotation = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
+  const autoUpdateAnnotation = parseBool(current.metadata.annotations?.[AUTO_UPDATE_SPEC_ANNOTATION]);
   // Without the annotation, a suggested object is updated only if its spec was never edited (generation 1).
   const shouldAutoUpdate = isMandatory || (autoUpdateAnnotation ?? current.metadata.generation === 1);
 
@@ -42,7 +42,7 @@ function correctedObject(
   const isAnnotationCurrent = autoUpdateAnnotation === shouldAutoUpdate;
   if (!isSpecStale && isAnnotationCurrent) return undefined;
 
-  const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(shouldAutoUpdate) };
+  const annotations = { ...current.metadata.annotations, [AUTO_UPDATE_SPEC_ANNOTATION]: String(shouldAutoUpdate) };
   return {
     ...current,
     metadata: { ...current.metadata, annotations },
@@ -55,7 +55,10 @@ function correctedObject(
  * objects are restored unless a user has opted out of automatic updates. Objects that are marked for automatic updates
  * but are no longer defaults are deleted. Source: pkg/registry/flowcontrol/ensurer.
  */
-export function planUpkeep(kind: FlowControlKindName, existing: readonly FlowControlObject[]): FlowControlWrite[] {
+export function planDefaultObjects(
+  kind: FlowControlKindName,
+  existing: readonly FlowControlObject[],
+): FlowControlWrite[] {
   const [mandatory, suggested] =
     kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
   const byName = new Map(existing.map((object) => [object.metadata.name ?? "", object]));
@@ -63,7 +66,10 @@ export function planUpkeep(kind: FlowControlKindName, existing: readonly FlowCon
   for (const [name, spec] of Object.entries({ ...suggested, ...mandatory })) {
     const current = byName.get(name);
     if (!current) {
-      writes.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
+      writes.push({
+        action: "create",
+        object: { metadata: { name, annotations: { [AUTO_UPDATE_SPEC_ANNOTATION]: "true" } }, spec },
+      });
       continue;
     }
     const corrected = correctedObject(kind, current, spec, Object.hasOwn(mandatory, name));
@@ -72,7 +78,8 @@ export function planUpkeep(kind: FlowControlKindName, existing: readonly FlowCon
 
   for (const [name, object] of byName) {
     const isDefault = Object.hasOwn(mandatory, name) || Object.hasOwn(suggested, name);
-    if (!isDefault && parseBool(object.metadata.annotations?.[AUTOUPDATE])) writes.push({ action: "delete", name });
+    if (!isDefault && parseBool(object.metadata.annotations?.[AUTO_UPDATE_SPEC_ANNOTATION]))
+      writes.push({ action: "delete", name });
   }
   return writes;
 }

@@ -2,7 +2,7 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
-import { FOREGROUND, ORPHAN } from "./plan.js";
+import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER } from "./plan.js";
 
 /** Finalizers whose controllers provide their own explanation. */
 const EXPLAINED_FINALIZERS = new Set([
@@ -26,7 +26,7 @@ function explainForegroundDeletion(dependents: readonly NamedObject[]): Finalize
   const because = say`${names.join(", ")}${omittedSuffix} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
   return {
     because,
-    rule: `${FOREGROUND} with blockOwnerDeletion`,
+    rule: `${FOREGROUND_FINALIZER} with blockOwnerDeletion`,
     waitsFor: shown,
     unblocks: say`they are gone`,
   };
@@ -37,11 +37,11 @@ function explainFinalizer(
   about: NamedObject,
   dependents: readonly NamedObject[],
 ): FinalizerExplanation {
-  if (finalizer === FOREGROUND && dependents.length > 0) return explainForegroundDeletion(dependents);
-  if (finalizer === ORPHAN)
+  if (finalizer === FOREGROUND_FINALIZER && dependents.length > 0) return explainForegroundDeletion(dependents);
+  if (finalizer === ORPHAN_FINALIZER)
     return {
       because: say`its dependents are being orphaned`,
-      rule: ORPHAN,
+      rule: ORPHAN_FINALIZER,
       unblocks: say`they have no owner any more`,
     };
   return {

@@ -16,7 +16,7 @@ export function parseGraphKey(key: string): GraphKey {
 }
 
 /** Maps each owner's UID to its dependents, even if the owner does not exist. */
-export class Graph {
+export class OwnerGraph {
   private readonly dependents = new Map<string, Map<string, GraphKey>>();
 
   link(graphKey: GraphKey, owners: readonly OwnerReference[] | undefined): void {
@@ -41,7 +41,7 @@ export class Graph {
   }
 
   /** Lists the keys of all objects that have an owner reference. */
-  all(): GraphKey[] {
+  allDependents(): GraphKey[] {
     const keys = new Map<string, GraphKey>();
     for (const dependents of this.dependents.values()) {
       for (const [key, graphKey] of dependents) keys.set(key, graphKey);

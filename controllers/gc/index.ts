@@ -23,16 +23,16 @@ import {
 } from "../runtime/served-resources.js";
 import { explainLostOwner, isRoutineDependent } from "./causes.js";
 import { explainDeletion } from "./explanations.js";
-import { formatGraphKey, Graph, type GraphKey, parseGraphKey } from "./graph.js";
+import { formatGraphKey, type GraphKey, OwnerGraph, parseGraphKey } from "./graph.js";
 import {
   blocksDeletionOf,
-  decide,
-  FOREGROUND,
+  FOREGROUND_FINALIZER,
   type GarbageDecision,
   invalidNamespaceMessage,
   isInForegroundDeletion,
-  ORPHAN,
+  ORPHAN_FINALIZER,
   type OwnerState,
+  planGarbageCollection,
   sameReferences,
 } from "./plan.js";
 
@@ -48,12 +48,12 @@ const ownerKindKey = (ref: OwnerReference): string => `${groupOf(ref.apiVersion)
 /** Whether the object is being deleted, and has a finalizer that the collector must remove. */
 function needsFinalizing({ metadata }: ApiObject): boolean {
   if (!metadata.deletionTimestamp) return false;
-  return metadata.finalizers?.some((name) => name === ORPHAN || name === FOREGROUND) ?? false;
+  return metadata.finalizers?.some((name) => name === ORPHAN_FINALIZER || name === FOREGROUND_FINALIZER) ?? false;
 }
 
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
 export function createGarbageCollector(resources: ServedResources): Controller {
-  return { name: "garbage-collector", readsAll: true, start: (ctx) => new GarbageCollector(ctx, resources) };
+  return { name: "garbage-collector", readsAllKinds: true, start: (ctx) => new GarbageCollector(ctx, resources) };
 }
 
 /** The collector's watch on one resource. */
@@ -65,7 +65,7 @@ interface ResourceMonitor extends WatchedResource {
 class GarbageCollector implements RunningController {
   private readonly client;
   private readonly recorder;
-  private readonly graph = new Graph();
+  private readonly graph = new OwnerGraph();
   /** The monitors by group and resource name, which is the `resource` of a GraphKey. */
   private readonly monitors = new Map<string, ResourceMonitor>();
   private readonly monitorsByKind = new Map<string, ResourceMonitor>();
@@ -89,7 +89,7 @@ class GarbageCollector implements RunningController {
       workers: 64,
       reconcile: (key) => this.reconcile(parseGraphKey(key)),
     });
-    this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.explain(object));
+    this.stopExplaining = ctx.journal.registerSource("garbage-collector-controller", (object) => this.explain(object));
     this.syncMonitors();
     this.unsubscribe = resources.onChange?.(() => this.onServedResourcesChange());
   }
@@ -109,7 +109,7 @@ class GarbageCollector implements RunningController {
     if (addedMonitors.length === 0) return;
     // Owners of the newly served kinds can now be resolved.
     const addedKinds = new Set(addedMonitors.map(({ resource }) => resourceKindKey(resource)));
-    for (const graphKey of this.graph.all()) {
+    for (const graphKey of this.graph.allDependents()) {
       const refs = this.getObject(graphKey)?.metadata.ownerReferences;
       if (refs?.some((ref) => addedKinds.has(ownerKindKey(ref)))) this.enqueue(graphKey);
     }
@@ -181,15 +181,15 @@ class GarbageCollector implements RunningController {
   /** Looks up the owner of a dependent in `namespace`. `graphKey` is set only if the owner exists. */
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
     const monitor = this.monitorsByKind.get(ownerKindKey(ref));
-    if (!monitor) return { owner: { is: "unknown" } };
+    if (!monitor) return { owner: { kind: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
-    if (monitor.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
+    if (monitor.resource.namespaced && !namespace) return { owner: { kind: "unknown" } };
     const ownerNamespace = monitor.resource.namespaced ? namespace : "";
     const object = monitor.informer.get(ownerNamespace, ref.name);
-    if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
+    if (object?.metadata.uid !== ref.uid) return { owner: { kind: "absent" } };
     return {
-      owner: { is: "there", object },
+      owner: { kind: "there", object },
       graphKey: { resource: groupResourceKey(monitor.resource), namespace: ownerNamespace, name: ref.name },
     };
   }
@@ -201,7 +201,7 @@ class GarbageCollector implements RunningController {
       this.graph.link(graphKey, refs);
       const isOwnerGoneOrDeleting = refs.some((ref) => {
         const { owner } = this.resolveOwner(ref, graphKey.namespace);
-        return owner.is === "absent" || (owner.is === "there" && isInForegroundDeletion(owner.object));
+        return owner.kind === "absent" || (owner.kind === "there" && isInForegroundDeletion(owner.object));
       });
       if (isOwnerGoneOrDeleting) this.enqueue(graphKey);
       if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, refs);
@@ -234,7 +234,7 @@ class GarbageCollector implements RunningController {
   private enqueueWaitingOwners(object: ApiObject): void {
     for (const ref of object.metadata.ownerReferences ?? []) {
       const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
-      if (graphKey && owner.is === "there" && isInForegroundDeletion(owner.object)) this.enqueue(graphKey);
+      if (graphKey && owner.kind === "there" && isInForegroundDeletion(owner.object)) this.enqueue(graphKey);
     }
   }
 
@@ -250,7 +250,7 @@ class GarbageCollector implements RunningController {
       // Upstream looks up an owner in the reference's apiVersion (operations.go apiResource). That version is not
       // served, so the owner's state is unknown.
       this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
-      return [ref, { is: "unknown" }];
+      return [ref, { kind: "unknown" }];
     });
   }
 
@@ -260,10 +260,10 @@ class GarbageCollector implements RunningController {
     const owners = this.resolveOwners(graphKey, object);
     const dependentKeys = this.graph.dependentsOf(object.metadata.uid);
     const dependents = dependentKeys.map((key) => this.getObject(key)).filter((dependent) => dependent !== undefined);
-    const decision = decide(object, owners, dependents);
+    const decision = planGarbageCollection(object, owners, dependents);
     if (decision.do === "nothing") return;
 
-    const absentOwners = owners.filter(([, owner]) => owner.is === "absent").map(([ref]) => ref);
+    const absentOwners = owners.filter(([, owner]) => owner.kind === "absent").map(([ref]) => ref);
     this.reportCrossNamespaceOwners(graphKey, object, absentOwners);
     await this.applyDecision(graphKey, object, decision, dependentKeys).catch(ignoreErrors(isNotFound));
   }
@@ -274,7 +274,7 @@ class GarbageCollector implements RunningController {
     const ref = metadata.ownerReferences?.find((owner) => !isRoutineDependent(kind, owner));
     if (!ref) return;
     const candidates = this.monitorsByKind.get(ownerKindKey(ref))?.informer.list() ?? [];
-    this.ctx.journal.collected.add({ kind, namespace, name, ...explainLostOwner(ref, namespace, candidates) });
+    this.ctx.journal.garbageCollected.add({ kind, namespace, name, ...explainLostOwner(ref, namespace, candidates) });
   }
 
   private async applyDecision(
@@ -286,12 +286,12 @@ class GarbageCollector implements RunningController {
     switch (decision.do) {
       case "orphan dependents":
         await Promise.all(dependents.map((key) => this.dropReferences(key, [object.metadata.uid ?? ""])));
-        return this.dropFinalizer(graphKey, object, ORPHAN);
+        return this.dropFinalizer(graphKey, object, ORPHAN_FINALIZER);
       case "wait for dependents":
         for (const key of dependents) this.enqueue(key);
         return;
       case "drop finalizer":
-        return this.dropFinalizer(graphKey, object, FOREGROUND);
+        return this.dropFinalizer(graphKey, object, FOREGROUND_FINALIZER);
       case "drop references":
         return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
       case "delete":

@@ -1,16 +1,16 @@
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 
-export const ORPHAN = "orphan";
-export const FOREGROUND = "foregroundDeletion";
+export const ORPHAN_FINALIZER = "orphan";
+export const FOREGROUND_FINALIZER = "foregroundDeletion";
 
 /**
  * The result of looking up an owner. "unknown" means that no lookup is possible, for example because the kind is not
  * served in that version; the dependent is then kept.
  */
 export type OwnerState =
-  | { readonly is: "unknown" }
-  | { readonly is: "absent" }
-  | { readonly is: "there"; readonly object: ApiObject };
+  | { readonly kind: "unknown" }
+  | { readonly kind: "absent" }
+  | { readonly kind: "there"; readonly object: ApiObject };
 
 type Propagation = "Background" | "Foreground" | "Orphan";
 
@@ -33,7 +33,7 @@ const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
 
 /** Whether the object is being deleted, and waits for its dependents. */
 export const isInForegroundDeletion = (object: ApiObject): boolean =>
-  object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, FOREGROUND);
+  object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, FOREGROUND_FINALIZER);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
 export const blocksDeletionOf = (dependent: ApiObject, owner: ApiObject): boolean =>
@@ -41,25 +41,25 @@ export const blocksDeletionOf = (dependent: ApiObject, owner: ApiObject): boolea
 
 /** Decides how to continue the deletion of an object that already has a deletion timestamp. */
 function decideFinalization(object: ApiObject, dependents: readonly ApiObject[]): GarbageDecision {
-  if (hasFinalizer(object, ORPHAN)) return { do: "orphan dependents" };
-  if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
+  if (hasFinalizer(object, ORPHAN_FINALIZER)) return { do: "orphan dependents" };
+  if (!hasFinalizer(object, FOREGROUND_FINALIZER)) return { do: "nothing" };
   const isBlocked = dependents.some((dependent) => blocksDeletionOf(dependent, object));
   return isBlocked ? { do: "wait for dependents" } : { do: "drop finalizer" };
 }
 
-const isLiveOwner = (owner: OwnerState): boolean => owner.is === "there" && !isInForegroundDeletion(owner.object);
+const isLiveOwner = (owner: OwnerState): boolean => owner.kind === "there" && !isInForegroundDeletion(owner.object);
 
 /**
  * Decides how to garbage-collect an object, given its current owners and dependents. Source:
  * pkg/controller/garbagecollector attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
  */
-export function decide(
+export function planGarbageCollection(
   object: ApiObject,
   owners: readonly (readonly [OwnerReference, OwnerState])[],
   dependents: readonly ApiObject[],
 ): GarbageDecision {
   if (object.metadata.deletionTimestamp) return decideFinalization(object, dependents);
-  if (owners.length === 0 || owners.some(([, owner]) => owner.is === "unknown")) return { do: "nothing" };
+  if (owners.length === 0 || owners.some(([, owner]) => owner.kind === "unknown")) return { do: "nothing" };
 
   // One live owner is enough to keep the object.
   if (owners.some(([, owner]) => isLiveOwner(owner))) {
@@ -67,7 +67,7 @@ export function decide(
     return lostOwnerUids.length === 0 ? { do: "nothing" } : { do: "drop references", uids: lostOwnerUids };
   }
 
-  const hasWaitingOwner = owners.some(([, owner]) => owner.is === "there" && isInForegroundDeletion(owner.object));
+  const hasWaitingOwner = owners.some(([, owner]) => owner.kind === "there" && isInForegroundDeletion(owner.object));
   // If one of this object's dependents is also in foreground deletion, the owner references may form a cycle. To avoid
   // a deadlock, this object then stops blocking its owners.
   if (hasWaitingOwner && dependents.length > 0)
@@ -76,8 +76,8 @@ export function decide(
 }
 
 function policyFromFinalizers(object: ApiObject): Propagation {
-  if (hasFinalizer(object, ORPHAN)) return "Orphan";
-  return hasFinalizer(object, FOREGROUND) ? "Foreground" : "Background";
+  if (hasFinalizer(object, ORPHAN_FINALIZER)) return "Orphan";
+  return hasFinalizer(object, FOREGROUND_FINALIZER) ? "Foreground" : "Background";
 }
 
 /** The message of the OwnerRefInvalidNamespace Event. Source: graph.go objectReference.String. */

@@ -1,16 +1,16 @@
 /** Revisions of a controller's template, as ControllerRevisions. Source: pkg/controller/history. */
 
 import type { Selector } from "../../api/kinds/labels.js";
-import { compareInt64, type Int64, successor } from "../../api/machinery/int64.js";
+import { compareInt64, type Int64, incrementInt64 } from "../../api/machinery/int64.js";
 import type { ApiObject, ControllerRevision, Gvk, PodTemplateSpec } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { isAlreadyExists } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { addControllerIndex, adoptionPatch, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, adoptionPatch, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import { fnv1 } from "../runtime/hash.js";
 import { safeEncode } from "../runtime/safe-encode.js";
-import { dataText, patchText, templatePatch } from "./patch.js";
+import { serializeRevisionData, serializeTemplatePatch, templatePatch } from "./patch.js";
 
 /** Label with the hash of a revision's data. */
 const HASH_LABEL = "controller.kubernetes.io/hash";
@@ -34,7 +34,7 @@ export function newRevision(
   revision: Int64,
   collisionCount: number | undefined,
 ): ControllerRevision {
-  const hash = revisionHash(patchText(template), collisionCount);
+  const hash = revisionHash(serializeTemplatePatch(template), collisionCount);
   const labels = template.metadata?.labels;
   const { annotations, name = "", namespace } = parent.metadata;
   return {
@@ -62,9 +62,11 @@ export const sortRevisions = (revisions: readonly ControllerRevision[]): Control
   );
 
 /** Returns the next revision number. */
-export const nextRevision = (sorted: readonly ControllerRevision[]): Int64 => successor(sorted.at(-1)?.revision ?? 0);
+export const nextRevision = (sorted: readonly ControllerRevision[]): Int64 =>
+  incrementInt64(sorted.at(-1)?.revision ?? 0);
 
-export const equalRevisions = (a: ControllerRevision, b: ControllerRevision): boolean => dataText(a) === dataText(b);
+export const equalRevisions = (a: ControllerRevision, b: ControllerRevision): boolean =>
+  serializeRevisionData(a) === serializeRevisionData(b);
 
 /** Reads and writes the revisions of one controller. */
 export class RevisionHistory {
@@ -82,7 +84,7 @@ export class RevisionHistory {
    */
   list(parent: ApiObject, selector: Selector): ControllerRevision[] {
     const { namespace = "", uid = "" } = parent.metadata;
-    return [...ownedBy(this.informer, uid), ...orphans(this.informer, namespace)].filter(
+    return [...listControlledBy(this.informer, uid), ...listOrphans(this.informer, namespace)].filter(
       (revision) => revision.metadata.namespace === namespace && selector.matches(revision.metadata.labels),
     );
   }
@@ -97,7 +99,7 @@ export class RevisionHistory {
     collisionCount: number,
   ): Promise<{ revision: ControllerRevision; collisionCount: number }> {
     const namespace = parent.metadata.namespace ?? "";
-    const text = dataText(revision);
+    const text = serializeRevisionData(revision);
     for (let count = collisionCount; ; count++) {
       const name = revisionName(parent.metadata.name ?? "", revisionHash(text, count));
       try {
@@ -109,7 +111,7 @@ export class RevisionHistory {
       } catch (error) {
         if (!isAlreadyExists(error)) throw error;
         const existing = await this.revisions.get(namespace, name);
-        if (dataText(existing) === text) return { revision: existing, collisionCount: count };
+        if (serializeRevisionData(existing) === text) return { revision: existing, collisionCount: count };
       }
     }
   }

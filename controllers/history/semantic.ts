@@ -6,7 +6,7 @@
  * and encodes it again.
  */
 import { defaultPodTemplate } from "../../api/kinds/core/pod/defaults.js";
-import { mustStruct } from "../../api/kinds/schema/index.js";
+import { requireStructFact } from "../../api/kinds/schema/index.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
 import { canonicalQuantity } from "../../api/machinery/quantity.js";
 import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
@@ -38,7 +38,7 @@ function normalize(value: unknown, type: TypeRef): unknown {
 
 function normalizeStruct(struct: Record<string, unknown>, typeName: string): Record<string, unknown> {
   const result: Record<string, unknown> = {};
-  for (const field of mustStruct(typeName).fields) {
+  for (const field of requireStructFact(typeName).fields) {
     const value = struct[field.name];
     if (value === undefined || value === null) continue;
     const normalized = normalize(value, field.type);

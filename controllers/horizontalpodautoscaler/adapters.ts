@@ -50,8 +50,8 @@ const toMetricReading = ({
 }: MetricValue): MetricReading => ({
   name: describedObject?.name ?? "",
   value: quantityMilliValue(value),
-  at: Date.parse(timestamp),
-  window: (windowSeconds ?? window ?? WINDOW_SECONDS) * 1000,
+  timestampMs: Date.parse(timestamp),
+  windowMs: (windowSeconds ?? window ?? WINDOW_SECONDS) * 1000,
 });
 
 /**
@@ -130,7 +130,7 @@ async function fetchCustomMetric(
   const text = await fetchAggregatedApi({
     group: CUSTOM_GROUP,
     version,
-    about: description,
+    resourceDescription: description,
     path: `namespaces/${namespace}/${subpath}`,
     query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
   });
@@ -153,7 +153,7 @@ async function fetchExternalMetric(
     version: EXTERNAL_VERSION,
     path: `namespaces/${namespace}/${name}`,
     query: labelSelector ? { labelSelector } : {},
-    about: description,
+    resourceDescription: description,
   });
   return parseMetricList(text, { requiresKind: false });
 }

@@ -40,7 +40,7 @@ export interface CalculatorInput {
 export interface ReplicaProposal {
   readonly replicas: number;
   /** The metric's average over the measured pods, in milli-units. */
-  readonly average: number;
+  readonly averageMilliValue: number;
   /** The average usage, as a percentage of the pods' resource requests. */
   readonly utilization?: number;
 }
@@ -66,7 +66,7 @@ function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   const isUnready = condition.status === "False";
   // During initialization, the pod must have been ready for the sample's whole window.
   const isInitializing = startedAt + INITIALIZATION_MS > now;
-  if (isInitializing) return isUnready || sample.at < readinessChangedAt + sample.window;
+  if (isInitializing) return isUnready || sample.timestampMs < readinessChangedAt + sample.windowMs;
   // Later, an unready pod is ignored only if its readiness last changed within the initial delay.
   return isUnready && startedAt + READINESS_DELAY_MS > readinessChangedAt;
 }
@@ -91,7 +91,7 @@ function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPo
 
 interface UsageRatio {
   readonly usageRatio: number;
-  readonly average: number;
+  readonly averageMilliValue: number;
   readonly utilization?: number;
 }
 
@@ -113,7 +113,7 @@ function withAssumedUsage(
 ): Samples {
   const adjustedSamples = new Map(samples);
   const assumeUsage = (pods: readonly string[], value: (pod: string) => number): void => {
-    for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), at: 0, window: 0 });
+    for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), timestampMs: 0, windowMs: 0 });
   };
   if (usageRatio !== 1) assumeUsage(missing, usageRatio < 1 ? target.fallbackUsage : () => 0);
   if (usageRatio > 1) assumeUsage(unready, () => 0);
@@ -174,7 +174,7 @@ export function proposeForUtilization(
       }
       if (requested === 0) throw new Error("no metrics returned matched known pods");
       const utilization = Math.trunc((used * 100) / requested);
-      return { usageRatio: utilization / targetPercent, utilization, average: Math.trunc(used / count) };
+      return { usageRatio: utilization / targetPercent, utilization, averageMilliValue: Math.trunc(used / count) };
     },
     fallbackUsage: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, targetPercent)) / 100),
   });
@@ -186,8 +186,8 @@ export function proposeForAverageValue(input: CalculatorInput, targetAverage: nu
     ratio(samples) {
       let used = 0;
       for (const { value } of samples.values()) used += value;
-      const average = Math.trunc(used / samples.size);
-      return { usageRatio: average / targetAverage, average };
+      const averageMilliValue = Math.trunc(used / samples.size);
+      return { usageRatio: averageMilliValue / targetAverage, averageMilliValue };
     },
     fallbackUsage: () => targetAverage,
   });
@@ -223,12 +223,12 @@ export function proposeForPerPodValue(
   const replicas = isWithinTolerance(tolerances, value / (targetPerPod * running))
     ? running
     : Math.ceil(value / targetPerPod);
-  return { replicas, average: running === 0 ? 0 : Math.ceil(value / running) };
+  return { replicas, averageMilliValue: running === 0 ? 0 : Math.ceil(value / running) };
 }
 
 /** How long after becoming ready a pod may still lack usable metrics. */
 const SETTLING_MS = 45_000;
 
 /** Whether the pod became ready so recently that its metrics may only become usable at a later sync. */
-export const isSettling = (pod: Pod, now: number): boolean =>
+export const isRecentlyReady = (pod: Pod, now: number): boolean =>
   isPodReady(pod) && parseTimestamp(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;

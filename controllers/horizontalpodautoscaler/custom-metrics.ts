@@ -69,14 +69,14 @@ export const proposeForPods = (
       `unable to get metric ${metric.name}: `,
       () => new Map(requireReadings(response, "custom").map((reading) => [reading.name, reading])),
     );
-    const { replicas, average } = proposeForAverageValue(
+    const { replicas, averageMilliValue } = proposeForAverageValue(
       { ...metricsContext, resource: "", samples },
       quantityMilliValue(target.averageValue ?? "0"),
     );
     return {
       replicas,
-      name: `pods metric ${metric.name}`,
-      status: { type: "Pods", pods: { metric, current: { averageValue: formatMilliValue(average) } } },
+      description: `pods metric ${metric.name}`,
+      status: { type: "Pods", pods: { metric, current: { averageValue: formatMilliValue(averageMilliValue) } } },
     };
   });
 
@@ -98,13 +98,13 @@ function proposeForAverageTarget(
   total: number,
   target: string,
 ): ReplicasForMetricValue {
-  const { replicas, average } = proposeForPerPodValue(
-    metricsContext.running ?? metricsContext.replicas,
+  const { replicas, averageMilliValue } = proposeForPerPodValue(
+    metricsContext.statusReplicas ?? metricsContext.replicas,
     metricsContext.tolerances,
     total,
     quantityMilliValue(target),
   );
-  return { replicas, current: { averageValue: formatMilliValue(average) } };
+  return { replicas, current: { averageValue: formatMilliValue(averageMilliValue) } };
 }
 
 export function proposeForObject(
@@ -133,10 +133,10 @@ export function proposeForObject(
       ? proposeForAverageTarget(metricsContext, reading.value, averageValue)
       : proposeForValueTarget(metricsContext, reading.value, value ?? "0");
     // As upstream, an Object metric with an average target is called an "external metric".
-    const name = isPerPod
+    const description = isPerPod
       ? `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`
       : `${describedObject.kind} metric ${metric.name}`;
-    return { replicas, name, status: { type: "Object", object: { describedObject, metric, current } } };
+    return { replicas, description, status: { type: "Object", object: { describedObject, metric, current } } };
   });
 }
 
@@ -168,6 +168,6 @@ export function proposeForExternal(
       averageValue === undefined
         ? proposeForValueTarget(metricsContext, sum, value ?? "0")
         : proposeForAverageTarget(metricsContext, sum, averageValue);
-    return { replicas, name: description, status: { type: "External", external: { metric, current } } };
+    return { replicas, description, status: { type: "External", external: { metric, current } } };
   });
 }

@@ -40,7 +40,7 @@ export interface NormalizedReplicas {
   /** The reason for the AbleToScale condition. */
   readonly ableToScale: ScalingReason;
   /** The reason for the ScalingLimited condition. */
-  readonly limit: ScalingReason & { readonly isLimited: boolean };
+  readonly scalingLimited: ScalingReason & { readonly isLimited: boolean };
   /** Whether a stabilization window or rate limit applied, so that a later sync may scale further. */
   readonly mayScaleLater: boolean;
 }
@@ -180,15 +180,15 @@ function policyLimit(
   return Math.min(selectPolicy === "Min" ? highest : lowest, current);
 }
 
-type LimitedReplicaCount = Pick<NormalizedReplicas, "replicas" | "limit">;
+type LimitedReplicaCount = Pick<NormalizedReplicas, "replicas" | "scalingLimited">;
 
 const limited = (replicas: number, reason: ScalingReason): LimitedReplicaCount => ({
   replicas,
-  limit: { ...reason, isLimited: true },
+  scalingLimited: { ...reason, isLimited: true },
 });
 const unlimited = (replicas: number): LimitedReplicaCount => ({
   replicas,
-  limit: { ...WITHIN_RANGE, isLimited: false },
+  scalingLimited: { ...WITHIN_RANGE, isLimited: false },
 });
 
 function limitScaleUp(desired: number, max: number, rateLimit: number): LimitedReplicaCount {
@@ -233,18 +233,19 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
     recommendations,
     held,
   } = behavior ? stabilizeWithBehavior(history, request, up, down) : stabilize(history, request);
-  const { replicas, limit } = behavior
+  const { replicas, scalingLimited } = behavior
     ? applyBehaviorLimits(history, stabilized, request, up, down)
     : applyDefaultLimits(stabilized, request);
 
   const { selectPolicy } = stabilized > request.current ? up : down;
   const isRateLimited =
-    (limit.reason === SCALE_UP_LIMIT.reason || limit.reason === SCALE_DOWN_LIMIT.reason) && selectPolicy !== "Disabled";
+    (scalingLimited.reason === SCALE_UP_LIMIT.reason || scalingLimited.reason === SCALE_DOWN_LIMIT.reason) &&
+    selectPolicy !== "Disabled";
   return {
     replicas,
     history: { ...history, recommendations },
     ableToScale: held ?? READY,
-    limit,
+    scalingLimited,
     mayScaleLater: held !== undefined || isRateLimited,
   };
 }

@@ -2,7 +2,7 @@ import { keyOf, PODS, SERVICES } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { type AggregatedApiFetcher, createAdapterMetricsFetcher } from "./adapters.js";
 import { explainAutoscaler } from "./explanations.js";
@@ -50,10 +50,16 @@ export const horizontalPodAutoscalerController = (
       .informer(SERVICES)
       .handle({ update: ({ metadata }) => scheduleSyncs(autoscalersInNamespace(metadata.namespace)) });
 
-    const stopExplaining = ctx.journal.source(
+    const stopExplaining = ctx.journal.registerSource(
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),
     );
-    return stoppable(stopExplaining, unsubscribeAutoscalers, unsubscribePods, unsubscribeServices, queue.stop);
+    return toRunningController(
+      stopExplaining,
+      unsubscribeAutoscalers,
+      unsubscribePods,
+      unsubscribeServices,
+      queue.stop,
+    );
   },
 });

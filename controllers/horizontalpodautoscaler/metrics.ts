@@ -33,7 +33,7 @@ export interface MetricFailure {
 export interface MetricProposal {
   readonly replicas: number;
   /** The metric's description in the rescale Event. */
-  readonly name: string;
+  readonly description: string;
   readonly status: MetricStatus;
 }
 
@@ -43,12 +43,12 @@ export interface MetricsContext {
   readonly namespace: string;
   readonly replicas: number;
   /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */
-  readonly running?: number;
+  readonly statusReplicas?: number;
   readonly pods: readonly Pod[];
   /** The pods' metrics, or client-go's error message. */
   readonly metrics: readonly PodMetrics[] | string;
   /** The responses of the custom and external metrics APIs. */
-  readonly answers?: AdapterResponses;
+  readonly adapterResponses?: AdapterResponses;
   readonly tolerances: Tolerances;
   readonly now: number;
 }
@@ -116,12 +116,12 @@ function proposeForResource(
   buildStatus: (current: object) => MetricStatus,
 ): MetricProposal {
   const { proposal, description } = computeResourceReplicas(source, container, context);
-  const { replicas, average, utilization } = proposal;
+  const { replicas, averageMilliValue, utilization } = proposal;
   const current = {
-    averageValue: formatResourceAmount(source.name, average),
+    averageValue: formatResourceAmount(source.name, averageMilliValue),
     ...(utilization === undefined ? {} : { averageUtilization: utilization }),
   };
-  return { replicas, name: description, status: buildStatus(current) };
+  return { replicas, description, status: buildStatus(current) };
 }
 
 /** `subject` names the metric in the summary message, such as `cpu resource`. */
@@ -160,7 +160,7 @@ function proposeForContainerResource(
 
 /** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */
 export function proposeForMetric(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
-  const response = context.answers?.get(spec);
+  const response = context.adapterResponses?.get(spec);
   if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);
   if (spec.type === "Pods" && spec.pods) return proposeForPods(spec.pods, response, context);
   if (spec.type === "External" && spec.external) return proposeForExternal(spec.external, response, context);

@@ -11,8 +11,8 @@ import type {
 } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { scaledValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { isSettling, type Tolerances } from "./calculator.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { isRecentlyReady, type Tolerances } from "./calculator.js";
 import {
   beginHistory,
   type NormalizedReplicas,
@@ -44,7 +44,7 @@ export interface ScaleTarget {
   /** The pods' resource usage, or an error message. Fetched only if `needsMetrics` is true. */
   readonly metrics: MetricsContext["metrics"];
   /** The responses of the custom and external metrics APIs. */
-  readonly answers?: MetricsContext["answers"];
+  readonly answers?: MetricsContext["adapterResponses"];
   /** `status.replicas`. Defaults to `spec.replicas`. */
   readonly running?: number;
 }
@@ -57,7 +57,7 @@ export interface AutoscalerPlan {
   /** Absent if the history is unchanged. */
   readonly history?: ScaleHistory;
   /** Whether a later sync may decide differently even if no object changes. */
-  readonly waits?: boolean;
+  readonly mayChangeLater?: boolean;
 }
 
 type AutoscalerConditions = readonly HorizontalPodAutoscalerCondition[];
@@ -74,7 +74,7 @@ function setCondition(
   now: number,
 ): AutoscalerConditions {
   const old = conditions.find((condition) => condition.type === type);
-  const lastTransitionTime = old?.status === status ? old.lastTransitionTime : timestamp(now);
+  const lastTransitionTime = old?.status === status ? old.lastTransitionTime : formatTimestamp(now);
   const next: HorizontalPodAutoscalerCondition = {
     type,
     status,
@@ -258,10 +258,10 @@ function evaluateMetrics(hpa: Autoscaler, target: ScaleTarget, now: number): (Me
     features: target.features,
     namespace: hpa.metadata.namespace ?? "",
     replicas: currentReplicas,
-    running,
+    statusReplicas: running,
     pods,
     metrics,
-    answers,
+    adapterResponses: answers,
     tolerances: readTolerances(hpa),
     now,
   };
@@ -281,7 +281,7 @@ function findHighestProposal(proposals: readonly MetricProposal[]): MetricPropos
 function setActiveConditions(
   baseConditions: AutoscalerConditions,
   metricName: string,
-  { ableToScale, limit }: NormalizedReplicas,
+  { ableToScale, scalingLimited }: NormalizedReplicas,
   now: number,
 ): AutoscalerConditions {
   const activeMessage = `the HPA was able to successfully calculate a replica count from ${metricName}`;
@@ -289,13 +289,13 @@ function setActiveConditions(
   conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
   return setCondition(
     conditions,
-    ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],
+    ["ScalingLimited", scalingLimited.isLimited ? "True" : "False", scalingLimited.reason, scalingLimited.message],
     now,
   );
 }
 
 function rescaleReason(highest: MetricProposal, currentReplicas: number, wasRaisedToMinimum: boolean): string {
-  if (highest.replicas > currentReplicas) return `${highest.name} above target`;
+  if (highest.replicas > currentReplicas) return `${highest.description} above target`;
   if (highest.replicas < currentReplicas) return "All metrics below target";
   return wasRaisedToMinimum ? "Current number of replicas below Spec.MinReplicas" : "";
 }
@@ -319,7 +319,7 @@ function planMetrics(
   // A failed metric gets an empty entry, so that the statuses line up with `spec.metrics`.
   const statuses = outcomes.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
-  const hasSettlingPods = pods.some((pod) => isSettling(pod, now));
+  const hasSettlingPods = pods.some((pod) => isRecentlyReady(pod, now));
 
   const [firstFailure] = failures;
   if (!highest || (firstFailure && highest.replicas < currentReplicas)) {
@@ -330,7 +330,7 @@ function planMetrics(
     const error = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${firstFailure?.error}`;
     return {
       ...planFailure(hpa, buildStatus(hpa, currentReplicas, 0, conditions, statuses), events, error),
-      waits: hasSettlingPods,
+      mayChangeLater: hasSettlingPods,
     };
   }
 
@@ -347,14 +347,14 @@ function planMetrics(
     currentReplicas === 0 ? Math.max(normalized.replicas, hpa.spec.minReplicas ?? 1) : normalized.replicas;
   const wasRaisedToMinimum = replicas > normalized.replicas;
 
-  const conditions = setActiveConditions(baseConditions, highest.name, normalized, now);
+  const conditions = setActiveConditions(baseConditions, highest.description, normalized, now);
   const reason = rescaleReason(highest, currentReplicas, wasRaisedToMinimum);
   return {
     status: buildStatus(hpa, currentReplicas, currentReplicas, conditions, statuses),
     events,
     ...(replicas === currentReplicas ? {} : { rescale: { replicas, reason } }),
     history: normalized.history,
-    waits: hasSettlingPods || normalized.mayScaleLater,
+    mayChangeLater: hasSettlingPods || normalized.mayScaleLater,
   };
 }
 
@@ -400,7 +400,7 @@ export function planAfterRescale(
   return {
     status: {
       ...buildStatus(hpa, currentReplicas, replicas, finalConditions, currentMetrics),
-      lastScaleTime: timestamp(now),
+      lastScaleTime: formatTimestamp(now),
     },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
     history:

@@ -5,7 +5,7 @@
 
 import { groupOf } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
-import { METRICS_API } from "../../api/kinds/metrics/index.js";
+import { METRICS_API_SERVICE_NAME } from "../../api/kinds/metrics/index.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
@@ -133,7 +133,7 @@ async function fetchPodMetrics(
   // The error message depends on whether an APIService is registered for the metrics API.
   const isRegistered = await client
     .resource(API_SERVICES)
-    .get("", METRICS_API)
+    .get("", METRICS_API_SERVICE_NAME)
     .then(({ spec }) => Boolean(spec?.service))
     .catch(() => false);
   return isRegistered
@@ -235,12 +235,12 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       const { namespace, name } = splitKey(key);
       const hpa = autoscalers.get(namespace, name);
       if (!hpa) return undefined;
-      const { status, events, history, waits } = await syncTarget(hpa);
+      const { status, events, history, mayChangeLater } = await syncTarget(hpa);
       if (history) histories.set(key, history);
       await writeStatus(deps, hpa, status);
       for (const { type, reason, message } of events) recorder.event(withGvk(hpa, GVK), type, reason, message);
       // If the next sync may decide differently, "scheduled" lets a fast-forwarding clock advance to it.
-      return { requeueAfterMs: SYNC_MS, periodic: waits ? "scheduled" : "periodic" };
+      return { requeueAfterMs: SYNC_MS, periodic: mayChangeLater ? "scheduled" : "periodic" };
     },
     forget(key) {
       selectors.delete(key);

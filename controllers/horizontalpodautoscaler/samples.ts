@@ -4,7 +4,7 @@
  */
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
-import { amountOf } from "../../api/kinds/resource-list.js";
+import { quantityOf } from "../../api/kinds/resource-list.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
@@ -16,9 +16,9 @@ export type PodAmounts = ReadonlyMap<string, number>;
 export interface AutoscalerSample {
   readonly value: number;
   /** When the sample was taken, in milliseconds since the epoch. */
-  readonly at: number;
+  readonly timestampMs: number;
   /** The length of the measured period, in milliseconds. */
-  readonly window: number;
+  readonly windowMs: number;
 }
 
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
@@ -31,10 +31,10 @@ export function extractSamples(metrics: readonly PodMetrics[], resource: string,
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
     const selected = container ? containers.filter(({ name }) => name === container) : containers;
-    const amounts = selected.map(({ usage }) => amountOf(usage, resource));
+    const amounts = selected.map(({ usage }) => quantityOf(usage, resource));
     if (amounts.length === 0 || amounts.includes(undefined)) continue;
     const value = amounts.reduce((sum, amount) => sum + quantityMilliValue(amount as string), 0);
-    samples.set(metadata.name ?? "", { value, at: Date.parse(timestamp), window: parseDuration(window) });
+    samples.set(metadata.name ?? "", { value, timestampMs: Date.parse(timestamp), windowMs: parseDuration(window) });
   }
   return samples;
 }
@@ -48,7 +48,7 @@ function hasPodLevelRequests(pod: Pod): boolean {
 function computePodRequest(pod: Pod, resource: string, container: string): number {
   const { name = "" } = pod.metadata;
   if (container === "" && hasPodLevelRequests(pod)) {
-    const request = amountOf(podRequirements(pod, "requests"), resource);
+    const request = quantityOf(podRequirements(pod, "requests"), resource);
     if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`);
     return quantityMilliValue(request);
   }
@@ -57,7 +57,7 @@ function computePodRequest(pod: Pod, resource: string, container: string): numbe
   const selected = container ? containers.filter((candidate) => candidate.name === container) : containers;
   if (container && selected.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
   return selected.reduce((sum, candidate) => {
-    const request = amountOf(candidate.resources?.requests, resource);
+    const request = quantityOf(candidate.resources?.requests, resource);
     if (request === undefined)
       throw new Error(`missing request for ${resource} in container ${candidate.name} of Pod ${name}`);
     return sum + quantityMilliValue(request);

@@ -1,4 +1,4 @@
-import { addressObject } from "../../api/kinds/networking/ipaddress/allocation.js";
+import { buildIPAddress } from "../../api/kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress } from "../../api/kinds/schema/api/networking.v1.js";
@@ -6,7 +6,7 @@ import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../../cl
 import type { Controller, Timer } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createEventSeriesRecorder } from "../../client/events/series.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { type AddressListers, planAddress, planService } from "./plan.js";
 
 const NAME = "ipallocator-repair-controller";
@@ -38,10 +38,10 @@ export const ipAddressRepairController: Controller = {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         if (!service) return;
-        for (const { address, write, finding } of planService(service, listers)) {
+        for (const { address, repair, finding } of planService(service, listers)) {
           if (finding) recordEvent(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
-          if (write === "recreate") await removeAddress(address);
-          if (write) await client.resource(IP_ADDRESSES).create("", addressObject(address, service));
+          if (repair === "recreate") await removeAddress(address);
+          if (repair) await client.resource(IP_ADDRESSES).create("", buildIPAddress(address, service));
         }
       },
     });
@@ -55,7 +55,7 @@ export const ipAddressRepairController: Controller = {
         const plan = planAddress(ipAddress, listers, ctx.clock.now());
         if (!plan) return;
         if ("againMs" in plan) return { requeueAfterMs: plan.againMs };
-        recordEvent(ipAddress, "Warning", plan.remove.reason, "IPAddressAllocation", plan.remove.note);
+        recordEvent(ipAddress, "Warning", plan.removalReason.reason, "IPAddressAllocation", plan.removalReason.note);
         await removeAddress(name);
       },
     });
@@ -80,6 +80,6 @@ export const ipAddressRepairController: Controller = {
       timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
     };
     timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
-    return stoppable(() => ctx.clock.clearTimeout(timer), ...cleanups, serviceQueue.stop, addressQueue.stop);
+    return toRunningController(() => ctx.clock.clearTimeout(timer), ...cleanups, serviceQueue.stop, addressQueue.stop);
   },
 };

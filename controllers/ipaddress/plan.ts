@@ -24,7 +24,7 @@ interface AddressProblem {
 interface AddressFix {
   readonly address: string;
   /** How to repair the IPAddress. If omitted, the problem is reported but not repaired. */
-  readonly write?: "create" | "recreate";
+  readonly repair?: "create" | "recreate";
   readonly finding?: AddressProblem;
 }
 
@@ -58,14 +58,14 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   if (!ipAddress)
     return {
       address,
-      write: "create",
+      repair: "create",
       finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${description} is not allocated; repairing` },
     };
 
   const parent: Partial<ParentReference> = ipAddress.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
     address,
-    write: "recreate",
+    repair: "recreate",
     finding: {
       reason: "ClusterIPNotAllocated",
       note: `the ClusterIP ${description} for Service ${namespace}/${name} has a wrong reference; repairing`,
@@ -74,7 +74,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   if (parent.group || parent.resource !== "services") return wrongReferenceFix;
   const hasExpectedLabels = hasAllocatorLabels(ipAddress, address);
   const refersToService = (parent.namespace ?? "") === namespace && parent.name === name;
-  if (refersToService) return hasExpectedLabels ? undefined : { address, write: "recreate" };
+  if (refersToService) return hasExpectedLabels ? undefined : { address, repair: "recreate" };
 
   // The IPAddress refers to a different Service.
   const referencedService = listers.service(parent.namespace ?? "", parent.name ?? "");
@@ -82,7 +82,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
   return {
     address,
-    ...(hasExpectedLabels ? {} : { write: "recreate" as const }),
+    ...(hasExpectedLabels ? {} : { repair: "recreate" as const }),
     ...(hasClusterIP(referencedService, address)
       ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } }
       : {}),
@@ -103,13 +103,13 @@ export function planService(service: Service, listers: AddressListers): AddressF
  * What to do with an IPAddress: delete it and record an Event (`remove`), check it again later (`againMs`), or nothing
  * (undefined).
  */
-type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
+type AddressPlan = { readonly removalReason: AddressProblem } | { readonly againMs: number } | undefined;
 
 export function planAddress(ipAddress: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {
   if (!isAllocated(ipAddress)) return undefined;
   const address = ipAddress.metadata.name ?? "";
   const { group = "", resource = "", namespace = "", name = "" } = ipAddress.spec?.parentRef ?? {};
-  const remove = (reason: string, note: string): AddressPlan => ({ remove: { reason, note } });
+  const remove = (reason: string, note: string): AddressPlan => ({ removalReason: { reason, note } });
   if (group !== "" || resource !== "services") {
     const description = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
     return remove(

@@ -20,7 +20,11 @@ export interface BackoffRecord {
 export const NO_FAILURES: BackoffRecord = { failures: 0 };
 
 /** Updates the record with newly finished pods. A success resets the failure count. */
-export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], failed: readonly Pod[]): BackoffRecord {
+export function updateBackoffRecord(
+  record: BackoffRecord,
+  succeeded: readonly Pod[],
+  failed: readonly Pod[],
+): BackoffRecord {
   const failureTimes = failed.map(finishTime).sort((a, b) => a - b);
   const lastFailure = failureTimes.at(-1);
   if (succeeded.length === 0) {
@@ -35,7 +39,7 @@ export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], fai
 }
 
 /** The remaining backoff. It starts at 10 s and doubles with each failure, up to 10 min. */
-export function remainingTime({ failures, lastFailure }: BackoffRecord, now: number): number {
+export function remainingBackoffMs({ failures, lastFailure }: BackoffRecord, now: number): number {
   if (failures === 0 || lastFailure === undefined) return 0;
   const doublings = Math.min(failures - 1, MAX_DOUBLINGS);
   const backoffMs = Math.min(INITIAL_BACKOFF_MS * 2 ** doublings, MAX_BACKOFF_MS);
@@ -43,9 +47,9 @@ export function remainingTime({ failures, lastFailure }: BackoffRecord, now: num
 }
 
 /** The remaining backoff for one completion index, given its last failed pod. */
-export function remainingTimeOfIndex(lastFailedPod: Pod | undefined, now: number): number {
+export function remainingIndexBackoffMs(lastFailedPod: Pod | undefined, now: number): number {
   if (!lastFailedPod) return 0;
   // The pod's annotations count only the failures of earlier pods, so add the pod's own failure.
   const failures = allIndexFailures(lastFailedPod) + 1;
-  return remainingTime({ failures, lastFailure: finishTime(lastFailedPod) }, now);
+  return remainingBackoffMs({ failures, lastFailure: finishTime(lastFailedPod) }, now);
 }

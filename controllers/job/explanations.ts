@@ -5,7 +5,7 @@ import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
 import { adviceForRejectedWrite, formatNameList, MAX_NAMES_SHOWN, podRef } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
-import type { Survey } from "./survey.js";
+import type { JobPodSurvey } from "./survey.js";
 
 const refOf = (job: Job): NamedObject => ({
   kind: "Job",
@@ -34,7 +34,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
  */
 export function explainRunningJob(
   job: Job,
-  survey: Survey,
+  survey: JobPodSurvey,
   now: number,
   waitMs: number | undefined,
   failure: unknown,

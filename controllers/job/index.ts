@@ -4,11 +4,11 @@ import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { removeTrackingFinalizer } from "./manage-pods.js";
-import { isTracked } from "./pods.js";
+import { hasTrackingFinalizer } from "./pods.js";
 import { createReconcile, isManagedElsewhere } from "./reconcile.js";
 
 const selects = (job: Job, labels: Record<string, string> | undefined): boolean =>
@@ -27,7 +27,7 @@ export const jobController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "job",
       workers: 5,
-      sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)),
+      podCountOf: podCountBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)),
       reconcile: createReconcile(deps),
     });
     const enqueue = (job: Job): void => queue.add(keyOf(job));
@@ -49,12 +49,12 @@ export const jobController: Controller = {
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        if (pod && isTracked(pod) && isOrphaned(pod)) await removeTrackingFinalizer(podClient, pod);
+        if (pod && hasTrackingFinalizer(pod) && isOrphaned(pod)) await removeTrackingFinalizer(podClient, pod);
       },
     });
     const enqueueFinalizerRemovals = (job: Job): void => {
       for (const pod of pods.list(job.metadata.namespace)) {
-        if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
+        if (hasTrackingFinalizer(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
       }
     };
 
@@ -64,12 +64,12 @@ export const jobController: Controller = {
     const onPodDelete = (pod: Pod): void => {
       const job = jobOf(pod);
       if (job && !isJobFinished(job.status?.conditions)) enqueue(job);
-      else if (isTracked(pod)) orphanQueue.add(keyOf(pod));
+      else if (hasTrackingFinalizer(pod)) orphanQueue.add(keyOf(pod));
     };
 
     /** Any Job with a matching selector may adopt a pod that has no controller. */
     const onPodWithoutController = (pod: Pod): void => {
-      if (isTracked(pod)) orphanQueue.add(keyOf(pod));
+      if (hasTrackingFinalizer(pod)) orphanQueue.add(keyOf(pod));
       if (!pod.metadata.labels) return;
       for (const job of jobs.list(pod.metadata.namespace)) {
         if (selects(job, pod.metadata.labels)) enqueue(job);
@@ -109,6 +109,6 @@ export const jobController: Controller = {
         delete: onPodDelete,
       }),
     ];
-    return stoppable(...cleanups, queue.stop, orphanQueue.stop);
+    return toRunningController(...cleanups, queue.stop, orphanQueue.stop);
   },
 };

@@ -10,18 +10,20 @@ const parseIntegerOrNaN = (text: string): number => (/^[+-]?\d+$/.test(text) ? N
  * A set of completion indexes, stored as sorted intervals and formatted like `0,2-5`. Source:
  * pkg/controller/job/indexed_job_utils.go orderedIntervals.
  */
-export class Indexes {
+export class CompletionIndexSet {
   private constructor(private readonly intervals: readonly IndexInterval[]) {}
 
-  static readonly NONE = new Indexes([]);
+  static readonly NONE = new CompletionIndexSet([]);
 
   /** Builds a set from individual indexes, in any order. */
-  static of(indexes: Iterable<number>): Indexes {
-    return new Indexes([...new Set(indexes)].sort((a, b) => a - b).map((index): IndexInterval => [index, index]));
+  static of(indexes: Iterable<number>): CompletionIndexSet {
+    return new CompletionIndexSet(
+      [...new Set(indexes)].sort((a, b) => a - b).map((index): IndexInterval => [index, index]),
+    );
   }
 
   /** Parses a list such as `0,2-5`, skipping malformed parts and indexes of `completions` or above. */
-  static parse(text: string | undefined, completions: number): Indexes {
+  static parse(text: string | undefined, completions: number): CompletionIndexSet {
     const intervals: IndexInterval[] = [];
     for (const part of text ? text.split(",") : []) {
       const [first = Number.NaN, last = first] = part.split("-").map(parseIntegerOrNaN);
@@ -35,7 +37,7 @@ export class Indexes {
       if (previous && lastOf(previous) === first - 1) intervals[intervals.length - 1] = [firstOf(previous), end];
       else intervals.push([first, end]);
     }
-    return new Indexes(intervals);
+    return new CompletionIndexSet(intervals);
   }
 
   get total(): number {
@@ -55,7 +57,7 @@ export class Indexes {
     return found !== undefined && firstOf(found) <= index;
   }
 
-  union(other: Indexes): Indexes {
+  union(other: CompletionIndexSet): CompletionIndexSet {
     const sorted = [...this.intervals, ...other.intervals].sort((a, b) => firstOf(a) - firstOf(b));
     const merged: IndexInterval[] = [];
     for (const [first, last] of sorted) {
@@ -64,11 +66,11 @@ export class Indexes {
       if (!touchesPrevious) merged.push([first, last]);
       else if (last > lastOf(previous)) merged[merged.length - 1] = [firstOf(previous), last];
     }
-    return new Indexes(merged);
+    return new CompletionIndexSet(merged);
   }
 
   /** How many indexes are in both sets. */
-  overlap(other: Indexes): number {
+  countOverlap(other: CompletionIndexSet): number {
     let i = 0;
     let j = 0;
     let count = 0;
@@ -84,7 +86,7 @@ export class Indexes {
   }
 
   /** The first `count` indexes below `completions` that are not in the set. */
-  missing(count: number, completions: number): number[] {
+  firstMissing(count: number, completions: number): number[] {
     const result: number[] = [];
     let candidate = 0;
     // Collect the gap before each interval. A sentinel interval at `completions` closes the last gap.

@@ -10,18 +10,18 @@ import type { EventRecorder } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import { createPodControl } from "../runtime/pod-control.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { buildJobPod, JOB } from "./new-pod.js";
 import type { JobPlan } from "./plan.js";
-import { FINALIZER, isTracked } from "./pods.js";
-import type { Survey } from "./survey.js";
+import { hasTrackingFinalizer, JOB_TRACKING_FINALIZER } from "./pods.js";
+import type { JobPodSurvey } from "./survey.js";
 
 /** Removes the tracking finalizer from a pod. A pod that is gone is not an error. */
 export async function removeTrackingFinalizer(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
-  if (!isTracked(pod)) return;
-  const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };
+  if (!hasTrackingFinalizer(pod)) return;
+  const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [JOB_TRACKING_FINALIZER] } };
   await pods
     .patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch)
     .catch(ignoreErrors(isNotFound));
@@ -40,14 +40,19 @@ export interface ManagedPods {
 
 interface JobPods {
   /** Returns the pods of a Job, after adopting the matching pods that have no owner. */
-  list(job: Job): Promise<Pod[]>;
+  claimPods(job: Job): Promise<Pod[]>;
   /**
    * Deletes pods. If `removeFinalizer` is true, their tracking finalizer is removed first, so that they count as
    * neither succeeded nor failed.
    */
-  remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], removeFinalizer: boolean): Promise<ManagedPods>;
+  deletePods(
+    job: Job,
+    survey: JobPodSurvey,
+    podsToDelete: readonly Pod[],
+    removeFinalizer: boolean,
+  ): Promise<ManagedPods>;
   /** Deletes the pods that the plan lists. If it lists none, creates the planned pods instead. */
-  manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
+  manage(job: Job, survey: JobPodSurvey, plan: JobPlan): Promise<ManagedPods>;
 }
 
 export function createJobPods(client: Client, pods: Informer<Pod>, recorder: EventRecorder): JobPods {
@@ -58,7 +63,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
 
   const deletePods = async (
     job: Job,
-    survey: Survey,
+    survey: JobPodSurvey,
     podsToDelete: readonly Pod[],
     removeFinalizer: boolean,
   ): Promise<ManagedPods> => {
@@ -79,8 +84,8 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
 
   const managePods = async (
     job: Job,
-    survey: Survey,
-    { delete: podsToDelete, create: createCount, indexes }: JobPlan,
+    survey: JobPodSurvey,
+    { podsToDelete, createCount, indexes }: JobPlan,
   ): Promise<ManagedPods> => {
     if (podsToDelete.length > 0) {
       const removeFinalizer = true;
@@ -100,18 +105,18 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     const { namespace = "", name = "", uid = "" } = job.metadata;
     return claimObjects({
       owner: job,
-      gvk: JOB,
+      ownerGvk: JOB,
       selector: labelSelectorAsSelector(job.spec.selector),
-      kind: "Pod",
+      candidateKind: "Pod",
       candidates: [
-        ...ownedBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"),
-        ...orphans(pods, namespace),
+        ...listControlledBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"),
+        ...listOrphans(pods, namespace),
       ],
       resource: podClient,
-      finalizer: FINALIZER,
-      fresh: () => jobClient.get(namespace, name),
+      finalizer: JOB_TRACKING_FINALIZER,
+      getLatestOwner: () => jobClient.get(namespace, name),
     });
   };
 
-  return { list: claimPods, remove: deletePods, manage: managePods };
+  return { claimPods, deletePods, manage: managePods };
 }

@@ -4,11 +4,11 @@ import type { Gvk, Job, Pod } from "../../client/api.js";
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
 import {
   COMPLETION_INDEX,
-  FAILURE_COUNT,
-  FINALIZER,
+  FAILURE_COUNT_ANNOTATION,
   IGNORED_FAILURE_COUNT,
   ignoredIndexFailures,
   indexFailures,
+  JOB_TRACKING_FINALIZER,
 } from "./pods.js";
 import { matchPodFailurePolicy } from "./policies.js";
 
@@ -38,11 +38,14 @@ function withIndexVariable<T extends Container>(container: T): T {
  * that index, if any.
  */
 function failureCountAnnotations(job: Job, replacedPod: Pod | undefined): Record<string, string> {
-  if (!replacedPod) return { [FAILURE_COUNT]: "0" };
+  if (!replacedPod) return { [FAILURE_COUNT_ANNOTATION]: "0" };
   const { countsTowardLimit } = matchPodFailurePolicy(job.spec.podFailurePolicy, replacedPod);
   const failures = indexFailures(replacedPod) + (countsTowardLimit ? 1 : 0);
   const ignored = ignoredIndexFailures(replacedPod) + (countsTowardLimit ? 0 : 1);
-  return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };
+  return {
+    [FAILURE_COUNT_ANNOTATION]: String(failures),
+    ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}),
+  };
 }
 
 /**
@@ -52,7 +55,8 @@ function failureCountAnnotations(job: Job, replacedPod: Pod | undefined): Record
 export function buildJobPod(job: Job, index?: number, replacedPod?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);
   const { metadata } = pod;
-  if (!metadata.finalizers?.includes(FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), FINALIZER];
+  if (!metadata.finalizers?.includes(JOB_TRACKING_FINALIZER))
+    metadata.finalizers = [...(metadata.finalizers ?? []), JOB_TRACKING_FINALIZER];
   if (index === undefined) return pod;
 
   metadata.generateName = generateName(job, index);

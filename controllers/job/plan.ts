@@ -4,16 +4,16 @@
  */
 
 import type { JobCondition } from "../../api/kinds/schema/api/batch.v1.js";
-import { milliseconds } from "../../api/machinery/int64.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Job, Pod } from "../../client/api.js";
 import { isPodTerminating } from "../../client/helpers/pod-util.js";
-import { parseTime, timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
 import { sortPodsForDeletion } from "../runtime/active-pods.js";
-import { remainingTime, remainingTimeOfIndex } from "./backoff.js";
-import { Indexes } from "./intervals.js";
+import { remainingBackoffMs, remainingIndexBackoffMs } from "./backoff.js";
+import { CompletionIndexSet } from "./intervals.js";
 import { completionIndex, isPodFailed, isValidIndex, replacesOnlyFailed } from "./pods.js";
 import { matchPodFailurePolicy, matchSuccessPolicy } from "./policies.js";
-import { isIndexed, type Survey } from "./survey.js";
+import { isIndexed, type JobPodSurvey } from "./survey.js";
 
 /** The maximum number of pods created or deleted in one sync. */
 const MAX_PODS_PER_SYNC = 500;
@@ -27,8 +27,8 @@ export const condition = (
 ): JobCondition => ({
   type,
   status,
-  lastProbeTime: timestamp(now),
-  lastTransitionTime: timestamp(now),
+  lastProbeTime: formatTimestamp(now),
+  lastTransitionTime: formatTimestamp(now),
   reason,
   message,
 });
@@ -56,7 +56,9 @@ function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
 function podFailurePolicyMessage(job: Job, pods: readonly Pod[]): string | undefined {
   if (!job.spec.podFailurePolicy) return undefined;
   for (const pod of pods) {
-    const message = isPodFailed(pod, job) ? matchPodFailurePolicy(job.spec.podFailurePolicy, pod).failsJob : undefined;
+    const message = isPodFailed(pod, job)
+      ? matchPodFailurePolicy(job.spec.podFailurePolicy, pod).jobFailureMessage
+      : undefined;
     if (message !== undefined) return message;
   }
   return undefined;
@@ -67,7 +69,7 @@ export function activeDeadlineAt(job: Job): number | undefined {
   const startedAt = parseTime(job.status?.startTime);
   return job.spec.activeDeadlineSeconds === undefined || startedAt === undefined || job.spec.suspend
     ? undefined
-    : startedAt + milliseconds(job.spec.activeDeadlineSeconds);
+    : startedAt + secondsToMs(job.spec.activeDeadlineSeconds);
 }
 
 const failureTargetCondition = (reason: string, message: string, now: number): JobCondition =>
@@ -76,7 +78,7 @@ const failureTargetCondition = (reason: string, message: string, now: number): J
 /** Returns the condition that ends an Indexed Job because of its failed indexes or its success policy, if any. */
 function indexedFinishCondition(
   job: Job,
-  indexes: NonNullable<Survey["indexes"]>,
+  indexes: NonNullable<JobPodSurvey["indexes"]>,
   now: number,
 ): JobCondition | undefined {
   const completions = job.spec.completions ?? 0;
@@ -105,7 +107,7 @@ function indexedFinishCondition(
  */
 export function earlyFinishCondition(
   job: Job,
-  { pods, failed, indexes }: Survey,
+  { pods, failed, indexes }: JobPodSurvey,
   now: number,
 ): JobCondition | undefined {
   const successCriteriaMet = findCondition(job, "SuccessCriteriaMet");
@@ -135,15 +137,15 @@ export function isComplete(job: Job, succeeded: number, active: number): boolean
 }
 
 export interface JobPlan {
-  readonly delete: readonly Pod[];
+  readonly podsToDelete: readonly Pod[];
   /** The number of pods to create. For an Indexed Job, `indexes` lists their completion indexes. */
-  readonly create: number;
+  readonly createCount: number;
   readonly indexes?: readonly number[];
   /** The remaining backoff before pods may be created. */
   readonly waitMs?: number;
 }
 
-const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
+const EMPTY_PLAN: JobPlan = { podsToDelete: [], createCount: 0 };
 
 /** Keeps one pod for each valid completion index. All other pods are surplus. */
 function keepOnePodPerIndex(job: Job, active: readonly Pod[]): { surplus: Pod[]; kept: Pod[] } {
@@ -174,7 +176,7 @@ function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): 
   return [...surplus, ...sortPodsForDeletion(kept).slice(0, atLeast - surplus.length)];
 }
 
-function desiredActiveCount(job: Job, { succeeded, active }: Survey): number {
+function desiredActiveCount(job: Job, { succeeded, active }: JobPodSurvey): number {
   const { completions, parallelism = 1 } = job.spec;
   if (completions === undefined) return succeeded > 0 ? active.length : parallelism;
   return Math.max(0, Math.min(completions - succeeded, parallelism));
@@ -184,32 +186,32 @@ function desiredActiveCount(job: Job, { succeeded, active }: Survey): number {
  * Finds up to `count` completion indexes that need a pod: they have none, and have neither succeeded nor failed
  * permanently.
  */
-function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: number): number[] {
+function pendingIndexes(job: Job, { pods, active, indexes }: JobPodSurvey, count: number): number[] {
   const busy = replacesOnlyFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
-  const busyIndexes = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));
-  const unavailableIndexes = (indexes?.succeeded ?? Indexes.NONE)
+  const busyIndexes = CompletionIndexSet.of(busy.flatMap((pod) => completionIndex(pod) ?? []));
+  const unavailableIndexes = (indexes?.succeeded ?? CompletionIndexSet.NONE)
     .union(busyIndexes)
-    .union(indexes?.failed ?? Indexes.NONE);
-  return unavailableIndexes.missing(count, job.spec.completions ?? 0);
+    .union(indexes?.failed ?? CompletionIndexSet.NONE);
+  return unavailableIndexes.firstMissing(count, job.spec.completions ?? 0);
 }
 
 /** Plans pods for the indexes whose own backoff has expired. If there are none, waits for the first to expire. */
-function planDueIndexes(indexes: readonly number[], survey: Survey, now: number): JobPlan {
-  const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaitingReplacement.get(index), now));
+function planDueIndexes(indexes: readonly number[], survey: JobPodSurvey, now: number): JobPlan {
+  const delays = indexes.map((index) => remainingIndexBackoffMs(survey.indexes?.awaitingReplacement.get(index), now));
   const dueIndexes = indexes.filter((_, i) => delays[i] === 0);
   return dueIndexes.length === 0 && delays.length > 0
     ? { ...EMPTY_PLAN, waitMs: Math.min(...delays) }
-    : { delete: [], create: dueIndexes.length, indexes: dueIndexes };
+    : { podsToDelete: [], createCount: dueIndexes.length, indexes: dueIndexes };
 }
 
 /** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
-export function plan(job: Job, survey: Survey, now: number): JobPlan {
+export function plan(job: Job, survey: JobPodSurvey, now: number): JobPlan {
   const { active } = survey;
-  if (job.spec.suspend) return { delete: selectPodsToDelete(job, active, active.length), create: 0 };
+  if (job.spec.suspend) return { podsToDelete: selectPodsToDelete(job, active, active.length), createCount: 0 };
 
   const wanted = desiredActiveCount(job, survey);
   const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, MAX_PODS_PER_SYNC);
-  if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
+  if (podsToDelete.length > 0) return { podsToDelete, createCount: 0 };
 
   const missingCount = Math.min(
     wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0),
@@ -218,11 +220,11 @@ export function plan(job: Job, survey: Survey, now: number): JobPlan {
   if (missingCount <= 0) return EMPTY_PLAN;
 
   const hasBackoffPerIndex = survey.indexes?.failed !== undefined;
-  const backoffMs = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
+  const backoffMs = hasBackoffPerIndex ? 0 : remainingBackoffMs(survey.backoffRecord, now);
   if (backoffMs > 0) return { ...EMPTY_PLAN, waitMs: backoffMs };
 
-  if (!isIndexed(job)) return { delete: [], create: missingCount };
+  if (!isIndexed(job)) return { podsToDelete: [], createCount: missingCount };
   const indexes = pendingIndexes(job, survey, missingCount);
-  if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
+  if (!hasBackoffPerIndex) return { podsToDelete: [], createCount: indexes.length, indexes };
   return planDueIndexes(indexes, survey, now);
 }

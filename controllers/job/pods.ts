@@ -4,21 +4,22 @@
  */
 
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
-import { milliseconds } from "../../api/machinery/int64.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Job, Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 
-export const FINALIZER = "batch.kubernetes.io/job-tracking";
+export const JOB_TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
 /** Used as both an annotation and a label. */
 export const COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
-export const FAILURE_COUNT = "batch.kubernetes.io/job-index-failure-count";
+export const FAILURE_COUNT_ANNOTATION = "batch.kubernetes.io/job-index-failure-count";
 export const IGNORED_FAILURE_COUNT = "batch.kubernetes.io/job-index-ignored-failure-count";
 
 const MAX_INT32 = 2147483647;
 
 /** Whether the pod still has the tracking finalizer, meaning that it has not been counted. */
-export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.includes(FINALIZER) ?? false;
+export const hasTrackingFinalizer = (pod: Pod): boolean =>
+  pod.metadata.finalizers?.includes(JOB_TRACKING_FINALIZER) ?? false;
 
 /** The index of an Indexed Job's pod; undefined if it has no valid one. */
 export function completionIndex(pod: Pod): number | undefined {
@@ -38,7 +39,7 @@ function readCountAnnotation(pod: Pod, annotation: string): number {
 }
 
 /** The number of earlier failures of the pod's index that count toward the backoff limit. */
-export const indexFailures = (pod: Pod): number => readCountAnnotation(pod, FAILURE_COUNT);
+export const indexFailures = (pod: Pod): number => readCountAnnotation(pod, FAILURE_COUNT_ANNOTATION);
 export const ignoredIndexFailures = (pod: Pod): number => readCountAnnotation(pod, IGNORED_FAILURE_COUNT);
 export const allIndexFailures = (pod: Pod): number => indexFailures(pod) + ignoredIndexFailures(pod);
 
@@ -92,6 +93,6 @@ export function finishTime(pod: Pod): number {
 
   const deletionDeadline = parseTime(pod.metadata.deletionTimestamp);
   if (deletionDeadline !== undefined)
-    return deletionDeadline - milliseconds(pod.metadata.deletionGracePeriodSeconds ?? 0);
+    return deletionDeadline - secondsToMs(pod.metadata.deletionGracePeriodSeconds ?? 0);
   return parseTime(pod.metadata.creationTimestamp) ?? 0;
 }

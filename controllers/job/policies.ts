@@ -11,11 +11,11 @@ import type {
 } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { Indexes } from "./intervals.js";
+import { CompletionIndexSet } from "./intervals.js";
 
 interface FailureVerdict {
   /** If set, the whole Job fails with this message. */
-  readonly failsJob?: string;
+  readonly jobFailureMessage?: string;
   /** Whether the failure counts for the backoff limits. */
   readonly countsTowardLimit: boolean;
   /** Whether the pod's completion index fails without further retries. */
@@ -67,20 +67,20 @@ export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod:
     if (rule.action === "Ignore") return { countsTowardLimit: false, failsIndex: false };
     if (rule.action === "FailIndex") return { countsTowardLimit: true, failsIndex: true };
     if (rule.action === "FailJob")
-      return { ...COUNTED, failsJob: `${description} matching FailJob rule at index ${i}` };
+      return { ...COUNTED, jobFailureMessage: `${description} matching FailJob rule at index ${i}` };
     return COUNTED;
   }
   return COUNTED;
 }
 
-function isSuccessRuleMet(rule: SuccessPolicyRule, completions: number, succeeded: Indexes): boolean {
+function isSuccessRuleMet(rule: SuccessPolicyRule, completions: number, succeeded: CompletionIndexSet): boolean {
   const reachesRequiredCount = (count: number): boolean =>
     rule.succeededCount !== undefined && count >= rule.succeededCount;
   if (rule.succeededIndexes === undefined) return reachesRequiredCount(succeeded.total);
 
-  const wanted = Indexes.parse(rule.succeededIndexes, completions);
+  const wanted = CompletionIndexSet.parse(rule.succeededIndexes, completions);
   if (wanted.total === 0) return false;
-  const matchedCount = wanted.overlap(succeeded);
+  const matchedCount = wanted.countOverlap(succeeded);
   return matchedCount === wanted.total || reachesRequiredCount(matchedCount);
 }
 
@@ -88,7 +88,7 @@ function isSuccessRuleMet(rule: SuccessPolicyRule, completions: number, succeede
 export function matchSuccessPolicy(
   policy: SuccessPolicy | undefined,
   completions: number,
-  succeeded: Indexes,
+  succeeded: CompletionIndexSet,
 ): string | undefined {
   if (succeeded.total === 0) return undefined;
   for (const [i, rule] of (policy?.rules ?? []).entries()) {

@@ -7,14 +7,14 @@ import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v
 import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
 import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
 import { activeDeadlineAt, condition, earlyFinishCondition, isComplete, plan } from "./plan.js";
-import { type Survey, surveyPods } from "./survey.js";
+import { type JobPodSurvey, surveyPods } from "./survey.js";
 import { planTracking, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
 
@@ -35,7 +35,7 @@ interface JobProgress {
 /** Copies the status of a Job, and fills in the fields that a new Job lacks. */
 function initializedStatus(job: Job, now: number): JobStatus {
   const status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
-  if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
+  if (!status.startTime && !job.spec.suspend) status.startTime = formatTimestamp(now);
   return status;
 }
 
@@ -51,7 +51,7 @@ function completionCondition(job: Job, succeeded: number, active: number, now: n
 }
 
 /** A Job that is being deleted neither creates nor deletes pods, but it can still complete. */
-function progressOfTerminatingJob(job: Job, status: JobStatus, survey: Survey, now: number): JobProgress {
+function progressOfTerminatingJob(job: Job, status: JobStatus, survey: JobPodSurvey, now: number): JobProgress {
   const podCounts: ManagedPods = {
     active: survey.active.length,
     ready: survey.ready,
@@ -94,23 +94,23 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (conditions.length === 0 || conditions === status.conditions) return status;
     recordEvent(job, "Normal", job.spec.suspend ? "Suspended" : "Resumed", next.message ?? "");
     const { startTime: _, ...rest } = status;
-    return { ...rest, conditions, ...(job.spec.suspend ? {} : { startTime: timestamp(now) }) };
+    return { ...rest, conditions, ...(job.spec.suspend ? {} : { startTime: formatTimestamp(now) }) };
   };
 
   /** Deletes the active pods of a Job that ends before it reaches its `completions`. */
   async function finishEarly(
     job: Job,
     status: JobStatus,
-    survey: Survey,
+    survey: JobPodSurvey,
     finishCondition: JobCondition,
   ): Promise<JobProgress> {
-    const podCounts = await jobPods.remove(job, survey, survey.active, /* removeFinalizer */ false);
+    const podCounts = await jobPods.deletePods(job, survey, survey.active, /* removeFinalizer */ false);
     // The Job is not finished until its active pods are deleted.
     return podCounts.active > 0 ? { status, podCounts } : { status, podCounts, finishCondition };
   }
 
   /** Creates or deletes pods as planned, and then checks whether the Job is complete. */
-  async function managePods(job: Job, status: JobStatus, survey: Survey, now: number): Promise<JobProgress> {
+  async function managePods(job: Job, status: JobStatus, survey: JobPodSurvey, now: number): Promise<JobProgress> {
     const podPlan = plan({ ...job, status }, survey, now);
     const podCounts = await jobPods.manage(job, survey, podPlan);
     const finishCondition = completionCondition(job, survey.succeeded, podCounts.active, now);
@@ -128,7 +128,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
     if (isManagedElsewhere(job)) return;
 
-    const survey = surveyPods(job, await jobPods.list(job), backoffRecords.get(key) ?? NO_FAILURES);
+    const survey = surveyPods(job, await jobPods.claimPods(job), backoffRecords.get(key) ?? NO_FAILURES);
     const now = deps.clock.now();
     const initialStatus = initializedStatus(job, now);
     const earlyFinish = earlyFinishCondition({ ...job, status: initialStatus }, survey, now);
@@ -146,7 +146,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { active, ready, terminating } = podCounts;
     const status: JobStatus = { ...progress.status, active, ready, terminating };
     const trackingPlan = planTracking({ ...job, status }, status, survey, finishCondition, now);
-    await trackStatus(job, survey, trackingPlan, () => backoffRecords.set(key, survey.record)).catch(
+    await trackStatus(job, survey, trackingPlan, () => backoffRecords.set(key, survey.backoffRecord)).catch(
       ignoreErrors(isNotFound),
     );
     if (podCounts.failure !== undefined) throw podCounts.failure;

@@ -4,21 +4,21 @@
  */
 import type { Job, Pod } from "../../client/api.js";
 import { isPodActive, isPodReady, isPodTerminating } from "../../client/helpers/pod-util.js";
-import { type BackoffRecord, nextRecord } from "./backoff.js";
-import { Indexes } from "./intervals.js";
+import { type BackoffRecord, updateBackoffRecord } from "./backoff.js";
+import { CompletionIndexSet } from "./intervals.js";
 import {
   allIndexFailures,
   completionIndex,
   finishTime,
+  hasTrackingFinalizer,
   indexFailures,
   isPodFailed,
   isPodSucceeded,
-  isTracked,
   isValidIndex,
 } from "./pods.js";
 import { matchPodFailurePolicy } from "./policies.js";
 
-export interface Survey {
+export interface JobPodSurvey {
   readonly pods: readonly Pod[];
   readonly active: readonly Pod[];
   readonly ready: number;
@@ -28,17 +28,17 @@ export interface Survey {
   /** The failures that count toward the backoff limit. */
   readonly failed: number;
   /** The Job's backoff record, updated with the pods that have finished since the status was last written. */
-  readonly record: BackoffRecord;
+  readonly backoffRecord: BackoffRecord;
   /** The state of the completion indexes. Set only for Indexed Jobs. */
   readonly indexes?: JobIndexSurvey;
 }
 
 interface JobIndexSurvey {
   /** The completed indexes in the current status. */
-  readonly previouslySucceeded: Indexes;
-  readonly succeeded: Indexes;
+  readonly previouslySucceeded: CompletionIndexSet;
+  readonly succeeded: CompletionIndexSet;
   /** Set only with `backoffLimitPerIndex`. */
-  readonly failed?: Indexes;
+  readonly failed?: CompletionIndexSet;
   /**
    * The last failed pod of each index that has no replacement yet. Such a pod keeps its finalizer, because its
    * failure count is needed to build the replacement.
@@ -60,7 +60,7 @@ function newlyFinishedPods(
   const listed = new Set(listedUids ?? []);
   return pods.filter(
     (pod) =>
-      isTracked(pod) &&
+      hasTrackingFinalizer(pod) &&
       !listed.has(pod.metadata.uid ?? "") &&
       (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
       isFinished(pod),
@@ -71,7 +71,7 @@ function newlyFinishedPods(
 const validIndexes = (job: Job, pods: readonly Pod[], filter: (pod: Pod) => boolean): number[] =>
   pods.flatMap((pod) => {
     const index = completionIndex(pod);
-    return isValidIndex(index, job) && isTracked(pod) && filter(pod) ? [index] : [];
+    return isValidIndex(index, job) && hasTrackingFinalizer(pod) && filter(pod) ? [index] : [];
   });
 
 function failsIndex(job: Job, pod: Pod): boolean {
@@ -90,13 +90,13 @@ function podsAwaitingReplacement(
   job: Job,
   pods: readonly Pod[],
   active: readonly Pod[],
-  finishedIndexes: Indexes,
+  finishedIndexes: CompletionIndexSet,
 ): Map<number, Pod> {
   const runningIndexes = new Set(active.map(completionIndex));
   const result = new Map<number, Pod>();
   for (const pod of pods) {
     const index = completionIndex(pod);
-    if (!isTracked(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
+    if (!hasTrackingFinalizer(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
     // If the index has a running pod, that pod's annotations already carry the failure count.
     if (finishedIndexes.has(index) || runningIndexes.has(index)) continue;
     const latest = result.get(index);
@@ -108,18 +108,18 @@ function podsAwaitingReplacement(
 function surveyIndexes(job: Job, pods: readonly Pod[], active: readonly Pod[]): JobIndexSurvey {
   const status = job.status ?? {};
   const completions = job.spec.completions ?? 0;
-  const previouslySucceeded = Indexes.parse(status.completedIndexes, completions);
-  const succeeded = previouslySucceeded.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
+  const previouslySucceeded = CompletionIndexSet.parse(status.completedIndexes, completions);
+  const succeeded = previouslySucceeded.union(CompletionIndexSet.of(validIndexes(job, pods, isPodSucceeded)));
   if (job.spec.backoffLimitPerIndex === undefined)
     return { previouslySucceeded, succeeded, awaitingReplacement: new Map() };
 
-  const previouslyFailed = Indexes.parse(status.failedIndexes, completions);
-  const failed = previouslyFailed.union(Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))));
+  const previouslyFailed = CompletionIndexSet.parse(status.failedIndexes, completions);
+  const failed = previouslyFailed.union(CompletionIndexSet.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))));
   const awaitingReplacement = podsAwaitingReplacement(job, pods, active, succeeded.union(failed));
   return { previouslySucceeded, succeeded, failed, awaitingReplacement };
 }
 
-export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {
+export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): JobPodSurvey {
   const status = job.status ?? {};
   const { succeeded: listedSucceeded, failed: listedFailed } = status.uncountedTerminatedPods ?? {};
   const active = pods.filter(isPodActive);
@@ -134,7 +134,7 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
     terminating: pods.filter(isPodTerminating).length,
     succeeded: (status.succeeded ?? 0) + newlySucceeded.length + (listedSucceeded?.length ?? 0),
     failed: (status.failed ?? 0) + countedFailures.length + (listedFailed?.length ?? 0),
-    record: nextRecord(record, newlySucceeded, newlyFailed),
+    backoffRecord: updateBackoffRecord(record, newlySucceeded, newlyFailed),
   };
   if (!isIndexed(job)) return base;
 

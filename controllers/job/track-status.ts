@@ -8,7 +8,7 @@ import type { Job, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
-import type { Survey } from "./survey.js";
+import type { JobPodSurvey } from "./survey.js";
 import { addTerminalCondition, countReleasedPods, type TrackingPlan, trackedUids } from "./track.js";
 
 /** Removes the pod counters that are zero, to match the form in which the status is stored. */
@@ -36,7 +36,7 @@ type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, mes
  * Writes the status, removes finalizers and writes the status again, so that each pod is counted once. Calls `onSaved`
  * after the first write.
  */
-type TrackStatus = (job: Job, survey: Survey, tracking: TrackingPlan, onSaved: () => void) => Promise<void>;
+type TrackStatus = (job: Job, survey: JobPodSurvey, tracking: TrackingPlan, onSaved: () => void) => Promise<void>;
 
 export function createStatusTracker(
   jobClient: ResourceClient<Job>,
@@ -73,7 +73,7 @@ export function createStatusTracker(
     recordEvent(job, "Normal", "Completed", "Job completed");
   };
 
-  return async (job, survey, { status, podsToRelease, final, hasMore }, onSaved) => {
+  return async (job, survey, { status, podsToRelease, terminalCondition, mayHaveMorePods }, onSaved) => {
     let current = job;
     let storedStatus = omitZeroValues(job.status ?? {});
     /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */
@@ -98,8 +98,10 @@ export function createStatusTracker(
     }
 
     const finishedStatus =
-      final && !hasMore ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
+      terminalCondition && !mayHaveMorePods
+        ? addTerminalCondition(countedStatus, terminalCondition, status.terminating ?? 0)
+        : undefined;
     await saveIfChanged(finishedStatus ?? countedStatus);
-    if (finishedStatus && final) recordFinish(current, final);
+    if (finishedStatus && terminalCondition) recordFinish(current, terminalCondition);
   };
 }

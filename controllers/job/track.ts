@@ -6,11 +6,11 @@
  */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
-import { Indexes } from "./intervals.js";
+import { CompletionIndexSet } from "./intervals.js";
 import { condition } from "./plan.js";
-import { completionIndex, isPodFailed, isPodSucceeded, isTracked, isValidIndex } from "./pods.js";
+import { completionIndex, hasTrackingFinalizer, isPodFailed, isPodSucceeded, isValidIndex } from "./pods.js";
 import { matchPodFailurePolicy } from "./policies.js";
-import { isIndexed, type Survey } from "./survey.js";
+import { isIndexed, type JobPodSurvey } from "./survey.js";
 
 /** The maximum number of pod UIDs and indexes that one status write records. */
 const MAX_UNCOUNTED = 500;
@@ -42,7 +42,7 @@ export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string
 }
 
 /** UIDs of the pods that have the finalizer. */
-export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.filter(isTracked).map(uidOf));
+export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.filter(hasTrackingFinalizer).map(uidOf));
 
 export interface TrackingPlan {
   /** The status to write before any finalizer is removed. It is the input object if nothing changed. */
@@ -50,18 +50,18 @@ export interface TrackingPlan {
   /** The pods whose finalizer is removed once the status is written. */
   readonly podsToRelease: readonly Pod[];
   /** The terminal condition, to add once all pods are counted and none is terminating. */
-  readonly final?: JobCondition;
+  readonly terminalCondition?: JobCondition;
   /**
    * Whether the MAX_UNCOUNTED limit was reached. More pods may remain to be counted, so the Job cannot finish in this
    * sync.
    */
-  readonly hasMore: boolean;
+  readonly mayHaveMorePods: boolean;
 }
 
 function canRemoveFinalizer(
   job: Job,
   pod: Pod,
-  survey: Survey,
+  survey: JobPodSurvey,
   finishCondition: JobCondition | undefined,
   failed: boolean,
 ): boolean {
@@ -82,7 +82,7 @@ class FinishedPodBatch {
   /** Starts with the UIDs that `status` already lists as uncounted. */
   constructor(
     private readonly job: Job,
-    private readonly survey: Survey,
+    private readonly survey: JobPodSurvey,
     status: JobStatus,
   ) {
     this.succeededUids = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
@@ -138,7 +138,7 @@ const sortByCompletionIndex = (pods: readonly Pod[]): Pod[] =>
 export function planTracking(
   job: Job,
   initialStatus: JobStatus,
-  survey: Survey,
+  survey: JobPodSurvey,
   finishCondition: JobCondition | undefined,
   now: number,
 ): TrackingPlan {
@@ -160,7 +160,7 @@ export function planTracking(
 
   const podsToRelease: Pod[] = [];
   for (const pod of pods) {
-    if (!isTracked(pod)) continue;
+    if (!hasTrackingFinalizer(pod)) continue;
     const isFailed = isPodFailed(pod, job);
     if (!canRemoveFinalizer(job, pod, survey, finishCondition, isFailed)) continue;
     podsToRelease.push(pod);
@@ -172,16 +172,21 @@ export function planTracking(
   let status = withUncountedPods(countedStatus, batch);
   if (isIndexed(job) && survey.indexes) status = withIndexes(status, survey.indexes, batch.succeededIndexes);
   const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
-  return { status: statusWithCondition, podsToRelease, ...(final ? { final } : {}), hasMore: mayHaveMorePods };
+  return {
+    status: statusWithCondition,
+    podsToRelease,
+    ...(final ? { terminalCondition: final } : {}),
+    mayHaveMorePods,
+  };
 }
 
 /** Records the succeeded and failed indexes of an Indexed Job. Returns `status` itself if nothing changes. */
 function withIndexes(
   status: JobStatus,
-  { succeeded, failed }: NonNullable<Survey["indexes"]>,
+  { succeeded, failed }: NonNullable<JobPodSurvey["indexes"]>,
   newlySucceededIndexes: readonly number[],
 ): JobStatus {
-  const allSucceeded = succeeded.union(Indexes.of(newlySucceededIndexes));
+  const allSucceeded = succeeded.union(CompletionIndexSet.of(newlySucceededIndexes));
   const { completedIndexes, failedIndexes, ...rest } = status;
   const next = { completed: allSucceeded.toString(), failed: failed?.toString() };
   if (

@@ -10,12 +10,12 @@ import type { Client, Informer } from "../../client/client.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import type { ServedResource } from "../runtime/served-resources.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { explainTerminatingNamespace } from "./explanations.js";
-import { conditionsAfter, type RemainingContent } from "./plan.js";
+import { planDeletionConditions, type RemainingContent } from "./plan.js";
 
 const FINALIZER = "kubernetes";
 
@@ -23,7 +23,7 @@ interface ResourcesDeleter {
   /** Deletes the objects of these resources, and returns the remaining content. */
   deleteContents(resources: readonly ServedResource[], namespace: string): Promise<RemainingContent>;
   /** Describes the remaining content in the namespace's conditions. */
-  report(namespace: Namespace, content: RemainingContent): Promise<void>;
+  reportRemaining(namespace: Namespace, content: RemainingContent): Promise<void>;
   /** Removes the finalizer, which lets the namespace be deleted. */
   finalize(namespace: Namespace): Promise<void>;
   /** Removes the journal's note that explains why the namespace is still terminating. */
@@ -38,7 +38,7 @@ function addFinalizerCounts(counts: Map<string, number>, objects: readonly ApiOb
 }
 
 export function createResourcesDeleter(ctx: ControllerContext, client: Client): ResourcesDeleter {
-  const notes = ctx.journal.notes("namespace-controller", "Namespace");
+  const notes = ctx.journal.createNotes("namespace-controller", "Namespace");
 
   const finalize = async (namespace: Namespace): Promise<void> => {
     const withoutFinalizer = (current: Namespace): Namespace | undefined => {
@@ -52,10 +52,10 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, withoutFinalizer, "finalize");
   };
 
-  const report = async (namespace: Namespace, content: RemainingContent): Promise<void> => {
-    const now = timestamp(ctx.clock.now());
+  const reportRemaining = async (namespace: Namespace, content: RemainingContent): Promise<void> => {
+    const now = formatTimestamp(ctx.clock.now());
     const withConditions = (current: Namespace): Namespace | undefined => {
-      const conditions = conditionsAfter(current.status?.conditions ?? [], content, now);
+      const conditions = planDeletionConditions(current.status?.conditions ?? [], content, now);
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, withConditions, "status");
@@ -105,5 +105,5 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     return { errors, remaining, finalizers };
   };
 
-  return { deleteContents, report, finalize, forget: (namespace) => notes.record(namespace) };
+  return { deleteContents, reportRemaining, finalize, forget: (namespace) => notes.record(namespace) };
 }

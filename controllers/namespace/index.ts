@@ -10,7 +10,7 @@ import type {
 } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import {
   groupResourceKey,
   type ServedResources,
@@ -37,7 +37,7 @@ export interface NamespaceOptions {
    */
   readonly delayMs?: number;
   /** Deletes a namespace's objects in aggregated API servers, and reports the remaining objects. */
-  readonly others?: (namespace: string) => Promise<Pick<RemainingContent, "remaining" | "errors">>;
+  readonly deleteAggregatedObjects?: (namespace: string) => Promise<Pick<RemainingContent, "remaining" | "errors">>;
 }
 
 /**
@@ -69,7 +69,7 @@ const mergeContent = (
 function start(
   ctx: ControllerContext,
   resources: ServedResources,
-  { delayMs = 500, others: deleteAggregatedObjects }: NamespaceOptions,
+  { delayMs = 500, deleteAggregatedObjects }: NamespaceOptions,
 ): RunningController {
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
@@ -116,7 +116,7 @@ function start(
       // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
       // in the conditions.
       if (content.remaining.size > 0) {
-        await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
+        await deleter.reportRemaining(namespace, { ...NO_CONTENT, errors: content.errors });
         return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE_SECONDS) };
       }
     }
@@ -127,7 +127,7 @@ function start(
     );
     const aggregated = await deleteAggregatedObjects?.(name);
     const content = aggregated ? mergeContent(local, aggregated) : local;
-    await deleter.report(namespace, content);
+    await deleter.reportRemaining(namespace, content);
     if (content.errors.length > 0) throw new Error(content.errors.join(", "));
     if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE_SECONDS) };
 
@@ -176,5 +176,5 @@ function start(
   const stopWatches = (): void => {
     for (const { stop } of watched.values()) stop();
   };
-  return stoppable(...cleanups, stopWatches, queue.stop);
+  return toRunningController(...cleanups, stopWatches, queue.stop);
 }

@@ -64,7 +64,7 @@ const isSameExceptForTime = (a: NamespaceCondition, b: NamespaceCondition): bool
  * Computes the namespace's conditions after a round of deletions. Returns undefined if they are already up to date.
  * `now` is RFC 3339.
  */
-export function conditionsAfter(
+export function planDeletionConditions(
   old: readonly NamespaceCondition[],
   content: RemainingContent,
   now: string,

@@ -4,7 +4,7 @@
  */
 
 /** Whether a node has no cloud instance type, like mockube's own nodes. Such nodes have no limit. */
-export const isUnlimited = (instanceType: string): boolean => /^(mockube\..*)?$/.test(instanceType);
+export const hasNoAttachLimit = (instanceType: string): boolean => /^(mockube\..*)?$/.test(instanceType);
 
 /**
  * EC2 attach limits. Each key lists instance families. Each value is their default limit, followed by `size=limit` for

@@ -3,15 +3,15 @@
  * pkg/volume/csi/nodeinfomanager, and NodeGetInfo of the drivers.
  */
 
-import { ZONE } from "../../api/kinds/core/node/labels.js";
+import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { CSINodeDriver, CSINode as CSINodeFields } from "../../api/kinds/schema/api/storage.v1.js";
 import { CSI_NODES, NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attach-limits.js";
+import { azureDiskLimit, ebsLimit, hasNoAttachLimit, persistentDiskLimit } from "./attach-limits.js";
 
 /** The in-tree volume plugins that CSI drivers have replaced. */
 const MIGRATED_PLUGINS = [
@@ -43,7 +43,7 @@ const attachableDriver = (
   name,
   nodeID,
   topologyKeys,
-  ...(isUnlimited(machineType) ? {} : { allocatable: { count: limitOf(machineType) } }),
+  ...(hasNoAttachLimit(machineType) ? {} : { allocatable: { count: limitOf(machineType) } }),
 });
 
 const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) => CSINodeDriver[]>>> = {
@@ -51,7 +51,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
     attachableDriver(
       "ebs.csi.aws.com",
       id,
-      ["kubernetes.io/os", "topology.ebs.csi.aws.com/zone", ZONE],
+      ["kubernetes.io/os", "topology.ebs.csi.aws.com/zone", ZONE_LABEL],
       type,
       ebsLimit,
     ),
@@ -67,7 +67,13 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
     ),
   ],
   aks: ({ name, type }) => [
-    attachableDriver("disk.csi.azure.com", name, ["topology.disk.csi.azure.com/zone", ZONE], type, azureDiskLimit),
+    attachableDriver(
+      "disk.csi.azure.com",
+      name,
+      ["topology.disk.csi.azure.com/zone", ZONE_LABEL],
+      type,
+      azureDiskLimit,
+    ),
     { name: "file.csi.azure.com", nodeID: name },
   ],
 };
@@ -76,7 +82,7 @@ export function buildCSINode({ metadata, spec }: Node, environment: ClusterEnvir
   const { name = "", uid = "", labels = {} } = metadata;
   // Without a provider ID, derive an EC2-style instance ID (`i-` and 17 hex digits) from the UID.
   const id = spec?.providerID?.split("/").at(-1) || `i-${uid.replaceAll("-", "").slice(0, 17)}`;
-  const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE] ?? "", id };
+  const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE_LABEL] ?? "", id };
   return {
     apiVersion: "storage.k8s.io/v1",
     kind: "CSINode",
@@ -104,5 +110,9 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
     },
   });
   const enqueue = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");
-  return stoppable(nodes.handle({ canWait: true, add: enqueue }), csiNodes.handle({ delete: enqueue }), queue.stop);
+  return toRunningController(
+    nodes.handle({ canWait: true, add: enqueue }),
+    csiNodes.handle({ delete: enqueue }),
+    queue.stop,
+  );
 }

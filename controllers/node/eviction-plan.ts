@@ -1,5 +1,5 @@
 import type { Pod, Taint } from "../../api/kinds/schema/api/core.v1.js";
-import { type Int64, milliseconds } from "../../api/machinery/int64.js";
+import { type Int64, secondsToMs } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
 
 /**
@@ -20,7 +20,7 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
   }
   if (minSeconds === undefined) return undefined;
 
-  const tolerationMs = milliseconds(minSeconds);
+  const tolerationMs = secondsToMs(minSeconds);
   // A very large `tolerationSeconds` overflows int64 and gives a negative duration. The taint is then tolerated
   // forever.
   return tolerationMs < 0 ? undefined : tolerationMs;

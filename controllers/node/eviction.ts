@@ -5,8 +5,8 @@ import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller, EventRecorder } from "../../client/component/types.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { getTolerationTime } from "./eviction-plan.js";
 
@@ -135,7 +135,7 @@ export const taintEvictionController: Controller = {
           pod,
           "DeletionByTaintManager",
           "Taint manager: deleting due to NoExecute taint",
-          timestamp(now),
+          formatTimestamp(now),
         );
         evictions.complete(key);
         return undefined;
@@ -172,6 +172,6 @@ export const taintEvictionController: Controller = {
         CHANGES_ONLY,
       ),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

@@ -3,8 +3,8 @@ import type { Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { runMonitor } from "./monitor.js";
 import { missingEvictionTaint, planTaints } from "./plan.js";
 
@@ -55,7 +55,7 @@ export const nodeLifecycleController: Controller = {
       name: "node-lifecycle-controller",
       workers: 8,
       reconcile: async (name) => {
-        const now = timestamp(ctx.clock.now());
+        const now = formatTimestamp(ctx.clock.now());
         const node = nodes.get("", name);
         if (!node) return undefined;
 
@@ -98,6 +98,6 @@ export const nodeLifecycleController: Controller = {
       },
     });
     isReplayingKnownNodes = false;
-    return stoppable(stop, monitor.stop, queue.stop);
+    return toRunningController(stop, monitor.stop, queue.stop);
   },
 };

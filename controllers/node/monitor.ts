@@ -6,7 +6,7 @@ import type { ControllerContext, EventRecorder, RunningController } from "../../
 import { isNotFound } from "../../client/errors.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
 import { indexByNode, podCondition, withPodCondition } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { isUnresponsive, type NodeHealth, observeHealth, unknownConditions } from "./health.js";
@@ -29,7 +29,7 @@ interface Monitor extends RunningController {
 /** Returns the pod with its Ready condition set to False, or undefined if there is nothing to change. */
 function withReadyFalse(pod: Pod, now: number): Pod | undefined {
   const ready = podCondition(pod, "Ready");
-  const conditions = ready && withPodCondition(pod, { ...ready, status: "False" }, timestamp(now));
+  const conditions = ready && withPodCondition(pod, { ...ready, status: "False" }, formatTimestamp(now));
   return conditions && { ...pod, status: { ...pod.status, conditions } };
 }
 
@@ -131,7 +131,7 @@ class NodeHealthChecker {
     const withUnknownConditions = (current: Node): Node | undefined => {
       // Leave the node alone if it has sent a heartbeat since it was checked.
       if (readyCondition(current)?.lastHeartbeatTime !== readyCondition(node)?.lastHeartbeatTime) return undefined;
-      const conditions = unknownConditions(current, timestamp(ctx.clock.now()));
+      const conditions = unknownConditions(current, formatTimestamp(ctx.clock.now()));
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
       return conditions && { ...current, status: { ...current.status, conditions } };
     };

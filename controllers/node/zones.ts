@@ -3,7 +3,7 @@
  * scheduler/rate_limited_queue.go.
  */
 
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
+import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Node } from "../../client/api.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 
@@ -23,8 +23,8 @@ const UNHEALTHY_FRACTION = 0.55;
  * node/topology GetZoneKey.
  */
 export function zoneOf({ metadata: { labels = {} } }: Node): string {
-  const zone = labels[BETA_ZONE] ?? labels[ZONE] ?? "";
-  const region = labels[BETA_REGION] ?? labels[REGION] ?? "";
+  const zone = labels[BETA_ZONE_LABEL] ?? labels[ZONE_LABEL] ?? "";
+  const region = labels[BETA_REGION_LABEL] ?? labels[REGION_LABEL] ?? "";
   return zone || region ? `${region}:\u0000:${zone}` : "";
 }
 

@@ -7,7 +7,7 @@ import { keyOf, PODS, type Pod, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { CHANGES_ONLY } from "../../client/index.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { neededSecrets, planPlaceholder } from "./plan.js";
 
 /**
@@ -52,7 +52,7 @@ export const createPlaceholderSecretController = (creators: SecretCreators): Con
     const enqueue = (pod: Pod): void => {
       for (const key of neededKeys(pod)) queue.add(key);
     };
-    return stoppable(
+    return toRunningController(
       pods.handle({ canWait: true, add: enqueue, update: enqueue }),
       secrets.handle({ delete: (secret) => queue.add(keyOf(secret)) }, CHANGES_ONLY),
       creators.onSecretCreator((namespace) => pods.list(namespace).forEach(enqueue)),

@@ -8,9 +8,9 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller, ControllerContext } from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { describeError } from "../../client/user-error.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { isTerminatedOrTerminating, type PodToCollect, planCollection } from "./plan.js";
 
@@ -27,7 +27,7 @@ const TERMINATED_OR_TERMINATING_INDEX = "podgc/leaving";
 async function forceDelete(
   ctx: ControllerContext,
   client: ResourceClient<Pod>,
-  { pod, orphan }: PodToCollect,
+  { pod, isOrphaned }: PodToCollect,
 ): Promise<void> {
   const { namespace = "", name = "", uid } = pod.metadata;
   const disruptionCondition = {
@@ -37,7 +37,9 @@ async function forceDelete(
     message: "PodGC: node no longer exists",
   };
   const markFailed = (current: Pod): Pod => {
-    const conditions = orphan ? withPodCondition(current, disruptionCondition, timestamp(ctx.clock.now())) : undefined;
+    const conditions = isOrphaned
+      ? withPodCondition(current, disruptionCondition, formatTimestamp(ctx.clock.now()))
+      : undefined;
     return {
       ...current,
       status: {
@@ -110,7 +112,7 @@ export const podGCController: Controller = {
           pods: findCandidatePods(),
           nodeOf,
           quarantine,
-          threshold: THRESHOLD,
+          terminatedPodThreshold: THRESHOLD,
           now: ctx.clock.now(),
         });
         await Promise.all(podsToCollect.map((podToCollect) => forceDelete(ctx, client, podToCollect)));
@@ -119,6 +121,6 @@ export const podGCController: Controller = {
     });
     // Each run checks the whole cluster, so the queue has only one key.
     queue.add("");
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

@@ -36,7 +36,7 @@ const isOutOfService = (node: Node | undefined): boolean =>
 /** A pod to force-delete. `orphan` is true if its node no longer exists. */
 export interface PodToCollect {
   readonly pod: Pod;
-  readonly orphan: boolean;
+  readonly isOrphaned: boolean;
 }
 
 export interface PodGCInput {
@@ -49,14 +49,14 @@ export interface PodGCInput {
    */
   readonly quarantine: Map<string, number>;
   /** The number of terminated pods to keep (--terminated-pod-gc-threshold); 0 means no limit. */
-  readonly threshold: number;
+  readonly terminatedPodThreshold: number;
   readonly now: number;
 }
 
 /** Selects the terminated pods to delete so that at most `threshold` remain. */
-function excessTerminatedPods({ pods, threshold }: PodGCInput): Pod[] {
+function excessTerminatedPods({ pods, terminatedPodThreshold }: PodGCInput): Pod[] {
   const terminated = pods.filter(isTerminated);
-  const excessCount = terminated.length - threshold;
+  const excessCount = terminated.length - terminatedPodThreshold;
   return excessCount > 0 ? terminated.sort(byDeletionOrder).slice(0, excessCount) : [];
 }
 
@@ -81,15 +81,15 @@ function updateQuarantine({ pods, nodeOf, quarantine, now }: PodGCInput): Set<st
 
 /** Selects the pods to delete now, and updates `input.quarantine`. */
 export function planCollection(input: PodGCInput): PodToCollect[] {
-  const { pods, nodeOf, threshold } = input;
+  const { pods, nodeOf, terminatedPodThreshold } = input;
   const collected = new Map<Pod, PodToCollect>();
   const collect = (selected: readonly Pod[], { orphan }: { orphan: boolean }): void => {
     for (const pod of selected) {
-      if (!collected.has(pod)) collected.set(pod, { pod, orphan });
+      if (!collected.has(pod)) collected.set(pod, { pod, isOrphaned: orphan });
     }
   };
 
-  if (threshold > 0) collect(excessTerminatedPods(input), { orphan: false });
+  if (terminatedPodThreshold > 0) collect(excessTerminatedPods(input), { orphan: false });
 
   const hasNoKubelet = ({ spec: { nodeName } }: Pod): boolean => !nodeName || isOutOfService(nodeOf(nodeName));
   const stuckTerminating = pods.filter((pod) => isTerminating(pod) && hasNoKubelet(pod));

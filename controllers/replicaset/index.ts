@@ -1,7 +1,7 @@
 import { keyOf, PODS, type ReplicaSet } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
@@ -25,11 +25,11 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const queue = createWorkQueue(ctx, {
     name: resource.resource,
     workers: 5,
-    sizeOf: sizeBy(sets, (set) => set.status?.replicas),
+    podCountOf: podCountBy(sets, (set) => set.status?.replicas),
     reconcile,
   });
   const enqueue = (set: ReplicaSet): void => queue.add(keyOf(set));
-  return stoppable(
+  return toRunningController(
     sets.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
     pods.handle(enqueueOwnersHandler({ owners: sets, kind: gvk.kind, selectorOf, enqueue: queue.add }), CHANGES_ONLY),
     queue.stop,

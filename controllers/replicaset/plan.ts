@@ -6,8 +6,8 @@ import { rankForDeletion } from "./rank.js";
 const MAX_PODS_PER_SYNC = 500;
 
 export interface ReplicaSetPlan {
-  readonly create: number;
-  readonly delete: readonly Pod[];
+  readonly createCount: number;
+  readonly podsToDelete: readonly Pod[];
 }
 
 /**
@@ -20,12 +20,12 @@ export function plan(
   related: () => readonly Pod[],
   now: number,
 ): ReplicaSetPlan {
-  if (set.metadata.deletionTimestamp) return { create: 0, delete: [] };
+  if (set.metadata.deletionTimestamp) return { createCount: 0, podsToDelete: [] };
   const missing = (set.spec.replicas ?? 1) - active.length;
-  if (missing >= 0) return { create: Math.min(missing, MAX_PODS_PER_SYNC), delete: [] };
+  if (missing >= 0) return { createCount: Math.min(missing, MAX_PODS_PER_SYNC), podsToDelete: [] };
 
   const count = Math.min(-missing, MAX_PODS_PER_SYNC);
   // If all pods are deleted, their order does not matter.
   const candidates = count < active.length ? rankForDeletion(active, related(), now) : active;
-  return { create: 0, delete: candidates.slice(0, count) };
+  return { createCount: 0, podsToDelete: candidates.slice(0, count) };
 }

@@ -4,7 +4,7 @@ import type { Reconcile, ReconcileResult } from "../../client/component/types.js
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf, podFromTemplate } from "../../client/helpers/pod-template.js";
 import { isPodActive, isPodTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import { listByLabels } from "../runtime/label-index.js";
 import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
@@ -59,7 +59,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const owner = controllerOf(set);
     if (!owner) return [];
     const related = new Map<string, Pod>();
-    for (const sibling of ownedBy(sets, owner.uid)) {
+    for (const sibling of listControlledBy(sets, owner.uid)) {
       const selector = selectorOf(sibling);
       const matches = (pod: Pod): boolean => matchesLabelSelector(selector, pod.metadata.labels);
       for (const pod of listByLabels(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches))
@@ -69,10 +69,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   };
 
   /** Creates and deletes the planned pods. Returns the first error. */
-  const applyPlan = async (
-    set: ReplicaSet,
-    { create: createCount, delete: podsToDelete }: ReplicaSetPlan,
-  ): Promise<unknown> => {
+  const applyPlan = async (set: ReplicaSet, { createCount, podsToDelete }: ReplicaSetPlan): Promise<unknown> => {
     if (createCount > 0) {
       const { errors } = await slowStartBatch(createCount, () =>
         podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
@@ -93,15 +90,15 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
 
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
-    const ownedPods = ownedBy(pods, uid);
+    const ownedPods = listControlledBy(pods, uid);
     const activePods = await claimObjects({
       owner: set,
-      gvk,
+      ownerGvk: gvk,
       selector,
-      kind: "Pod",
-      candidates: [...ownedPods, ...orphans(pods, namespace)].filter(isPodActive),
+      candidateKind: "Pod",
+      candidates: [...ownedPods, ...listOrphans(pods, namespace)].filter(isPodActive),
       resource: podClient,
-      fresh: () => setClient.get(namespace, name),
+      getLatestOwner: () => setClient.get(namespace, name),
     });
     const terminatingCount = deps.flavour.countsTerminating
       ? ownedPods.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length

@@ -5,7 +5,7 @@ import type { ReplicaSetCondition, ReplicaSetStatus } from "../../api/kinds/sche
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
 
 const REPLICA_FAILURE = "ReplicaFailure";
@@ -57,7 +57,7 @@ function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: 
     {
       type: REPLICA_FAILURE,
       status: "True",
-      lastTransitionTime: timestamp(now),
+      lastTransitionTime: formatTimestamp(now),
       ...(missing ? { reason: missing > 0 ? "FailedCreate" : "FailedDelete" } : {}),
       message: errorMessage(failure),
     },

@@ -13,9 +13,9 @@ import {
   type ResourceClaimTemplate,
   usesClaims,
 } from "../../client/helpers/resource-claims.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { isDone } from "./plan.js";
-import { BY_POD, ResourceClaims } from "./reconcile.js";
+import { CLAIMS_BY_POD_INDEX, ResourceClaims } from "./reconcile.js";
 
 /**
  * Creates ResourceClaims from templates, reserves them for running pods, and frees them afterwards. Allocating devices
@@ -28,7 +28,7 @@ export const resourceClaimController: Controller = {
     const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     const templates = ctx.informers.informer<ResourceClaimTemplate>(RESOURCE_CLAIM_TEMPLATES);
     addClaimIndex(pods);
-    claims.addIndex(BY_POD, (claim) => {
+    claims.addIndex(CLAIMS_BY_POD_INDEX, (claim) => {
       const owner = controllerOf(claim);
       return owner ? [owner.uid] : [];
     });
@@ -80,6 +80,6 @@ export const resourceClaimController: Controller = {
       // The empty handler makes the informer load the templates, so that they are cached when a pod needs one.
       templates.handle({}),
     ];
-    return stoppable(...removeHandlers, podQueue.stop, claimQueue.stop);
+    return toRunningController(...removeHandlers, podQueue.stop, claimQueue.stop);
   },
 };

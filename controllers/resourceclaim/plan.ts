@@ -15,7 +15,7 @@ type Consumer = v1.ResourceClaimConsumerReference;
  * The finalizer that protects an allocated claim from deletion. The scheduler adds it, and whichever component
  * deallocates the claim removes it.
  */
-export const FINALIZER = "resource.kubernetes.io/delete-protection";
+export const DELETE_PROTECTION_FINALIZER = "resource.kubernetes.io/delete-protection";
 /** Names the entry of the pod's `spec.resourceClaims` that a claim was created for. */
 export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
 const MAX_BASE_NAME_LENGTH = 57;
@@ -80,14 +80,14 @@ const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod |
 interface ClaimPlan {
   readonly status?: v1.ResourceClaimStatus;
   /** Whether to remove the finalizer. */
-  readonly unprotect?: true;
+  readonly shouldRemoveFinalizer?: true;
   /** Whether to delete the claim. */
-  readonly remove?: true;
+  readonly shouldDelete?: true;
 }
 
 /** Plans the status update and the removal of the finalizer, given the reservations that are still valid. */
 function planRelease(claim: ResourceClaim, validReservations: Consumer[]): ClaimPlan {
-  const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
+  const hasFinalizer = claim.metadata.finalizers?.includes(DELETE_PROTECTION_FINALIZER) ?? false;
   const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
   const isUnused = validReservations.length === 0;
 
@@ -98,12 +98,12 @@ function planRelease(claim: ResourceClaim, validReservations: Consumer[]): Claim
     const status: v1.ResourceClaimStatus = otherStatus;
     if (keptAllocation) status.allocation = keptAllocation;
     if (!isUnused) status.reservedFor = validReservations;
-    return hasFinalizer && !keptAllocation ? { status, unprotect: true } : { status };
+    return hasFinalizer && !keptAllocation ? { status, shouldRemoveFinalizer: true } : { status };
   }
 
   if (isUnused && hasFinalizer && claim.metadata.deletionTimestamp) {
     // Deallocate the claim and let its deletion finish.
-    return allocation ? { status: otherStatus, unprotect: true } : { unprotect: true };
+    return allocation ? { status: otherStatus, shouldRemoveFinalizer: true } : { shouldRemoveFinalizer: true };
   }
   return {};
 }
@@ -127,5 +127,5 @@ export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | u
   const validReservations = filterReservations(claim, podOf);
   const plan = planRelease(claim, validReservations);
   const isUnneeded = validReservations.length === 0 && isOwnerPodDone(claim, podOf);
-  return isUnneeded ? { ...plan, remove: true } : plan;
+  return isUnneeded ? { ...plan, shouldDelete: true } : plan;
 }

@@ -16,10 +16,10 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../client/helpers/resource-claims.js";
-import { buildClaim, buildReservation, FINALIZER, POD_CLAIM_ANNOTATION, planClaim } from "./plan.js";
+import { buildClaim, buildReservation, DELETE_PROTECTION_FINALIZER, POD_CLAIM_ANNOTATION, planClaim } from "./plan.js";
 
 /** The index of claims by the UID of the pod that they were made for. */
-export const BY_POD = "resourceclaim/pod";
+export const CLAIMS_BY_POD_INDEX = "resourceclaim/pod";
 const FIELD_MANAGER = "ResourceClaimController";
 
 /** An item of a pod's `status.resourceClaimStatuses`: the claim that was generated for an entry of its spec. */
@@ -44,7 +44,7 @@ function withReservation(claim: ResourceClaim, pod: Pod): ResourceClaim | undefi
 /** Returns the claim without its finalizer, or undefined if the claim is allocated and must keep it. */
 function withoutFinalizer(claim: ResourceClaim): ResourceClaim | undefined {
   if (claim.status?.allocation) return undefined;
-  const finalizers = claim.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER);
+  const finalizers = claim.metadata.finalizers?.filter((finalizer) => finalizer !== DELETE_PROTECTION_FINALIZER);
   return { ...claim, metadata: { ...claim.metadata, finalizers } };
 }
 
@@ -109,7 +109,7 @@ export class ResourceClaims {
 
     // The claim may already have been created, even if the pod's status does not list it yet.
     const unlistedClaim = this.claims
-      .byIndex(BY_POD, pod.metadata.uid ?? "")
+      .byIndex(CLAIMS_BY_POD_INDEX, pod.metadata.uid ?? "")
       .find((claim) => claim.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
     if (unlistedClaim) return unlistedClaim.metadata.name;
 
@@ -150,7 +150,7 @@ export class ResourceClaims {
       if (reference === "missing" || reference === "unneeded") continue;
       const claim = this.claims.get(namespace, reference.name);
       if (!claim) return;
-      if (reference.own && !isClaimForPod(current, claim)) return;
+      if (reference.isGenerated && !isClaimForPod(current, claim)) return;
       if (!buildReservation(current, claim)) continue;
       await this.modifyClaim(namespace, reference.name, (latest) => withReservation(latest, current), "status");
     }
@@ -169,8 +169,8 @@ export class ResourceClaims {
     };
 
     if (plan.status) await this.modifyClaim(namespace, name, withPlannedStatus, "status");
-    if (plan.unprotect) await this.modifyClaim(namespace, name, withoutFinalizer);
-    if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
+    if (plan.shouldRemoveFinalizer) await this.modifyClaim(namespace, name, withoutFinalizer);
+    if (plan.shouldDelete) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }
 
   /** Modifies a claim, ignoring NotFound. */

@@ -4,12 +4,18 @@
  */
 import {
   calculateUsage,
-  changesCharge,
   type Evaluator,
   evaluatorOf,
   type QuotaEvaluationContext,
+  shouldReplenishQuota,
 } from "../../api/kinds/core/resourcequota/usage/index.js";
-import { addLists, equalLists, maskList, type ResourceList, subtractLists } from "../../api/kinds/resource-list.js";
+import {
+  addResourceLists,
+  maskResourceList,
+  type ResourceList,
+  resourceListsEqual,
+  subtractResourceLists,
+} from "../../api/kinds/resource-list.js";
 import {
   type ApiObject,
   DEVICE_CLASSES,
@@ -100,7 +106,7 @@ class QuotaController implements RunningController {
         },
         // Status writes by this controller or by admission do not trigger a recount.
         update: (quota, old) => {
-          if (!equalLists(quota.spec?.hard, old.spec?.hard)) this.queue.add(keyOf(quota));
+          if (!resourceListsEqual(quota.spec?.hard, old.spec?.hard)) this.queue.add(keyOf(quota));
           this.recountIfFull(quota);
         },
       }),
@@ -178,7 +184,7 @@ class QuotaController implements RunningController {
     const context = this.evaluationContext();
     const limitNames = Object.keys(quota.spec?.hard ?? {});
     const limitedResources = this.countableResources().filter(
-      ({ evaluator }) => evaluator.matching(limitNames, context).length > 0,
+      ({ evaluator }) => evaluator.matchingResources(limitNames, context).length > 0,
     );
     for (const counted of limitedResources) this.watchResource(counted);
     const usageSources = limitedResources.map(({ resource, evaluator }) => ({
@@ -208,7 +214,8 @@ class QuotaController implements RunningController {
     if (this.watched.has(id)) return;
     const stop = this.ctx.informers.informer(resource).handle({
       update: (object, old) => {
-        if (changesCharge(group, name, object, old, this.ctx.clock.now())) this.releaseUsage(evaluator, old, object);
+        if (shouldReplenishQuota(group, name, object, old, this.ctx.clock.now()))
+          this.releaseUsage(evaluator, old, object);
       },
       delete: (object) => this.releaseUsage(evaluator, object),
     });
@@ -223,11 +230,11 @@ class QuotaController implements RunningController {
     const context = this.evaluationContext();
     let freed: ResourceList | undefined;
     for (const quota of this.quotas.list(old.metadata.namespace)) {
-      const matchingLimits = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
+      const matchingLimits = evaluator.matchingResources(Object.keys(quota.status?.hard ?? {}), context);
       if (matchingLimits.length === 0) continue;
       const key = keyOf(quota);
-      freed ??= subtractLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
-      this.released.set(key, addLists(this.released.get(key), maskList(freed, matchingLimits)));
+      freed ??= subtractResourceLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
+      this.released.set(key, addResourceLists(this.released.get(key), maskResourceList(freed, matchingLimits)));
       this.queue.add(key);
       this.recountIfFull(quota);
     }

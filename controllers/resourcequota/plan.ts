@@ -1,11 +1,11 @@
 /** Computes the status of a ResourceQuota. Source: pkg/controller/resourcequota syncResourceQuota. */
 import {
-  addLists,
-  equalLists,
+  addResourceLists,
+  canonicalResourceList,
   findExceededResources,
-  listOf,
-  maskList,
+  maskResourceList,
   type ResourceList,
+  resourceListsEqual,
   withoutZeros,
 } from "../../api/kinds/resource-list.js";
 import type { ResourceQuota } from "../../client/api.js";
@@ -18,15 +18,15 @@ export function plan(
   quota: ResourceQuota,
   measured: ResourceList,
 ): { hard: Record<string, string>; used: Record<string, string> } | undefined {
-  const hard = listOf(quota.spec?.hard);
-  const used = maskList({ ...listOf(quota.status?.used), ...measured }, Object.keys(hard));
-  const isUnchanged = equalLists(hard, quota.status?.hard) && equalLists(used, quota.status?.used);
+  const hard = canonicalResourceList(quota.spec?.hard);
+  const used = maskResourceList({ ...canonicalResourceList(quota.status?.used), ...measured }, Object.keys(hard));
+  const isUnchanged = resourceListsEqual(hard, quota.status?.hard) && resourceListsEqual(used, quota.status?.used);
   return isUnchanged ? undefined : { hard: { ...hard }, used: { ...used } };
 }
 
 /** Whether the status reports usage for every limit, in which case a recount is not urgent. */
 export const hasUsageForAllLimits = ({ spec, status }: ResourceQuota): boolean =>
-  equalLists(spec?.hard, status?.hard) &&
+  resourceListsEqual(spec?.hard, status?.hard) &&
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
 
 /**
@@ -34,6 +34,6 @@ export const hasUsageForAllLimits = ({ spec, status }: ResourceQuota): boolean =
  * still includes.
  */
 export function blocksReplacements({ status }: ResourceQuota, released: ResourceList): boolean {
-  const hard = maskList(listOf(status?.hard), Object.keys(withoutZeros(released)));
-  return findExceededResources(addLists(status?.used, released), hard).length > 0;
+  const hard = maskResourceList(canonicalResourceList(status?.hard), Object.keys(withoutZeros(released)));
+  return findExceededResources(addResourceLists(status?.used, released), hard).length > 0;
 }

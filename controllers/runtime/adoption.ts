@@ -6,14 +6,14 @@
 import type { Selector } from "../../api/kinds/labels.js";
 import type { ApiObject, Gvk } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { aggregate, errorMessage, ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
+import { aggregateErrors, errorMessage, ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 
 const INDEX = "controller";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
 /**
- * Adds the index for `ownedBy` and `orphans`: by the UID of the managing controller, or by namespace for objects
+ * Adds the index for `listControlledBy` and `orphans`: by the UID of the managing controller, or by namespace for objects
  * without one.
  */
 export function addControllerIndex<T extends ApiObject>(informer: Informer<T>): void {
@@ -21,30 +21,30 @@ export function addControllerIndex<T extends ApiObject>(informer: Informer<T>): 
 }
 
 /** Objects whose managing controller has this UID. */
-export const ownedBy = <T extends ApiObject>(informer: Informer<T>, uid: string): readonly T[] =>
+export const listControlledBy = <T extends ApiObject>(informer: Informer<T>, uid: string): readonly T[] =>
   informer.byIndex(INDEX, uid);
 
 /** Objects of a namespace that no controller manages. */
-export const orphans = <T extends ApiObject>(informer: Informer<T>, namespace: string): readonly T[] =>
+export const listOrphans = <T extends ApiObject>(informer: Informer<T>, namespace: string): readonly T[] =>
   informer.byIndex(INDEX, orphanIndexKey(namespace));
 
 interface ClaimObjectsOptions<T extends ApiObject> {
   readonly owner: ApiObject;
   /** The group, version and kind of the owner. */
-  readonly gvk: Gvk;
+  readonly ownerGvk: Gvk;
   readonly selector: Selector;
   /** The owner's objects, and the orphans in its namespace. */
   readonly candidates: readonly T[];
   /** An extra condition that objects must meet, in addition to the selector. */
   readonly filter?: (object: T) => boolean;
   /** The kind of the candidates, such as `Pod`. Used in error messages. */
-  readonly kind: string;
+  readonly candidateKind: string;
   /** The client that patches the candidates. */
   readonly resource: ResourceClient<T>;
   /** A finalizer that adopted objects get and released ones lose. */
   readonly finalizer?: string;
   /** Reads the latest owner. Called once, before the first adoption. */
-  fresh(): Promise<ApiObject>;
+  getLatestOwner(): Promise<ApiObject>;
 }
 
 function matchesOwner<T extends ApiObject>({ selector, filter }: ClaimObjectsOptions<T>, object: T): boolean {
@@ -88,24 +88,24 @@ export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOpt
       if (!isNotFound(error)) errors.push(error);
     }
   }
-  const failure = aggregate(errors);
+  const failure = aggregateErrors(errors);
   if (failure) throw failure;
   return claimed;
 }
 
 /** Prevents adoptions by an owner that is being deleted or has been replaced (kubernetes #42639). */
 async function recheckDeletionTimestamp(
-  request: Pick<ClaimObjectsOptions<ApiObject>, "owner" | "gvk" | "fresh">,
+  request: Pick<ClaimObjectsOptions<ApiObject>, "owner" | "ownerGvk" | "getLatestOwner">,
 ): Promise<void> {
   let fresh: ApiObject;
   const { namespace, name, uid } = request.owner.metadata;
   try {
-    fresh = await request.fresh();
+    fresh = await request.getLatestOwner();
   } catch (error) {
     throw new Error(`can't recheck DeletionTimestamp: ${errorMessage(error)}`);
   }
   if (fresh.metadata.uid !== uid) {
-    const goneMessage = `original ${request.gvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
+    const goneMessage = `original ${request.ownerGvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
     throw new Error(`can't recheck DeletionTimestamp: ${goneMessage}`);
   }
   if (fresh.metadata.deletionTimestamp)
@@ -121,13 +121,13 @@ async function adopt<T extends ApiObject>(
   try {
     await ownerCheck;
   } catch (error) {
-    throw new Error(`can't adopt ${request.kind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
+    throw new Error(`can't adopt ${request.candidateKind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
   }
   return request.resource.patch(
     namespace,
     name,
     "application/strategic-merge-patch+json",
-    adoptionPatch(request.owner, request.gvk, uid, request.finalizer),
+    adoptionPatch(request.owner, request.ownerGvk, uid, request.finalizer),
   );
 }
 

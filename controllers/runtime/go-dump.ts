@@ -6,7 +6,7 @@
 
 import { fieldsAbsentFromStructs } from "../../api/kinds/releases/index.js";
 import type { FieldNames, Release } from "../../api/kinds/releases/types.js";
-import { bareName, goType, mustStruct } from "../../api/kinds/schema/index.js";
+import { goType, requireStructFact, unqualifiedTypeName } from "../../api/kinds/schema/index.js";
 import { memoizePerSchema } from "../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
 import { parseQuantity, type Quantity } from "../../api/machinery/quantity.js";
@@ -21,7 +21,7 @@ export const goDump = (struct: string, value: object, release: Release): string 
 
 /** Formats a struct, omitting the `absent` fields, which the cluster's Kubernetes version does not have. */
 function dumpStruct(name: string, value: StructFields, absent: FieldNames): string {
-  const fields = mustStruct(name).fields.filter((field) => !absent[name]?.includes(field.name));
+  const fields = requireStructFact(name).fields.filter((field) => !absent[name]?.includes(field.name));
   const result: string[] = [];
   let i = 0;
   while (i < fields.length) {
@@ -37,7 +37,9 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
       embeddedFields.push(dumpField(fields[i], value, absent));
       i++;
     }
-    result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${embeddedFields.join(" ")}}`);
+    result.push(
+      `${unqualifiedTypeName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${embeddedFields.join(" ")}}`,
+    );
   }
   return `{${result.join(" ")}}`;
 }
@@ -117,12 +119,12 @@ function dumpQuantity({
   scale,
   format,
   text = "",
-  big,
+  isArbitraryPrecision,
 }: Omit<Quantity, "format"> & { readonly format: string }): string {
-  const int64Amount = big
+  const int64Amount = isArbitraryPrecision
     ? "{value:(int64)0 scale:(resource.Scale)0}"
     : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
-  const decimalAmount = big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL;
+  const decimalAmount = isArbitraryPrecision ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL;
   return `{i:(resource.int64Amount)${int64Amount} d:(resource.infDecAmount){Dec:(*inf.Dec)${decimalAmount}} s:(string)${text} Format:(resource.Format)${format}}`;
 }
 

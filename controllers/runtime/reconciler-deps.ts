@@ -26,5 +26,5 @@ export const createReconcilerDeps = (ctx: ControllerContext, name: string, kind:
   release: ctx.release,
   clock: ctx.clock,
   recorder: ctx.recorder(name),
-  notes: ctx.journal.notes(name, kind),
+  notes: ctx.journal.createNotes(name, kind),
 });

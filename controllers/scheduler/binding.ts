@@ -11,17 +11,17 @@ import type { EventSeriesRecorder } from "../../client/events/series.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
-  BIND_COMPLETED,
-  CLAIMS,
+  BIND_COMPLETED_ANNOTATION,
   hasAnnotation,
   keyOf,
   NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
-  SELECTED_NODE,
-  VOLUMES,
+  SELECTED_NODE_ANNOTATION,
 } from "../volume/api.js";
 import { volumeFitsNode } from "../volume/match.js";
 import { createWriter, type VolumeWriter } from "../volume/write.js";
@@ -39,7 +39,7 @@ interface BindingWaiter {
 }
 
 const isBindCompleted = (claim: PersistentVolumeClaim): boolean =>
-  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
+  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED_ANNOTATION);
 
 export class BindingCycle {
   private readonly volumeWriter: VolumeWriter;
@@ -180,12 +180,15 @@ export class BindingCycle {
   private async bindVolumes(pod: Pod, node: string, choice: VolumeChoice): Promise<void> {
     for (const { claim, volume } of choice.bindings) await this.volumeWriter.bindVolume(volume, claim);
     for (const claim of choice.provisions)
-      await this.volumeWriter.claim(claim, (latest) =>
-        annotation(latest, SELECTED_NODE) === node
+      await this.volumeWriter.updateClaim(claim, (latest) =>
+        annotation(latest, SELECTED_NODE_ANNOTATION) === node
           ? undefined
           : {
               ...latest,
-              metadata: { ...latest.metadata, annotations: { ...latest.metadata.annotations, [SELECTED_NODE]: node } },
+              metadata: {
+                ...latest.metadata,
+                annotations: { ...latest.metadata.annotations, [SELECTED_NODE_ANNOTATION]: node },
+              },
             },
       );
     const claimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
@@ -211,7 +214,7 @@ export class BindingCycle {
     volume: PersistentVolume,
   ): PersistentVolumeClaim {
     const { informers } = this.ctx;
-    const currentVolume = informers.informer(VOLUMES).get("", volume.metadata.name ?? "");
+    const currentVolume = informers.informer(PERSISTENT_VOLUMES).get("", volume.metadata.name ?? "");
     if (!currentVolume)
       throw new Error(
         `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
@@ -219,7 +222,7 @@ export class BindingCycle {
     if (!currentVolume.spec.claimRef?.uid)
       throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
 
-    const currentClaim = informers.informer(CLAIMS).get(namespace, claim.metadata.name ?? "");
+    const currentClaim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim.metadata.name ?? "");
     if (!currentClaim)
       throw new Error(
         `binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
@@ -230,19 +233,19 @@ export class BindingCycle {
   /** Throws if the claim can no longer get a new volume on the node. Otherwise returns the current claim. */
   private verifyProvisioning(namespace: string, claim: PersistentVolumeClaim, node: string): PersistentVolumeClaim {
     const { informers } = this.ctx;
-    const current = informers.informer(CLAIMS).get(namespace, claim.metadata.name ?? "");
+    const current = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim.metadata.name ?? "");
     if (!current)
       throw new Error(
         `binding volumes: failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
       );
     if (!current.metadata.annotations)
       throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
-    if (annotation(current, SELECTED_NODE) !== node)
+    if (annotation(current, SELECTED_NODE_ANNOTATION) !== node)
       throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
 
     // Recheck node affinity, because a cloned volume inherits the topology of its source.
     const { volumeName } = current.spec;
-    const provisioned = volumeName ? informers.informer(VOLUMES).get("", volumeName) : undefined;
+    const provisioned = volumeName ? informers.informer(PERSISTENT_VOLUMES).get("", volumeName) : undefined;
     if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
       throw new Error(
         `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,

@@ -5,7 +5,7 @@
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import type { CSIDriver } from "../../client/api.js";
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 
 export type CSIStorageCapacity = storage.CSIStorageCapacity;
@@ -23,7 +23,7 @@ export interface CapacityListers {
  */
 export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
   const limit = capacity.maximumVolumeSize ?? capacity.capacity;
-  return limit === undefined || limit === null ? undefined : Math.ceil(amount(limit));
+  return limit === undefined || limit === null ? undefined : Math.ceil(quantityToNumber(limit));
 }
 
 /** Whether the storage is accessible from a node. A missing topology matches no node, and an empty one matches all. */
@@ -54,7 +54,7 @@ export function findCapacity(
   labels: Readonly<Record<string, string>>,
   listers: CapacityListers,
 ): CSIStorageCapacity | undefined {
-  const size = Math.ceil(amount(claim.spec.resources?.requests?.storage));
+  const size = Math.ceil(quantityToNumber(claim.spec.resources?.requests?.storage));
   return listers.capacities(storageClass.metadata.name ?? "").find((capacity) => {
     const limit = volumeLimit(capacity);
     return limit !== undefined && limit >= size && nodeHasAccess(capacity, labels);

@@ -1,6 +1,6 @@
 /** The conditions that the scheduler writes into a pod's status. Pure. */
 import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
 /**
@@ -34,7 +34,7 @@ export function withPodScheduled(
     lastTransitionTime:
       oldCondition?.status === "False" && oldCondition.lastTransitionTime
         ? oldCondition.lastTransitionTime
-        : timestamp(now),
+        : formatTimestamp(now),
     reason,
     message,
   };

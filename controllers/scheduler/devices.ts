@@ -10,7 +10,7 @@ import type { Pod } from "../volume/api.js";
 import { allocateDevices, type DeviceAllocatorInput } from "./allocator/index.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";
-import { buildExtendedClaim, type ExtendedResourceListers, type ExtendedState } from "./extended.js";
+import { buildExtendedClaim, type ExtendedResourceListers, type ExtendedResourceState } from "./extended.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { hasFailed } from "./readiness.js";
 
@@ -38,9 +38,9 @@ export interface ClaimChoice {
 /** The devices that a pod requests. */
 export interface DeviceDemand {
   readonly info: PodInfo;
-  readonly devices: DeviceClaims;
+  readonly resourceClaims: DeviceClaims;
   /** The pod's extended resources that devices provide, if any. */
-  readonly extended: ExtendedState | undefined;
+  readonly extendedResources: ExtendedResourceState | undefined;
   readonly budget: SearchBudget;
 }
 
@@ -56,7 +56,7 @@ export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): D
     if (reference === "missing") return undefined;
     const claim = listers.claim(pod.metadata.namespace ?? "", reference.name);
     if (!claim || claim.metadata.deletionTimestamp) return undefined;
-    if (reference.own && !isClaimForPod(pod, claim)) return undefined;
+    if (reference.isGenerated && !isClaimForPod(pod, claim)) return undefined;
     if (!claims.includes(claim)) claims.push(claim);
   }
   return claims;
@@ -98,13 +98,13 @@ function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number):
 
 /** Allocates devices on a node for a pod's claims, or returns the reason why that is impossible. */
 export function chooseDevices(
-  { info, devices, extended, budget }: DeviceDemand,
+  { info, resourceClaims, extendedResources, budget }: DeviceDemand,
   node: NodeInfo,
   listers: DeviceListers,
 ): readonly ClaimChoice[] | string {
-  if (extended?.stale) return "cannot schedule extended resource claim";
-  const newClaim = extended && buildExtendedClaim(info.pod, extended, node);
-  const claims = newClaim ? [...devices, newClaim.claim] : devices;
+  if (extendedResources?.staleClaim) return "cannot schedule extended resource claim";
+  const newClaim = extendedResources && buildExtendedClaim(info.pod, extendedResources, node);
+  const claims = newClaim ? [...resourceClaims, newClaim.claim] : resourceClaims;
 
   const unallocated = claims.filter((claim) => !claim.status?.allocation);
   const allocations = unallocated.length > 0 ? allocateDevices(unallocated, node, listers, budget) : [];

@@ -2,7 +2,7 @@
 import type { Client } from "../../client/client.js";
 import type { Clock } from "../../client/component/types.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { PODS, type Pod } from "../volume/api.js";
 import type { BindingCycle } from "./binding.js";
@@ -70,7 +70,7 @@ export class Evictions {
       victim,
       PREEMPTED,
       message,
-      timestamp(this.clock.now()),
+      formatTimestamp(this.clock.now()),
     );
   }
 }

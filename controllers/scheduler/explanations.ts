@@ -5,7 +5,7 @@
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList, podRef } from "../runtime/explanations.js";
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import {
   annotation,
   claimClass,
@@ -13,7 +13,7 @@ import {
   NO_PROVISIONER,
   type PersistentVolumeClaim,
   type Pod,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
 } from "../volume/api.js";
 import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
@@ -88,7 +88,7 @@ function explainUnboundClaim(
   });
   const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
 
-  const selectedNode = annotation(claim, SELECTED_NODE);
+  const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
   if (selectedNode !== undefined)
     return blocked(
       say`its volume is being created for ${selectedNode}, where the pod does not fit any more`,
@@ -110,7 +110,7 @@ function explainUnboundClaim(
 
   const largestVolumeBytes = Math.max(
     0,
-    ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
+    ...capacities(className).map((capacity) => quantityToNumber(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
   );
   return blocked(
     say`${claimStorageClass.provisioner} has no room for ${size} on any of the nodes (${largestVolumeBytes} bytes at most)`,
@@ -125,7 +125,8 @@ export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulingC
   if (!("delayed" in claims)) return [];
   const isBindable = (claim: PersistentVolumeClaim): boolean =>
     cluster.nodes.some(
-      (node) => "bindings" in chooseVolumes({ bound: [], delayed: [claim], conflicts: false }, node, volumes),
+      (node) =>
+        "bindings" in chooseVolumes({ bound: [], delayed: [claim], hasReadWriteOncePodConflict: false }, node, volumes),
     );
   return claims.delayed.filter((claim) => !isBindable(claim)).map((claim) => explainUnboundClaim(claim, volumes));
 }
@@ -166,7 +167,9 @@ export function explainUnscheduledClaim(
   { storageClass }: VolumeListers,
 ): DecisionStatement[] {
   const isWaiting =
-    !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
+    !claim.spec.volumeName &&
+    !claim.metadata.deletionTimestamp &&
+    annotation(claim, SELECTED_NODE_ANNOTATION) === undefined;
   if (!isWaiting || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
     return [];
   // There is nothing to explain unless every pod bypasses the scheduler by setting nodeName.

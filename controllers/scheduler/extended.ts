@@ -6,12 +6,12 @@
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
 import type { DeviceClass, ResourceClaim } from "../../client/helpers/resource-claims.js";
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The annotation of claims that the scheduler makes. */
-export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
+export const EXTENDED_CLAIM_ANNOTATION = "resource.kubernetes.io/extended-resource-claim";
 /** The claim's temporary name until the API server generates one. It is not a valid object name. */
 const UNNAMED = "<extended-resources>";
 /** A pod can request any DeviceClass as an extended resource, by putting this prefix before the class name. */
@@ -33,16 +33,19 @@ export interface ExtendedResourceListers {
   newId(): string;
 }
 
-export interface ExtendedState {
+export interface ExtendedResourceState {
   readonly resources: ExtendedResources;
   /** A temporary UID for the claim, until it is created. */
   readonly uid: string;
   /** A claim from an earlier attempt, which must be deleted first. */
-  readonly stale?: ResourceClaim;
+  readonly staleClaim?: ResourceClaim;
 }
 
 /** Computes the state for a pod's DRA-backed extended resources. Returns undefined if the pod requests none. */
-export function extendedState({ pod, requests }: PodInfo, listers: ExtendedResourceListers): ExtendedState | undefined {
+export function extendedResourceState(
+  { pod, requests }: PodInfo,
+  listers: ExtendedResourceListers,
+): ExtendedResourceState | undefined {
   if (requests.scalars.size === 0) return undefined;
   const resources = new Map<string, string>();
   for (const name of requests.scalars.keys()) {
@@ -50,13 +53,13 @@ export function extendedState({ pod, requests }: PodInfo, listers: ExtendedResou
     if (deviceClass) resources.set(name, deviceClass.metadata.name ?? "");
   }
   if (resources.size === 0) return undefined;
-  const stale = listers.extendedClaimOf(pod.metadata.uid ?? "");
-  return { resources, uid: listers.newId(), ...(stale ? { stale } : {}) };
+  const staleClaim = listers.extendedClaimOf(pod.metadata.uid ?? "");
+  return { resources, uid: listers.newId(), ...(staleClaim ? { staleClaim } : {}) };
 }
 
 /** Whether the resource must come from DRA, because it is not in the node's allocatable resources. */
 export const comesFromDevices = (
-  state: ExtendedState | undefined,
+  state: ExtendedResourceState | undefined,
   resource: string,
   { allocatable }: NodeInfo,
 ): boolean => state?.resources.has(resource) === true && !allocatable.scalars.get(resource);
@@ -68,7 +71,7 @@ interface IndexedContainer {
 }
 
 const requestedCount = ({ container }: IndexedContainer, resource: string): number =>
-  amount(container.resources?.requests?.[resource] ?? 0);
+  quantityToNumber(container.resources?.requests?.[resource] ?? 0);
 
 function buildContainerRequest(
   { container, index }: IndexedContainer,
@@ -148,7 +151,7 @@ function buildResourceRequests(
 /** Builds the claim for the resources that must come from DRA on this node, if there are any. */
 export function buildExtendedClaim(
   pod: Pod,
-  state: ExtendedState,
+  state: ExtendedResourceState,
   node: NodeInfo,
 ): { readonly claim: ResourceClaim; readonly mappings: ExtendedRequests["mappings"] } | undefined {
   const { initContainers = [], containers } = pod.spec;
@@ -170,7 +173,7 @@ export function buildExtendedClaim(
       generateName: `${name}-extended-resources-`,
       namespace,
       uid: state.uid,
-      annotations: { [EXTENDED_CLAIM]: "true" },
+      annotations: { [EXTENDED_CLAIM_ANNOTATION]: "true" },
       ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid, controller: true }],
     },
     spec: {

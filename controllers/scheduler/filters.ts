@@ -17,10 +17,10 @@ import {
   deviceClaims,
   findClaimProblem,
 } from "./devices.js";
-import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
+import { comesFromDevices, type ExtendedResourceState, extendedResourceState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
 import { exceedsVolumeLimits, findMissingDriver, mayNeedAttaching } from "./limits.js";
-import { matchesNodeAffinity, namedNodes } from "./node-affinity.js";
+import { matchesNodeAffinity, requiredNodeNames } from "./node-affinity.js";
 import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
 import { type AffinityState, affinityState, checkAffinity, type NamespaceLabels } from "./pod-affinity.js";
@@ -88,9 +88,9 @@ export interface CycleState {
   readonly spread: SpreadState | undefined;
   readonly affinity: AffinityState | undefined;
   /** The pod's ResourceClaims; none for most pods. */
-  readonly devices: DeviceClaims;
+  readonly resourceClaims: DeviceClaims;
   /** The pod's DRA-backed extended resources, if any. */
-  readonly extended: ExtendedState | undefined;
+  readonly extendedResources: ExtendedResourceState | undefined;
   /** The remaining number of steps that the search for the pod's devices may take. */
   readonly budget: SearchBudget;
   /** The features that the node's kubelet must have. */
@@ -115,20 +115,20 @@ export function preFilter(
   context: SchedulingContext,
 ): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
   const { pod } = info;
-  const allowedNodeNames = namedNodes(pod);
+  const allowedNodeNames = requiredNodeNames(pod);
   if (allowedNodeNames?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
 
   let claims: PodClaims | undefined;
-  if (info.claims.length) {
+  if (info.pvcKeys.length) {
     const found = podClaims(pod, context.volumes);
-    if ("reason" in found) return { plugin: found.volume ? "VolumeZone" : "Claims", reason: found.reason };
+    if ("reason" in found) return { plugin: found.isVolumeMissing ? "VolumeZone" : "Claims", reason: found.reason };
     claims = found;
   }
 
   const spread = spreadState(pod, context.cluster);
   const affinity = affinityState(info, context.cluster, context.namespaceLabels);
-  const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
-  const blockedReason = findClaimProblem(devices, context.devices);
+  const resourceClaims = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
+  const blockedReason = findClaimProblem(resourceClaims, context.devices);
   if (blockedReason) return { plugin: "DynamicResources", reason: blockedReason };
 
   const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => mayNeedAttaching(pod, volume));
@@ -142,15 +142,15 @@ export function preFilter(
     hasInlineDisks: inlineDisks(pod).length > 0,
     spread,
     affinity,
-    devices,
-    extended: extendedState(info, context.devices),
+    resourceClaims,
+    extendedResources: extendedResourceState(info, context.devices),
     budget: createSearchBudget(),
     features: neededFeatures(pod),
   };
 }
 
 /** The taint that a pod must tolerate to run on a cordoned node. */
-export const UNSCHEDULABLE = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
+export const UNSCHEDULABLE_TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
 
 /** Builds a rejection that preempting pods on the node might resolve. */
 const resolvableRejection = (plugin: SchedulerPlugin, reason: string): Rejection => ({
@@ -178,7 +178,7 @@ export const isPortTaken = (wanted: HostPort, used: readonly HostPort[]): boolea
  * NodeResourcesFit: names every resource that is insufficient. Preemption cannot help a request that is larger than the
  * whole node.
  */
-function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection | undefined {
+function fitResources({ info, extendedResources }: CycleState, node: NodeInfo): Rejection | undefined {
   const reasons: string[] = [];
   let unresolvable = false;
   if (node.pods.size + 1 > node.maxPods) reasons.push("Too many pods");
@@ -190,9 +190,14 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
   };
   check("cpu", requests.cpu, node.requested.cpu, node.allocatable.cpu);
   check("memory", requests.memory, node.requested.memory, node.allocatable.memory);
-  check("ephemeral-storage", requests.ephemeral, node.requested.ephemeral, node.allocatable.ephemeral);
+  check(
+    "ephemeral-storage",
+    requests.ephemeralStorage,
+    node.requested.ephemeralStorage,
+    node.allocatable.ephemeralStorage,
+  );
   for (const [name, wanted] of requests.scalars) {
-    if (comesFromDevices(extended, name, node)) continue;
+    if (comesFromDevices(extendedResources, name, node)) continue;
     check(name, wanted, node.requested.scalars.get(name) ?? 0, node.allocatable.scalars.get(name) ?? 0);
   }
   return reasons.length ? { plugin: "NodeResourcesFit", reasons, unresolvable } : undefined;
@@ -200,7 +205,10 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
 
 /** Runs the plugins that decide whether the pod is allowed on the node, regardless of other pods. */
 function filterByNodeRules({ info: { pod }, selectsNodes }: CycleState, node: NodeInfo): Rejection | undefined {
-  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)))
+  if (
+    node.isUnschedulable &&
+    !(pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE_TAINT))
+  )
     return unresolvableRejection("NodeUnschedulable", "node(s) were unschedulable");
   if (pod.spec.nodeName && pod.spec.nodeName !== node.name)
     return unresolvableRejection("NodeName", "node(s) didn't match the requested node name");
@@ -216,20 +224,20 @@ function filterByPortsAndResources(state: CycleState, node: NodeInfo): Rejection
   if (info.ports.some((port) => isPortTaken(port, node.ports)))
     return resolvableRejection("NodePorts", "node(s) didn't have free ports for the requested pod ports");
 
-  // `hasRoomFor` caches the last `requests` object that fit this node. Pods with equal requests usually share that
+  // `lastFittingRequests` caches the last `requests` object that fit this node. Pods with equal requests usually share that
   // object, so comparing references can skip the check.
-  if (node.hasRoomFor === info.requests) return undefined;
+  if (node.lastFittingRequests === info.requests) return undefined;
   const insufficient = fitResources(state, node);
   if (insufficient) return insufficient;
   // Do not cache the result for extended resources, because devices can change without a node update.
-  if (!state.extended) node.hasRoomFor = info.requests;
+  if (!state.extendedResources) node.lastFittingRequests = info.requests;
   return undefined;
 }
 
 function filterByVolumeRestrictions(state: CycleState, node: NodeInfo): Rejection | undefined {
   if (state.hasInlineDisks && hasDiskConflict(state.info.pod, node.pods.values()))
     return resolvableRejection("VolumeRestrictions", "node(s) had no available disk");
-  if (state.claims?.conflicts)
+  if (state.claims?.hasReadWriteOncePodConflict)
     return resolvableRejection(
       "VolumeRestrictions",
       "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
@@ -302,7 +310,7 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
   const topologyRejection = filterByTopologySpread(state, node) ?? filterByPodAffinity(state, node);
   if (topologyRejection) return topologyRejection;
 
-  if (state.devices.length > 0 || state.extended) {
+  if (state.resourceClaims.length > 0 || state.extendedResources) {
     const devices = chooseDevices(state, node, context.devices);
     if (typeof devices === "string") return unresolvableRejection("DynamicResources", devices);
     choice = { ...choice, devices };

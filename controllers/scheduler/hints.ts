@@ -9,7 +9,7 @@ import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } fr
 import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
-  BIND_COMPLETED,
+  BIND_COMPLETED_ANNOTATION,
   claimKeysOf,
   hasAnnotation,
   keyOf,
@@ -17,17 +17,17 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../volume/api.js";
 import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures } from "./features.js";
-import { isPortTaken, type SchedulerPlugin, UNSCHEDULABLE } from "./filters.js";
+import { isPortTaken, type SchedulerPlugin, UNSCHEDULABLE_TAINT } from "./filters.js";
 import { type CSINode, mayNeedAttaching, volumeLimits } from "./limits.js";
 import { hostPorts, type PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
-import { amountOf, fromList, podRequests } from "./resources.js";
+import { amountOf, fromResourceList, podRequests } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { hasDiskConflict, ZONE_LABELS } from "./volumes.js";
 
@@ -51,10 +51,10 @@ export interface HintResources {
 
 /** A change of one object from `old` to `now`. An added object has no `old`, and a deleted object has no `now`. */
 interface HintChange<T> {
-  readonly now?: T;
+  readonly current?: T;
   readonly old?: T;
   /** The unschedulable pod that the change might help. */
-  readonly waiting: PodInfo;
+  readonly waitingPod: PodInfo;
   readonly namespaceLabels: NamespaceLabels;
 }
 /** Returns true if the waiting pod should be retried after the change. */
@@ -62,26 +62,26 @@ type Hint<T> = (change: HintChange<T>) => boolean;
 type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 
 export const isEqual = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
-const wasAdded = ({ now, old }: HintChange<object>): boolean => !!now && !old;
-const wasDeleted = ({ now }: HintChange<object>): boolean => !now;
-const wasAddedOrUpdated = ({ now }: HintChange<object>): boolean => !!now;
+const wasAdded = ({ current, old }: HintChange<object>): boolean => !!current && !old;
+const wasDeleted = ({ current }: HintChange<object>): boolean => !current;
+const wasAddedOrUpdated = ({ current }: HintChange<object>): boolean => !!current;
 
 /** Whether the object satisfies a condition after the change, but did not before or did not exist. */
-function becameTrue<T>({ now, old }: HintChange<T>, condition: (object: T) => boolean): boolean {
-  if (!now || !condition(now)) return false;
+function becameTrue<T>({ current, old }: HintChange<T>, condition: (object: T) => boolean): boolean {
+  if (!current || !condition(current)) return false;
   return !old || !condition(old);
 }
 
 /** Whether the object was added, or an update changed the part that `select` returns. */
-function wasAddedOrChanged<T>({ now, old }: HintChange<T>, select: (object: T) => unknown): boolean {
-  if (!now) return false;
-  return !old || !isEqual(select(now), select(old));
+function wasAddedOrChanged<T>({ current, old }: HintChange<T>, select: (object: T) => unknown): boolean {
+  if (!current) return false;
+  return !old || !isEqual(select(current), select(old));
 }
 
-const labelsChanged = ({ now, old }: HintChange<Node>): boolean =>
-  !!now && !isEqual(now.metadata.labels, old?.metadata.labels);
-const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
-  !!now && !isEqual(now.spec.tolerations, old?.spec.tolerations);
+const labelsChanged = ({ current, old }: HintChange<Node>): boolean =>
+  !!current && !isEqual(current.metadata.labels, old?.metadata.labels);
+const tolerationsChanged = ({ current, old }: HintChange<Pod>): boolean =>
+  !!current && !isEqual(current.spec.tolerations, old?.spec.tolerations);
 
 const toSelectableNode = (node: Node): SelectableNode => ({
   name: node.metadata.name ?? "",
@@ -94,49 +94,51 @@ const requestedResourcesOf = ({ requests }: PodInfo): string[] =>
   ["cpu", "memory", "ephemeral-storage", ...requests.scalars.keys()].filter((name) => amountOf(requests, name) > 0);
 
 /** Whether the node's allocatable resources have grown, and are enough for the pod. */
-function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
-  if (!now) return false;
-  const allocatable = fromList(now.status?.allocatable);
-  const requestedResources = requestedResourcesOf(waiting);
-  const maxPods = Number(now.status?.allocatable?.pods ?? 0);
-  const isInsufficient = (name: string): boolean => amountOf(waiting.requests, name) > amountOf(allocatable, name);
+function hasGrown({ waitingPod, current, old }: HintChange<Node>): boolean {
+  if (!current) return false;
+  const allocatable = fromResourceList(current.status?.allocatable);
+  const requestedResources = requestedResourcesOf(waitingPod);
+  const maxPods = Number(current.status?.allocatable?.pods ?? 0);
+  const isInsufficient = (name: string): boolean => amountOf(waitingPod.requests, name) > amountOf(allocatable, name);
   if (maxPods < 1 || requestedResources.some(isInsufficient)) return false;
 
   if (!old || maxPods > Number(old.status?.allocatable?.pods ?? 0)) return true;
-  const before = fromList(old.status?.allocatable);
+  const before = fromResourceList(old.status?.allocatable);
   return requestedResources.some((name) => amountOf(allocatable, name) > amountOf(before, name));
 }
 
 /** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
-function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
-  if (!now) return true;
+function makesRoom({ waitingPod, current, old }: HintChange<Pod>): boolean {
+  if (!current) return true;
   if (!old) return false;
   const before = podRequests(old);
-  const after = podRequests(now);
-  return requestedResourcesOf(waiting).some((name) => amountOf(before, name) > amountOf(after, name));
+  const after = podRequests(current);
+  return requestedResourcesOf(waitingPod).some((name) => amountOf(before, name) > amountOf(after, name));
 }
 
-function freesPort({ waiting, now, old }: HintChange<Pod>): boolean {
-  const ports = !now && old ? hostPorts(old) : [];
-  return waiting.ports.some((port) => isPortTaken(port, ports));
+function freesPort({ waitingPod, current, old }: HintChange<Pod>): boolean {
+  const ports = !current && old ? hostPorts(old) : [];
+  return waitingPod.ports.some((port) => isPortTaken(port, ports));
 }
 
-function freesVolume({ waiting, now, old }: HintChange<Pod>): boolean {
-  if (now || !old || old.metadata.namespace !== waiting.pod.metadata.namespace) return false;
-  return hasDiskConflict(waiting.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waiting.claims.includes(key));
+function freesVolume({ waitingPod, current, old }: HintChange<Pod>): boolean {
+  if (current || !old || old.metadata.namespace !== waitingPod.pod.metadata.namespace) return false;
+  return (
+    hasDiskConflict(waitingPod.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waitingPod.pvcKeys.includes(key))
+  );
 }
 
 /** Whether one of the waiting pod's claims was created, or its spec, deletion or binding state changed. */
-function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim>): boolean {
-  if (!now || !waiting.claims.includes(keyOf(now))) return false;
+function ownClaimChanged({ waitingPod, current, old }: HintChange<PersistentVolumeClaim>): boolean {
+  if (!current || !waitingPod.pvcKeys.includes(keyOf(current))) return false;
   return (
     !old ||
-    old.metadata.uid !== now.metadata.uid ||
-    !isEqual(old.spec, now.spec) ||
-    old.status?.phase !== now.status?.phase ||
-    old.metadata.deletionTimestamp !== now.metadata.deletionTimestamp ||
-    hasAnnotation(old, BIND_COMPLETED) !== hasAnnotation(now, BIND_COMPLETED) ||
-    annotation(old, SELECTED_NODE) !== annotation(now, SELECTED_NODE)
+    old.metadata.uid !== current.metadata.uid ||
+    !isEqual(old.spec, current.spec) ||
+    old.status?.phase !== current.status?.phase ||
+    old.metadata.deletionTimestamp !== current.metadata.deletionTimestamp ||
+    hasAnnotation(old, BIND_COMPLETED_ANNOTATION) !== hasAnnotation(current, BIND_COMPLETED_ANNOTATION) ||
+    annotation(old, SELECTED_NODE_ANNOTATION) !== annotation(current, SELECTED_NODE_ANNOTATION)
   );
 }
 
@@ -145,33 +147,34 @@ const classTopologiesChanged = (change: HintChange<StorageClass>): boolean =>
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
-const migratedPluginsChanged = ({ now, old }: HintChange<CSINode>): boolean =>
-  !!now && (!old || now.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
+const migratedPluginsChanged = ({ current, old }: HintChange<CSINode>): boolean =>
+  !!current &&
+  (!old || current.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
 
-const hasNewDriver = ({ now, old }: HintChange<CSINode>): boolean =>
-  (now?.spec.drivers ?? []).some(({ name }) => !old?.spec.drivers?.some((driver) => driver.name === name));
+const hasNewDriver = ({ current, old }: HintChange<CSINode>): boolean =>
+  (current?.spec.drivers ?? []).some(({ name }) => !old?.spec.drivers?.some((driver) => driver.name === name));
 
 /** Whether a driver's volume limit has increased. A missing limit counts as 0. */
-function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
-  if (!now) return false;
+function hasHigherLimit({ current, old }: HintChange<CSINode>): boolean {
+  if (!current) return false;
   if (!old) return true;
   const before = volumeLimits(old);
-  return [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0));
+  return [...volumeLimits(current)].some(([driver, limit]) => limit > (before.get(driver) ?? 0));
 }
 
 /** Whether a CSIStorageCapacity was added, or now allows larger volumes. A missing limit ranks below 0. */
-function hasMoreCapacity({ now, old }: HintChange<CSIStorageCapacity>): boolean {
-  if (!now) return false;
-  return !old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1);
+function hasMoreCapacity({ current, old }: HintChange<CSIStorageCapacity>): boolean {
+  if (!current) return false;
+  return !old || (volumeLimit(current) ?? -1) > (volumeLimit(old) ?? -1);
 }
 
 /** Whether the changed pod started or stopped matching a spread constraint of the waiting pod. */
-function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
-  if ((now ?? old)?.metadata.namespace !== waiting.pod.metadata.namespace) return false;
+function changesSpread({ waitingPod, current, old }: HintChange<Pod>): boolean {
+  if ((current ?? old)?.metadata.namespace !== waitingPod.pod.metadata.namespace) return false;
   const selectsPod = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
     !!pod && constraint.matches(pod.metadata.labels ?? {});
-  return spreadConstraints(waiting.pod, "DoNotSchedule").some(
-    (constraint) => selectsPod(constraint, now) !== selectsPod(constraint, old),
+  return spreadConstraints(waitingPod.pod, "DoNotSchedule").some(
+    (constraint) => selectsPod(constraint, current) !== selectsPod(constraint, old),
   );
 }
 
@@ -179,74 +182,78 @@ function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
  * Whether a node change affects the waiting pod's topology spread. That is the case if the node's topology labels
  * changed, or if it has all those labels and its taints changed.
  */
-function changesSpreadDomains({ waiting, now, old }: HintChange<Node>): boolean {
-  const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
+function changesSpreadDomains({ waitingPod, current, old }: HintChange<Node>): boolean {
+  const keys = spreadConstraints(waitingPod.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
   /** The node's values for the topology keys, or undefined if it lacks any of them. */
   const domains = (node: Node | undefined): string[] | undefined => {
     const values = keys.flatMap((key) => node?.metadata.labels?.[key] ?? []);
     return node && values.length === keys.length ? values : undefined;
   };
   const before = domains(old);
-  const after = domains(now);
-  return !isEqual(before, after) || (!!after && !isEqual(old?.spec?.taints, now?.spec?.taints));
+  const after = domains(current);
+  return !isEqual(before, after) || (!!after && !isEqual(old?.spec?.taints, current?.spec?.taints));
 }
 
 /**
  * Whether the changed pod now satisfies the waiting pod's affinity, or an anti-affinity conflict between the two pods
  * has ended.
  */
-function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>): boolean {
-  const matchesAllTerms = (terms: PodInfo["affinity"], owner: Pod, pod: Pod | undefined): boolean =>
+function changesAffinity({ waitingPod, current, old, namespaceLabels }: HintChange<Pod>): boolean {
+  const matchesAllTerms = (terms: PodInfo["requiredAffinity"], owner: Pod, pod: Pod | undefined): boolean =>
     !!pod && terms.length > 0 && terms.every((term) => affinityTerm(term, owner, namespaceLabels).matches(pod));
   const startsMatchingAffinity =
-    matchesAllTerms(waiting.affinity, waiting.pod, now) && !matchesAllTerms(waiting.affinity, waiting.pod, old);
+    matchesAllTerms(waitingPod.requiredAffinity, waitingPod.pod, current) &&
+    !matchesAllTerms(waitingPod.requiredAffinity, waitingPod.pod, old);
   const stopsMatchingAntiAffinity =
-    matchesAllTerms(waiting.antiAffinity, waiting.pod, old) && !matchesAllTerms(waiting.antiAffinity, waiting.pod, now);
+    matchesAllTerms(waitingPod.requiredAntiAffinity, waitingPod.pod, old) &&
+    !matchesAllTerms(waitingPod.requiredAntiAffinity, waitingPod.pod, current);
   if (startsMatchingAffinity || stopsMatchingAntiAffinity) return true;
 
   // The anti-affinity of a deleted pod may have excluded the waiting pod.
-  if (now || !old) return false;
+  if (current || !old) return false;
   const oldAntiAffinity = old.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return matchesAllTerms(oldAntiAffinity, old, waiting.pod);
+  return matchesAllTerms(oldAntiAffinity, old, waitingPod.pod);
 }
 
 /**
  * Whether a node change may satisfy the waiting pod's inter-pod affinity rules. For affinity, the node must have
  * entered a topology domain. For anti-affinity, it must be new or have left a domain.
  */
-function changesAffinityDomains({ waiting, now, old }: HintChange<Node>): boolean {
-  if (!now) return false;
+function changesAffinityDomains({ waitingPod, current, old }: HintChange<Node>): boolean {
+  if (!current) return false;
   const labelOf = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
   const enteredDomain = (key: string): boolean =>
-    labelOf(now, key) !== undefined && labelOf(now, key) !== labelOf(old, key);
+    labelOf(current, key) !== undefined && labelOf(current, key) !== labelOf(old, key);
   const leftDomain = (key: string): boolean =>
-    labelOf(old, key) !== undefined && labelOf(now, key) !== labelOf(old, key);
+    labelOf(old, key) !== undefined && labelOf(current, key) !== labelOf(old, key);
   return (
-    waiting.affinity.some(({ topologyKey }) => enteredDomain(topologyKey)) ||
-    waiting.antiAffinity.some(({ topologyKey }) => !old || leftDomain(topologyKey))
+    waitingPod.requiredAffinity.some(({ topologyKey }) => enteredDomain(topologyKey)) ||
+    waitingPod.requiredAntiAffinity.some(({ topologyKey }) => !old || leftDomain(topologyKey))
   );
 }
 
 const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeUnschedulable: {
     Node: (change) => becameTrue(change, (node) => !node.spec?.unschedulable),
-    Self: ({ now }) => (now?.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)),
+    Self: ({ current }) =>
+      (current?.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE_TAINT)),
   },
   NodeName: { Node: wasAdded },
   TaintToleration: {
-    Node: (change) => becameTrue(change, (node) => taintsAllow(change.waiting.pod, node)),
+    Node: (change) => becameTrue(change, (node) => taintsAllow(change.waitingPod.pod, node)),
     Self: tolerationsChanged,
   },
   NodeAffinity: {
-    Node: (change) => becameTrue(change, (node) => fitsNodeAffinity(change.waiting.pod.spec, toSelectableNode(node))),
+    Node: (change) =>
+      becameTrue(change, (node) => fitsNodeAffinity(change.waitingPod.pod.spec, toSelectableNode(node))),
   },
   NodePorts: { Node: wasAdded, Pod: freesPort },
   NodeResourcesFit: {
     Node: hasGrown,
     Pod: makesRoom,
     Self: makesRoom,
-    DeviceClass: ({ now, waiting }) =>
-      !!now && resourcesOfClass(now).some((name) => waiting.requests.scalars.has(name)),
+    DeviceClass: ({ current, waitingPod }) =>
+      !!current && resourcesOfClass(current).some((name) => waitingPod.requests.scalars.has(name)),
   },
   VolumeRestrictions: {
     Node: wasAdded,
@@ -254,7 +261,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
   },
   NodeVolumeLimits: {
-    Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => mayNeedAttaching(old, volume)),
+    Pod: ({ current, old }) =>
+      !current && !!old && (old.spec.volumes ?? []).some((volume) => mayNeedAttaching(old, volume)),
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
     CSINode: (change) => hasHigherLimit(change) || hasNewDriver(change),
     Attachment: wasDeleted,
@@ -274,7 +282,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Node: labelsChanged,
     Claim: ownClaimChanged,
     Volume: (change) => wasAddedOrChanged(change, zonesOf),
-    Class: (change) => wasAdded(change) && change.now?.volumeBindingMode === "WaitForFirstConsumer",
+    Class: (change) => wasAdded(change) && change.current?.volumeBindingMode === "WaitForFirstConsumer",
   },
   PodTopologySpread: {
     Node: changesSpreadDomains,
@@ -284,18 +292,18 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   InterPodAffinity: {
     Node: changesAffinityDomains,
     Pod: changesAffinity,
-    Self: ({ now, old }) => !isEqual(now?.metadata.labels, old?.metadata.labels),
+    Self: ({ current, old }) => !isEqual(current?.metadata.labels, old?.metadata.labels),
   },
   DynamicResources: {
     Node: (change) =>
-      labelsChanged(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
+      labelsChanged(change) || !isEqual(change.current?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: wasAddedOrUpdated,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
-    ResourceClaim: ({ now, old, waiting }) => {
-      if (now?.status?.allocation || !old) return false;
+    ResourceClaim: ({ current, old, waitingPod }) => {
+      if (current?.status?.allocation || !old) return false;
       const wasAllocated = !!old.status?.allocation;
-      const wasClaimDeleted = !now;
-      return wasAllocated || (wasClaimDeleted && isClaimForPod(waiting.pod, old));
+      const wasClaimDeleted = !current;
+      return wasAllocated || (wasClaimDeleted && isClaimForPod(waitingPod.pod, old));
     },
     ResourceSlice: wasAddedOrUpdated,
   },

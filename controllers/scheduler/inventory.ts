@@ -20,7 +20,7 @@ import { withRuleTaints } from "../runtime/device-taint-rules.js";
 import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceListers } from "./devices.js";
-import { EXTENDED_CLAIM, resourcesOfClass } from "./extended.js";
+import { EXTENDED_CLAIM_ANNOTATION, resourcesOfClass } from "./extended.js";
 import { type ClusterChangeListener, changeHandlers } from "./hints.js";
 
 const BY_NODE = "resourceslice/node";
@@ -39,7 +39,7 @@ function nodeIndexKeys({ spec }: ResourceSlice): string[] {
 
 /** Returns the UID of the pod for whose extended resources a claim was created. The list is empty for other claims. */
 function extendedClaimOwners({ metadata: { annotations, ownerReferences = [] } }: ResourceClaim): string[] {
-  if (annotations?.[EXTENDED_CLAIM] !== "true") return [];
+  if (annotations?.[EXTENDED_CLAIM_ANNOTATION] !== "true") return [];
   return ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid);
 }
 

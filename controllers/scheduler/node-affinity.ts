@@ -25,7 +25,7 @@ function namesAllowedByTerm(term: NodeSelectorTerm): Set<string> | undefined {
  * Returns the names of the nodes that the pod's required affinity allows through `matchFields`. The set is empty if
  * those requirements contradict each other. Returns undefined if the affinity does not restrict nodes by name.
  */
-export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
+export function requiredNodeNames(pod: Pod): ReadonlySet<string> | undefined {
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return undefined;

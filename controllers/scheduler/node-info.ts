@@ -3,13 +3,20 @@
  * before the binding is written.
  */
 
-import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
 import { mayNeedAttaching } from "./limits.js";
 import { MatchingPods, type PodMatcher, type PodsByNode } from "./matching-pods.js";
 import { PlacedPreferences } from "./preferences.js";
-import { addTo, fromList, noResources, podRequests, type SchedulerResources, sharesRequests } from "./resources.js";
+import {
+  addResources,
+  fromResourceList,
+  noResources,
+  podRequests,
+  type SchedulerResources,
+  sharesRequests,
+} from "./resources.js";
 
 export interface HostPort {
   readonly ip: string;
@@ -28,12 +35,12 @@ export interface PodInfo {
   readonly nonZeroRequests: SchedulerResources;
   readonly ports: readonly HostPort[];
   /** The required terms of pod affinity and anti-affinity. Preferred terms are not included. */
-  readonly affinity: readonly PodAffinityTerm[];
-  readonly antiAffinity: readonly PodAffinityTerm[];
+  readonly requiredAffinity: readonly PodAffinityTerm[];
+  readonly requiredAntiAffinity: readonly PodAffinityTerm[];
   /** The keys of the pod's PersistentVolumeClaims. */
-  readonly claims: readonly string[];
+  readonly pvcKeys: readonly string[];
   /** The UID of the pod's controller, or "" if it has none. Pods with the same owner are spread as a group. */
-  readonly owner: string;
+  readonly ownerUid: string;
 }
 
 const isSamePort = (a: HostPort, b: HostPort): boolean =>
@@ -70,8 +77,8 @@ const MAX_RECENT_REQUESTS = 16;
 function internRequests(requests: SchedulerResources): SchedulerResources {
   if (requests.scalars.size > 0) return requests;
   const interned = recentRequests.find(
-    ({ cpu, memory, ephemeral }) =>
-      cpu === requests.cpu && memory === requests.memory && ephemeral === requests.ephemeral,
+    ({ cpu, memory, ephemeralStorage }) =>
+      cpu === requests.cpu && memory === requests.memory && ephemeralStorage === requests.ephemeralStorage,
   );
   if (interned) return interned;
   recentRequests = [{ ...requests, scalars: NO_SCALARS }, ...recentRequests.slice(0, MAX_RECENT_REQUESTS - 1)];
@@ -89,10 +96,10 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     requests: similar?.requests ?? internRequests(podRequests(pod)),
     nonZeroRequests: similar?.nonZeroRequests ?? internRequests(podRequests(pod, true)),
     ports: orSharedEmpty(hostPorts(pod)),
-    affinity: orSharedEmpty(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
-    antiAffinity: orSharedEmpty(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
-    claims: orSharedEmpty(claimKeysOf(pod)),
-    owner: (pod.metadata.ownerReferences ?? []).find((owner) => owner.controller)?.uid ?? "",
+    requiredAffinity: orSharedEmpty(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    requiredAntiAffinity: orSharedEmpty(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    pvcKeys: orSharedEmpty(claimKeysOf(pod)),
+    ownerUid: (pod.metadata.ownerReferences ?? []).find((owner) => owner.controller)?.uid ?? "",
   };
 }
 
@@ -100,7 +107,7 @@ export class NodeInfo {
   readonly pods = new Map<string, PodInfo>();
   readonly requested = noResources();
   /** Like `requested`, but with default amounts for unset CPU and memory requests. */
-  readonly nonZero = noResources();
+  readonly nonZeroRequested = noResources();
   readonly ports: HostPort[] = [];
   /** An upper bound on the number of volumes that the node's pods attach. */
   volumeCountUpperBound = 0;
@@ -120,7 +127,7 @@ export class NodeInfo {
 
   // The last requests that fitted on this node, cached until the node or its pods change. Source: the idea of
   // upstream's opportunistic batching.
-  hasRoomFor: SchedulerResources | undefined;
+  lastFittingRequests: SchedulerResources | undefined;
 
   constructor(readonly name: string) {}
 
@@ -129,23 +136,23 @@ export class NodeInfo {
     this.labels = node?.metadata.labels ?? {};
     this.taints = node?.spec?.taints?.length ? node.spec.taints : undefined;
     this.isUnschedulable = node?.spec?.unschedulable === true;
-    this.hasHostname = this.labels[HOSTNAME] !== undefined;
-    this.zone = this.labels[ZONE];
+    this.hasHostname = this.labels[HOSTNAME_LABEL] !== undefined;
+    this.zone = this.labels[ZONE_LABEL];
     const list = node?.status?.allocatable;
-    this.allocatable = fromList(list);
+    this.allocatable = fromResourceList(list);
     this.maxPods = Number(list?.pods ?? 0);
     this.refreshCache();
   }
 
   private refreshCache(): void {
     this.podCount = this.pods.size;
-    this.hasRoomFor = undefined;
+    this.lastFittingRequests = undefined;
   }
 
   /** Adds a pod to the node's totals (`sign` 1) or removes it (`sign` -1). */
   adjustTotals(info: PodInfo, sign: 1 | -1): void {
-    addTo(this.requested, info.requests, sign);
-    addTo(this.nonZero, info.nonZeroRequests, sign);
+    addResources(this.requested, info.requests, sign);
+    addResources(this.nonZeroRequested, info.nonZeroRequests, sign);
     for (const volume of info.pod.spec.volumes ?? [])
       if (mayNeedAttaching(info.pod, volume)) this.volumeCountUpperBound += sign;
     if (sign === 1) {
@@ -177,7 +184,7 @@ export class ClusterInfo {
    * The placed pods that have required anti-affinity. Only these pods can conflict with a new pod that has no affinity
    * rules of its own.
    */
-  readonly withAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  readonly podsWithAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
   readonly preferences = new PlacedPreferences();
   private readonly matching = new MatchingPods();
 
@@ -225,23 +232,23 @@ export class ClusterInfo {
     this.preferences.onPodChange(info, node, sign);
   }
 
-  private adjustOwnerCount({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
-    if (!owner || pod.metadata.deletionTimestamp) return;
-    const pods = this.podCountsByOwner.get(owner) ?? new Map<NodeInfo, number>();
+  private adjustOwnerCount({ ownerUid, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+    if (!ownerUid || pod.metadata.deletionTimestamp) return;
+    const pods = this.podCountsByOwner.get(ownerUid) ?? new Map<NodeInfo, number>();
     const sum = (pods.get(node) ?? 0) + sign;
     if (sum === 0) pods.delete(node);
     else pods.set(node, sum);
-    if (pods.size === 0) this.podCountsByOwner.delete(owner);
-    else this.podCountsByOwner.set(owner, pods);
+    if (pods.size === 0) this.podCountsByOwner.delete(ownerUid);
+    else this.podCountsByOwner.set(ownerUid, pods);
   }
 
   /** Counts an owner's pods by node, excluding terminating ones. */
-  podsOf(owner: string): PodsByNode {
+  countOwnedPods(owner: string): PodsByNode {
     return this.podCountsByOwner.get(owner) ?? NO_PODS;
   }
 
   /** Counts the matching pods of a namespace by node, excluding terminating ones. */
-  matchingPods(namespace: string, matcher: PodMatcher): PodsByNode {
+  countMatchingPods(namespace: string, matcher: PodMatcher): PodsByNode {
     return this.matching.countsFor(namespace, matcher, this.byName.values());
   }
 
@@ -252,8 +259,8 @@ export class ClusterInfo {
     this.adjustCounts(info, node, 1);
     const placement = { node, info };
     this.placements.set(info.key, placement);
-    if (info.antiAffinity.length) this.withAntiAffinity.set(info.key, placement);
-    for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
+    if (info.requiredAntiAffinity.length) this.podsWithAntiAffinity.set(info.key, placement);
+    for (const claim of info.pvcKeys) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
   /**
@@ -270,8 +277,8 @@ export class ClusterInfo {
     if (!placement) return;
     this.adjustCounts(placement.info, placement.node, -1);
     this.placements.delete(key);
-    this.withAntiAffinity.delete(key);
-    for (const claim of placement.info.claims) {
+    this.podsWithAntiAffinity.delete(key);
+    for (const claim of placement.info.pvcKeys) {
       const users = (this.claimUsers.get(claim) ?? 0) - 1;
       if (users > 0) this.claimUsers.set(claim, users);
       else this.claimUsers.delete(claim);

@@ -15,7 +15,7 @@ import {
   type SchedulingContext,
 } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
-import { formatReasonCounts, preempt } from "./preemption.js";
+import { formatReasonCounts, planPreemption } from "./preemption.js";
 import { chooseNode } from "./scores.js";
 import { NO_CHOICE } from "./volumes.js";
 
@@ -27,11 +27,11 @@ export interface NoFit {
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
   /** The pod's new nominated node. "" clears the nomination, and undefined leaves it unchanged. */
-  readonly nominated?: string;
+  readonly nominatedNode?: string;
   /** The pods to evict from the nominated node, highest priority first. */
   readonly victims: readonly PodInfo[];
   /** A claim to deallocate, so that the pod can get other devices. */
-  readonly frees?: ResourceClaim;
+  readonly claimToDeallocate?: ResourceClaim;
 }
 
 type NodePlacement = {
@@ -55,20 +55,20 @@ function postFilter(
   claimsMessage: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
-): Pick<NoFit, "message" | "nominated" | "victims"> {
-  const preemption = preempt(info, context.cluster.nodes.length, rejected, context);
+): Pick<NoFit, "message" | "nominatedNode" | "victims"> {
+  const preemption = planPreemption(info, context.cluster.nodes.length, rejected, context);
   const isReworded = context.features.RewordedPostFilterMessages;
   if ("victims" in preemption) {
     const { node, victims } = preemption;
     const outcome = ` preemption: found a potential placement for pod on node ${node.name}, preempting ${victims.length} victims`;
-    return { message: `${filterMessage}.${isReworded ? outcome : ""}`, nominated: node.name, victims };
+    return { message: `${filterMessage}.${isReworded ? outcome : ""}`, nominatedNode: node.name, victims };
   }
   const omitsClaims = isReworded && [NO_CLAIMS, NO_CLAIM_RELEASED].includes(claimsMessage);
   const claimsPart = omitsClaims ? "" : `${claimsMessage}, `;
   const losesNomination = preemption.nomination === "ends";
   return {
     message: `${filterMessage}. ${claimsPart}${preemption.message}`,
-    ...(losesNomination ? { nominated: "" } : {}),
+    ...(losesNomination ? { nominatedNode: "" } : {}),
     victims: [],
   };
 }
@@ -92,7 +92,7 @@ export function planPod(
   info: PodInfo,
   context: SchedulingContext,
   start = 0,
-): SchedulePlan & { readonly next: number } {
+): SchedulePlan & { readonly nextStartIndex: number } {
   const nodes = context.cluster.nodes;
   const nodeCount = nodes.length;
   const noNodesMessage = "no nodes available to schedule pods";
@@ -101,9 +101,9 @@ export function planPod(
       message: noNodesMessage,
       filterMessage: noNodesMessage,
       plugins: new Set(),
-      nominated: "",
+      nominatedNode: "",
       victims: [],
-      next: 0,
+      nextStartIndex: 0,
     };
 
   const state = preFilter(info, context);
@@ -113,21 +113,28 @@ export function planPod(
     const plugins = new Set([state.plugin]);
     // Upstream appends "not found", because its first PostFilter plugin has no PreFilter state to read.
     if (state.plugin !== "DynamicResources")
-      return { message: `${filterMessage}. not found`, filterMessage, plugins, victims: [], next: start };
-    return { ...postFilter(info, filterMessage, NO_CLAIMS, new Map(), context), filterMessage, plugins, next: start };
+      return { message: `${filterMessage}. not found`, filterMessage, plugins, victims: [], nextStartIndex: start };
+    return {
+      ...postFilter(info, filterMessage, NO_CLAIMS, new Map(), context),
+      filterMessage,
+      plugins,
+      nextStartIndex: start,
+    };
   }
 
   const nominatedPlacement = tryNominatedNode(state, context);
-  if (nominatedPlacement) return { ...nominatedPlacement, next: start };
+  if (nominatedPlacement) return { ...nominatedPlacement, nextStartIndex: start };
 
   const { feasible, choices, rejected, evaluated } = findFeasibleNodes(state, nodes, context, start);
   if (feasible.length) {
     const deviceScore =
-      state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
+      state.resourceClaims.length > 0
+        ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? [])
+        : undefined;
     const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore });
-    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % nodeCount };
+    return { node, choice: choices.get(node) ?? NO_CHOICE, nextStartIndex: (start + evaluated) % nodeCount };
   }
-  return { ...planWithoutFit(state, rejected, context), next: start };
+  return { ...planWithoutFit(state, rejected, context), nextStartIndex: start };
 }
 
 /** Summarizes why the filters rejected all nodes. */
@@ -154,8 +161,8 @@ function summarizeRejections(
 
 /** Returns the part of the failure message that tells what happened to the pod's ResourceClaims. */
 function describeClaimRelease(state: CycleState, claimToRelease: ResourceClaim | undefined): string {
-  if (!claimToRelease) return state.devices.length || state.extended ? NO_CLAIM_RELEASED : NO_CLAIMS;
-  const action = claimToRelease === state.extended?.stale ? "deletion" : "deallocation";
+  if (!claimToRelease) return state.resourceClaims.length || state.extendedResources ? NO_CLAIM_RELEASED : NO_CLAIMS;
+  const action = claimToRelease === state.extendedResources?.staleClaim ? "deletion" : "deallocation";
   return `${action} of ResourceClaim completed`;
 }
 
@@ -170,14 +177,15 @@ function planWithoutFit(
   // If nodes were rejected because of devices, look for a claim to release. Prefer an allocated claim, and fall back to
   // the pod's outdated claim for extended resources.
   const claimToRelease = plugins.has("DynamicResources")
-    ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
+    ? (claimToFree(state.resourceClaims, info.pod, rejected.keys(), context.devices.now()) ??
+      state.extendedResources?.staleClaim)
     : undefined;
   const claimsMessage = describeClaimRelease(state, claimToRelease);
   return {
     ...postFilter(info, filterMessage, claimsMessage, rejected, context),
     filterMessage,
     plugins,
-    ...(claimToRelease ? { frees: claimToRelease } : {}),
+    ...(claimToRelease ? { claimToDeallocate: claimToRelease } : {}),
   };
 }
 

@@ -63,8 +63,8 @@ function countExistingAntiAffinity(
   namespaceLabels: NamespaceLabels,
 ): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const { node, info: other } of cluster.withAntiAffinity.values()) {
-    for (const termSpec of other.antiAffinity) {
+  for (const { node, info: other } of cluster.podsWithAntiAffinity.values()) {
+    for (const termSpec of other.requiredAntiAffinity) {
       const term = affinityTerm(termSpec, other.pod, namespaceLabels);
       if (term.matches(incomingPod)) incrementDomain(counts, node, term.topologyKey);
     }
@@ -106,11 +106,15 @@ export function affinityState(
   namespaceLabels: NamespaceLabels,
 ): AffinityState | undefined {
   const existingAntiAffinityCounts = countExistingAntiAffinity(info.pod, cluster, namespaceLabels);
-  if (existingAntiAffinityCounts.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0)
+  if (
+    existingAntiAffinityCounts.size === 0 &&
+    info.requiredAffinity.length === 0 &&
+    info.requiredAntiAffinity.length === 0
+  )
     return undefined;
 
-  const affinity = info.affinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
-  const antiAffinity = info.antiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
+  const affinity = info.requiredAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
+  const antiAffinity = info.requiredAntiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
   return {
     affinity,
     antiAffinity,

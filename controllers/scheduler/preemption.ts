@@ -77,7 +77,7 @@ function chargeEviction(pod: Pod, allowances: readonly BudgetAllowance[]): boole
   let isExceeded = false;
   for (const allowance of allowances) {
     const { budget, selector } = allowance;
-    const coversPod = budget.metadata.namespace === namespace && !selector.empty && selector.matches(labels);
+    const coversPod = budget.metadata.namespace === namespace && !selector.isEmpty && selector.matches(labels);
     if (!coversPod) continue;
     // A pod in `disruptedPods` has already been subtracted from the budget's allowed disruptions.
     if (budget.status?.disruptedPods?.[name] !== undefined) continue;
@@ -188,7 +188,7 @@ export function formatReasonCounts(reasons: ReadonlyMap<string, number>): string
 /**
  * Chooses a node and victims for preemption. Considers only the nodes in `rejected`, which holds their filter failures.
  */
-export function preempt(
+export function planPreemption(
   info: PodInfo,
   nodeCount: number,
   rejected: ReadonlyMap<NodeInfo, Rejection>,

@@ -51,9 +51,9 @@ export class PlacedPreferences {
   }
 
   /** Updates the counts when a pod is added to a node (`sign` is 1) or removed from it (-1). */
-  onPodChange({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+  onPodChange({ pod, requiredAffinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!pod.spec.affinity) return;
-    const requiredTerms = affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term }));
+    const requiredTerms = requiredAffinity.map((term) => ({ weight: REQUIRED_WEIGHT, term }));
     for (const { weight, term } of [...preferredTerms(pod), ...requiredTerms]) {
       const key = JSON.stringify([pod.metadata.namespace, weight, term]);
       const entry = this.entries.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };

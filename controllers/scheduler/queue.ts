@@ -59,7 +59,7 @@ export class SchedulingQueue {
   }
 
   /** Takes the next pod out of the queue. */
-  next(): string | undefined {
+  pop(): string | undefined {
     if (this.needsSort) {
       // Pods are popped from the end, so the highest priority and the longest wait go last.
       this.sorted.sort((a, b) => a.priority - b.priority || b.order - a.order);
@@ -88,7 +88,7 @@ export class SchedulingQueue {
   }
 
   /** Puts an unschedulable pod aside until a change may help it. */
-  park(info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>): void {
+  addUnschedulable(info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>): void {
     this.errorCounts.delete(info.key);
     this.parked.set(info.key, { info, plugins, since: this.clock.now() });
   }

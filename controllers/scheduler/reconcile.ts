@@ -85,7 +85,7 @@ export class Scheduler implements RunningController {
     this.cache = new SchedulerCache(ctx.informers, () => ctx.clock.now(), ctx.release.features);
     addClaimIndex(this.cache.pods);
     this.recordEvent = createEventSeriesRecorder(ctx, this.client, NAME);
-    this.notes = ctx.journal.notes(NAME, "Pod");
+    this.notes = ctx.journal.createNotes(NAME, "Pod");
     this.binding = new BindingCycle(ctx, this.client, this.recordEvent);
 
     const requeue = (key: string): void => this.queue.add(key);
@@ -121,11 +121,11 @@ export class Scheduler implements RunningController {
 
   /** Retries the unschedulable pods that the change may help. */
   private readonly onClusterChange: ClusterChangeListener = (resource, current, old) =>
-    this.queue.activateMatching((waiting, plugins) =>
+    this.queue.activateMatching((waitingPod, plugins) =>
       shouldRequeuePod(resource, plugins, {
-        now: current,
+        current,
         old,
-        waiting,
+        waitingPod,
         namespaceLabels: this.cache.context.namespaceLabels,
       }),
     );
@@ -137,7 +137,7 @@ export class Scheduler implements RunningController {
   private registerHandlers(): void {
     const { pods, devices } = this.cache;
     this.cleanups.push(
-      this.ctx.journal.source(NAME, (object) => this.explain(object)),
+      this.ctx.journal.registerSource(NAME, (object) => this.explain(object)),
       ...this.cache.watch(this.onClusterChange, (claim) => this.binding.onClaimChange(claim)),
       devices.claims.handle({
         add: (claim) => this.onDeviceClaim(claim),
@@ -178,7 +178,7 @@ export class Scheduler implements RunningController {
   private onAssignedPod(pod: Pod, old: Pod | undefined): void {
     const key = keyOf(pod);
     this.dequeue(key);
-    this.cache.assumed.delete(key);
+    this.cache.assumedPodUids.delete(key);
 
     const oldAssignedPod = old?.spec.nodeName ? old : undefined;
     const isCachedOnNode = this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName;
@@ -197,7 +197,7 @@ export class Scheduler implements RunningController {
       this.dequeue(key);
       return;
     }
-    if (this.cache.assumed.has(key)) return;
+    if (this.cache.assumedPodUids.has(key)) return;
 
     // Adopt the nomination in the pod's status. It may come from another component, or from this scheduler before a
     // restart.
@@ -207,10 +207,10 @@ export class Scheduler implements RunningController {
     if (!this.queue.has(key)) {
       this.queue.add(key);
     } else if (old && hasNewSpecOrLabels(pod, old)) {
-      const waiting = podInfo(pod);
+      const waitingPod = podInfo(pod);
       const { namespaceLabels } = this.cache.context;
-      this.queue.onPodUpdate(waiting, (plugins) =>
-        shouldRequeuePod("Self", plugins, { now: pod, old, waiting, namespaceLabels }),
+      this.queue.onPodUpdate(waitingPod, (plugins) =>
+        shouldRequeuePod("Self", plugins, { current: pod, old, waitingPod, namespaceLabels }),
       );
     }
   }
@@ -247,7 +247,7 @@ export class Scheduler implements RunningController {
   private onPodGone(pod: Pod): void {
     const key = keyOf(pod);
     this.dequeue(key);
-    if (this.cache.assumed.get(key) === pod.metadata.uid) this.cache.assumed.delete(key);
+    if (this.cache.assumedPodUids.get(key) === pod.metadata.uid) this.cache.assumedPodUids.delete(key);
     this.removeFromNode(pod);
     for (const claim of claimKeysOf(pod)) this.binding.onClaimChange(claim);
     if (usesClaims(pod)) {
@@ -284,7 +284,7 @@ export class Scheduler implements RunningController {
     if (this.stopped) return;
     const sliceEnd = performance.now() + TIME_SLICE_MS;
     let scheduledCount = 0;
-    for (let key = this.queue.next(); key !== undefined; key = this.queue.next()) {
+    for (let key = this.queue.pop(); key !== undefined; key = this.queue.pop()) {
       this.schedule(key);
       scheduledCount++;
       const mustYield = performance.now() > sliceEnd || !canStartWork(this.ctx, scheduledCount);
@@ -300,14 +300,14 @@ export class Scheduler implements RunningController {
   private schedule(key: string): void {
     const pod = this.getPod(key);
     if (!pod || pod.spec.nodeName || pod.metadata.deletionTimestamp) return;
-    if (this.cache.assumed.has(key) || this.waitsForDevices(pod)) return;
+    if (this.cache.assumedPodUids.has(key) || this.waitsForDevices(pod)) return;
     // If the pod's preemption victims are still being evicted, the pod is requeued afterwards.
     if (this.evictions.deferRetry(key)) return;
 
     const info = podInfo(pod);
     const plan = this.runSchedulingCycle(info);
     if (!plan) return;
-    this.nextStart = plan.next;
+    this.nextStart = plan.nextStartIndex;
     if ("message" in plan) {
       this.handleUnschedulable(info, plan);
     } else {
@@ -336,25 +336,25 @@ export class Scheduler implements RunningController {
 
   private handleUnschedulable(
     info: PodInfo,
-    { message, filterMessage, plugins, nominated, victims, frees: claimToRelease }: NoFit,
+    { message, filterMessage, plugins, nominatedNode, victims, claimToDeallocate: claimToRelease }: NoFit,
   ): void {
     const { pod, key } = info;
     // Changing a nomination reactivates parked pods. Change it before this pod is parked, so that the pod does not
     // reactivate itself.
-    if (nominated !== undefined) this.nominate(info, nominated);
-    this.queue.park(info, plugins);
+    if (nominatedNode !== undefined) this.nominate(info, nominatedNode);
+    this.queue.addUnschedulable(info, plugins);
 
     const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.cache.context) : [];
     this.notes.record(key, [
       victims.length > 0
-        ? explainPreemption(pod, nominated ?? "", victims)
-        : explainUnschedulable(pod, filterMessage, plugins, info.claims),
+        ? explainPreemption(pod, nominatedNode ?? "", victims)
+        : explainUnschedulable(pod, filterMessage, plugins, info.pvcKeys),
       ...claimStatements,
     ]);
-    this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominated));
+    this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominatedNode));
 
     if (claimToRelease) this.runInBackground(this.binding.reservations.deallocate(claimToRelease));
-    if (nominated && victims.length > 0) this.preempt(info, nominated, victims);
+    if (nominatedNode && victims.length > 0) this.preempt(info, nominatedNode, victims);
   }
 
   /** Makes room for a pod on its nominated node. */
@@ -413,8 +413,8 @@ export class Scheduler implements RunningController {
     error: unknown,
   ): Promise<void> | undefined {
     // The pod may have been deleted, and replaced by a new pod with the same name.
-    if (this.cache.assumed.get(key) !== pod.metadata.uid) return;
-    this.cache.assumed.delete(key);
+    if (this.cache.assumedPodUids.get(key) !== pod.metadata.uid) return;
+    this.cache.assumedPodUids.delete(key);
 
     const current = this.getPod(key);
     // The pod has a node despite the error, so it stays in the cache.

@@ -11,7 +11,7 @@ import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resour
 import { PODS, type Pod } from "../volume/api.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { ClaimChoice } from "./devices.js";
-import { EXTENDED_CLAIM } from "./extended.js";
+import { EXTENDED_CLAIM_ANNOTATION } from "./extended.js";
 
 /** The subresource name that selects the claim itself. */
 const NO_SUBRESOURCE = "";
@@ -128,7 +128,7 @@ export class DeviceReservations {
    * deleted instead, and is recreated later.
    */
   async deallocate(claim: ResourceClaim): Promise<void> {
-    if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
+    if (claim.metadata.annotations?.[EXTENDED_CLAIM_ANNOTATION] === "true") {
       const { namespace = "", name = "" } = claim.metadata;
       await this.modify(claim, NO_SUBRESOURCE, withoutFinalizer).catch(ignoreErrors(isNotFound));
       await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(ignoreErrors(isNotFound));

@@ -4,7 +4,7 @@
  */
 
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
 
 /** CPU is in millicores, everything else in whole units. */
@@ -12,7 +12,7 @@ export interface SchedulerResources {
   cpu: number;
   memory: number;
   /** Ephemeral storage. */
-  ephemeral: number;
+  ephemeralStorage: number;
   /** Extended resources, huge pages and attachable volumes, by resource name. */
   readonly scalars: Map<string, number>;
 }
@@ -21,7 +21,7 @@ export interface SchedulerResources {
 const DEFAULT_CPU = 100;
 const DEFAULT_MEMORY = 200 * 1024 * 1024;
 
-export const noResources = (): SchedulerResources => ({ cpu: 0, memory: 0, ephemeral: 0, scalars: new Map() });
+export const noResources = (): SchedulerResources => ({ cpu: 0, memory: 0, ephemeralStorage: 0, scalars: new Map() });
 
 /**
  * Whether this is an extended resource, huge pages or attachable volumes. Source: pkg/scheduler/util
@@ -31,14 +31,14 @@ const isScalar = (name: string): boolean =>
   name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 
 /** Converts a ResourceList of the API, which maps resource names to quantities. */
-export function fromList(list: Readonly<Record<string, string | number>> | undefined): SchedulerResources {
+export function fromResourceList(list: Readonly<Record<string, string | number>> | undefined): SchedulerResources {
   const result = noResources();
   for (const [name, quantity] of Object.entries(list ?? {})) {
-    const value = amount(quantity);
+    const value = quantityToNumber(quantity);
     // `toFixed` removes floating-point noise, which `ceil` would turn into an extra millicore.
     if (name === "cpu") result.cpu = Math.ceil(Number((value * 1000).toFixed(6)));
     else if (name === "memory") result.memory = Math.ceil(value);
-    else if (name === "ephemeral-storage") result.ephemeral = Math.ceil(value);
+    else if (name === "ephemeral-storage") result.ephemeralStorage = Math.ceil(value);
     else if (isScalar(name)) result.scalars.set(name, Math.ceil(value));
   }
   return result;
@@ -47,14 +47,14 @@ export function fromList(list: Readonly<Record<string, string | number>> | undef
 /** The amount of a resource by its name in the API. */
 export function amountOf(resources: SchedulerResources, name: string): number {
   if (name === "cpu" || name === "memory") return resources[name];
-  return name === "ephemeral-storage" ? resources.ephemeral : (resources.scalars.get(name) ?? 0);
+  return name === "ephemeral-storage" ? resources.ephemeralStorage : (resources.scalars.get(name) ?? 0);
 }
 
 /** Adds `b` to `a` in place, or subtracts it if `sign` is -1. */
-export function addTo(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1 = 1): void {
+export function addResources(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1 = 1): void {
   a.cpu += sign * b.cpu;
   a.memory += sign * b.memory;
-  a.ephemeral += sign * b.ephemeral;
+  a.ephemeralStorage += sign * b.ephemeralStorage;
   for (const [name, value] of b.scalars) {
     const next = (a.scalars.get(name) ?? 0) + sign * value;
     if (next === 0) a.scalars.delete(name);
@@ -66,14 +66,14 @@ export function addTo(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1
 function maxInto(a: SchedulerResources, b: SchedulerResources): void {
   a.cpu = Math.max(a.cpu, b.cpu);
   a.memory = Math.max(a.memory, b.memory);
-  a.ephemeral = Math.max(a.ephemeral, b.ephemeral);
+  a.ephemeralStorage = Math.max(a.ephemeralStorage, b.ephemeralStorage);
   for (const [name, value] of b.scalars) a.scalars.set(name, Math.max(a.scalars.get(name) ?? 0, value));
 }
 
 const copy = (resources: SchedulerResources): SchedulerResources => ({
   cpu: resources.cpu,
   memory: resources.memory,
-  ephemeral: resources.ephemeral,
+  ephemeralStorage: resources.ephemeralStorage,
   scalars: new Map(resources.scalars),
 });
 
@@ -87,7 +87,7 @@ const isResizeInfeasible = ({ status }: Pod): boolean =>
  * ignoring an infeasible resize. Source: component-helpers resource determineEffectiveRequests.
  */
 function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
-  const wanted = fromList(container.resources?.requests);
+  const wanted = fromResourceList(container.resources?.requests);
   const statuses = [
     ...(pod.status?.containerStatuses ?? []),
     ...(isSidecar(container) ? (pod.status?.initContainerStatuses ?? []) : []),
@@ -95,8 +95,8 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   const status = statuses.find((candidate) => candidate.name === container.name);
   if (!status?.resources) return wanted;
   const result = isResizeInfeasible(pod) ? noResources() : wanted;
-  maxInto(result, fromList(status.resources.requests));
-  maxInto(result, fromList(status.allocatedResources));
+  maxInto(result, fromResourceList(status.resources.requests));
+  maxInto(result, fromResourceList(status.allocatedResources));
   return result;
 }
 
@@ -136,7 +136,7 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
 function applyPodLevelRequests(total: SchedulerResources, { spec }: Pod): void {
   const podLevel = spec.resources?.requests;
   if (!podLevel) return;
-  const podLevelResources = fromList(podLevel);
+  const podLevelResources = fromResourceList(podLevel);
   if (podLevel.cpu !== undefined) total.cpu = podLevelResources.cpu;
   if (podLevel.memory !== undefined) total.memory = podLevelResources.memory;
   for (const [name, value] of podLevelResources.scalars) {
@@ -157,7 +157,7 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   };
 
   const total = noResources();
-  for (const container of spec.containers ?? []) addTo(total, requestsOf(container));
+  for (const container of spec.containers ?? []) addResources(total, requestsOf(container));
 
   // An init container runs alongside all sidecars declared before it, so their requests add up.
   const sidecars = noResources();
@@ -165,18 +165,18 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   for (const container of spec.initContainers ?? []) {
     const requests = requestsOf(container);
     if (isSidecar(container)) {
-      addTo(total, requests);
-      addTo(sidecars, requests);
+      addResources(total, requests);
+      addResources(sidecars, requests);
       maxInto(initPeak, sidecars);
     } else {
       const peak = copy(sidecars);
-      addTo(peak, requests);
+      addResources(peak, requests);
       maxInto(initPeak, peak);
     }
   }
   maxInto(total, initPeak);
 
   applyPodLevelRequests(total, pod);
-  if (spec.overhead) addTo(total, fromList(spec.overhead));
+  if (spec.overhead) addResources(total, fromResourceList(spec.overhead));
   return total;
 }

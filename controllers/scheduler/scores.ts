@@ -41,7 +41,7 @@ const freePercent = (wanted: number, allocatable: number): number =>
  * The average percentage of CPU and memory that stays free (LeastAllocated). A resource that the node does not report
  * is ignored. Source: noderesources least_allocated.go.
  */
-function fitScore({ nonZeroRequests: requests }: PodInfo, { nonZero: used, allocatable }: NodeInfo): number {
+function fitScore({ nonZeroRequests: requests }: PodInfo, { nonZeroRequested: used, allocatable }: NodeInfo): number {
   const cpu = allocatable.cpu > 0 ? freePercent(used.cpu + requests.cpu, allocatable.cpu) : undefined;
   const memory = allocatable.memory > 0 ? freePercent(used.memory + requests.memory, allocatable.memory) : undefined;
   if (cpu !== undefined && memory !== undefined) return Math.floor((cpu + memory) / 2);

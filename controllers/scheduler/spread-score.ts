@@ -3,17 +3,17 @@
  * score. Source: pkg/scheduler/framework/plugins/podtopologyspread scoring.go, plugin.go systemDefaultConstraints.
  */
 
-import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
+import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Selector } from "../../api/kinds/labels.js";
 import type { Pod } from "../volume/api.js";
 import type { PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
-import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
+import { hasTopologyLabels, isNodeIncluded, selectedPods, spreadConstraints } from "./spread.js";
 
 const DEFAULT_CONSTRAINTS = [
-  { topologyKey: HOSTNAME, maxSkew: 3 },
-  { topologyKey: ZONE, maxSkew: 5 },
+  { topologyKey: HOSTNAME_LABEL, maxSkew: 3 },
+  { topologyKey: ZONE_LABEL, maxSkew: 5 },
 ] as const;
 
 /** Kinds whose selectors match exactly the pods that they own. */
@@ -36,7 +36,7 @@ function explicitConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[]
   return spreadConstraints(pod, "ScheduleAnyway").map((constraint) => ({
     ...constraint,
     pods: selectedPods(constraint, pod, cluster),
-    includes: (node) => isIncluded(constraint, pod, node),
+    includes: (node) => isNodeIncluded(constraint, pod, node),
   }));
 }
 
@@ -45,7 +45,7 @@ function explicitConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[]
  * helper/spread.go DefaultSelector.
  */
 function defaultConstraints(
-  { pod, owner }: PodInfo,
+  { pod, ownerUid }: PodInfo,
   cluster: ClusterInfo,
   serviceSelector: (pod: Pod) => Selector,
 ): ScoredConstraint[] {
@@ -54,15 +54,20 @@ function defaultConstraints(
     ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
   );
   if (hasSpreadOwner)
-    return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods: cluster.podsOf(owner) }));
+    return DEFAULT_CONSTRAINTS.map((constraint) => ({
+      ...constraint,
+      includes,
+      pods: cluster.countOwnedPods(ownerUid),
+    }));
 
   const selector = serviceSelector(pod);
-  if (selector.empty) return [];
-  const pods = cluster.matchingPods(pod.metadata.namespace ?? "", selector);
+  if (selector.isEmpty) return [];
+  const pods = cluster.countMatchingPods(pod.metadata.namespace ?? "", selector);
   return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods }));
 }
 
-const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
+const domainOf = (node: NodeInfo, key: string): string | undefined =>
+  key === ZONE_LABEL ? node.zone : node.labels[key];
 
 /** Counts the matching pods in each topology domain that has a feasible node. */
 function podsByDomain(
@@ -88,7 +93,7 @@ function addPenalties(
   scoredNodes: readonly NodeInfo[],
   isCounted: (node: NodeInfo) => boolean,
 ): void {
-  const isHost = constraint.topologyKey === HOSTNAME;
+  const isHost = constraint.topologyKey === HOSTNAME_LABEL;
   // With the hostname key, each node is its own domain, so the per-node counts are used directly.
   const domains = isHost ? undefined : podsByDomain(constraint, scoredNodes, isCounted);
   // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
@@ -127,7 +132,7 @@ export function scoreSpread(
   if (constraints.length === 0) return nodes.map(() => 0);
 
   // With the default constraints, nodes without a zone are still scored by hostname.
-  const isCounted = (node: NodeInfo): boolean => usesDefaultConstraints || hasTopology(constraints, node);
+  const isCounted = (node: NodeInfo): boolean => usesDefaultConstraints || hasTopologyLabels(constraints, node);
   const scoredNodes = usesDefaultConstraints ? nodes : nodes.filter(isCounted);
   const penalties = scoredNodes.map(() => 0);
   for (const constraint of constraints) addPenalties(penalties, constraint, scoredNodes, isCounted);

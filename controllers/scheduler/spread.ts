@@ -42,7 +42,7 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
         honorTaints: constraint.nodeTaintsPolicy === "Honor",
         matches: (labels) => selector.matches(labels) && (labelKeySelector?.matches(labels) ?? true),
         toString: () => `${selector.matchesNothing ? "none" : selector};${labelKeySelector ?? ""}`,
-        empty: !labelKeySelector && selector.empty,
+        empty: !labelKeySelector && selector.isEmpty,
       };
     });
 }
@@ -51,7 +51,7 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
  * Whether the node is included when the constraint's pods are counted, according to its nodeAffinityPolicy and
  * nodeTaintsPolicy. Source: matchNodeInclusionPolicies.
  */
-export function isIncluded(constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean {
+export function isNodeIncluded(constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean {
   if (constraint.honorAffinity && !matchesNodeAffinity(pod, node)) return false;
   if (!constraint.honorTaints) return true;
   return untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined;
@@ -60,10 +60,12 @@ export function isIncluded(constraint: SpreadConstraint, pod: Pod, node: NodeInf
 const NO_PODS: PodsByNode = new Map();
 /** The pods that the constraint selects, by node. */
 export const selectedPods = (constraint: SpreadConstraint, pod: Pod, cluster: ClusterInfo): PodsByNode =>
-  constraint.empty ? NO_PODS : cluster.matchingPods(pod.metadata.namespace ?? "", constraint);
+  constraint.empty ? NO_PODS : cluster.countMatchingPods(pod.metadata.namespace ?? "", constraint);
 
-export const hasTopology = (constraints: readonly Pick<SpreadConstraint, "topologyKey">[], node: NodeInfo): boolean =>
-  constraints.every((constraint) => node.labels[constraint.topologyKey] !== undefined);
+export const hasTopologyLabels = (
+  constraints: readonly Pick<SpreadConstraint, "topologyKey">[],
+  node: NodeInfo,
+): boolean => constraints.every((constraint) => node.labels[constraint.topologyKey] !== undefined);
 
 export interface SpreadState {
   readonly constraints: readonly SpreadConstraint[];
@@ -78,12 +80,12 @@ export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undef
   const constraints = spreadConstraints(pod, "DoNotSchedule");
   if (constraints.length === 0) return undefined;
 
-  const nodes = cluster.nodes.filter((node) => hasTopology(constraints, node));
+  const nodes = cluster.nodes.filter((node) => hasTopologyLabels(constraints, node));
   const domains = constraints.map((constraint) => {
     const countByNode = selectedPods(constraint, pod, cluster);
     const countByDomain = new Map<string, number>();
     for (const node of nodes) {
-      if (!isIncluded(constraint, pod, node)) continue;
+      if (!isNodeIncluded(constraint, pod, node)) continue;
       const domain = node.labels[constraint.topologyKey];
       countByDomain.set(domain, (countByDomain.get(domain) ?? 0) + (countByNode.get(node) ?? 0));
     }

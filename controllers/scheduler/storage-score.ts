@@ -1,5 +1,5 @@
 /** Scores nodes by the storage that a pod's claims leave free. Pure. Source: plugins/volumebinding Score. */
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import { claimClass, type PersistentVolumeClaim } from "../volume/api.js";
 import { findCapacity, reportsCapacity } from "./capacity.js";
 import type { NodeInfo } from "./node-info.js";
@@ -18,14 +18,14 @@ function sumUsage({ bindings, provisions }: VolumeChoice, node: NodeInfo, lister
   const byClass = new Map<string, StorageUsage>();
   const addRequest = (claim: PersistentVolumeClaim): StorageUsage => {
     const usage = byClass.get(claimClass(claim)) ?? { requested: 0, capacity: 0 };
-    usage.requested += amount(claim.spec.resources?.requests?.storage);
+    usage.requested += quantityToNumber(claim.spec.resources?.requests?.storage);
     byClass.set(claimClass(claim), usage);
     return usage;
   };
 
   for (const { claim, volume } of bindings) {
     const usage = addRequest(claim);
-    usage.capacity += amount(volume.spec.capacity?.storage);
+    usage.capacity += quantityToNumber(volume.spec.capacity?.storage);
   }
   if (bindings.length > 0) return [...byClass.values()];
 
@@ -33,7 +33,7 @@ function sumUsage({ bindings, provisions }: VolumeChoice, node: NodeInfo, lister
     const storageClass = listers.storageClass(claimClass(claim));
     if (!storageClass || !reportsCapacity(storageClass, listers)) continue;
     const usage = addRequest(claim);
-    usage.capacity = amount(findCapacity(claim, storageClass, node.labels, listers)?.capacity);
+    usage.capacity = quantityToNumber(findCapacity(claim, storageClass, node.labels, listers)?.capacity);
   }
   return [...byClass.values()];
 }

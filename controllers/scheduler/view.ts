@@ -9,20 +9,20 @@ import { NAMESPACES, POD_DISRUPTION_BUDGETS, SERVICES } from "../../client/api.j
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
 import {
-  CLAIMS,
   CLASSES,
   claimClass,
   claimReference,
   keyOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
   type StorageClass,
-  VOLUMES,
   volumeClass,
 } from "../volume/api.js";
 import { csiListers, watchCsi } from "./csi.js";
@@ -53,7 +53,7 @@ export class SchedulerCache {
    * The UIDs of "assumed" pods, by pod key. The scheduler has chosen a node for such a pod, but has not yet seen the
    * binding in the API.
    */
-  readonly assumed = new Map<string, string>();
+  readonly assumedPodUids = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
   private readonly volumes: Informer<PersistentVolume>;
   private readonly classes: Informer<StorageClass>;
@@ -68,8 +68,8 @@ export class SchedulerCache {
     features: Features,
   ) {
     this.pods = informers.informer(PODS);
-    this.claims = informers.informer(CLAIMS);
-    this.volumes = informers.informer(VOLUMES);
+    this.claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
+    this.volumes = informers.informer(PERSISTENT_VOLUMES);
     this.classes = informers.informer<StorageClass>(CLASSES);
     this.devices = new DeviceInventory(informers, now, features);
     const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
@@ -155,7 +155,7 @@ export class SchedulerCache {
   private withAssumedNode(claim: PersistentVolumeClaim | undefined): PersistentVolumeClaim | undefined {
     const node = claim && this.assumedNodeByClaim.get(keyOf(claim));
     if (!node) return claim;
-    const annotations = { ...claim.metadata.annotations, [SELECTED_NODE]: node };
+    const annotations = { ...claim.metadata.annotations, [SELECTED_NODE_ANNOTATION]: node };
     return { ...claim, metadata: { ...claim.metadata, annotations } };
   }
 
@@ -164,7 +164,7 @@ export class SchedulerCache {
    * scheduling decisions take them into account.
    */
   assume(info: PodInfo, node: string, choice: SchedulingChoice): void {
-    this.assumed.set(info.key, info.pod.metadata.uid ?? "");
+    this.assumedPodUids.set(info.key, info.pod.metadata.uid ?? "");
     this.nominations.delete(info.key);
     this.cluster.setPod(info, node);
     for (const { claim, volume } of choice.bindings)

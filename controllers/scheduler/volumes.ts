@@ -3,14 +3,14 @@
  * pkg/scheduler/framework/plugins/volumebinding, volumerestrictions, volumezone.
  */
 
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
+import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
-import { amount } from "../volume/amount.js";
+import { quantityToNumber } from "../volume/amount.js";
 import {
   annotation,
-  BIND_COMPLETED,
+  BIND_COMPLETED_ANNOTATION,
   claimClass,
   claimIsForPod,
   claimNameOf,
@@ -19,7 +19,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
@@ -67,11 +67,11 @@ export interface PodClaims {
   /** Unbound claims that wait until their pod has a node. */
   readonly delayed: readonly PersistentVolumeClaim[];
   /** Whether another pod uses one of the ReadWriteOncePod claims. */
-  readonly conflicts: boolean;
+  readonly hasReadWriteOncePodConflict: boolean;
 }
 
 const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
-  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
+  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED_ANNOTATION);
 
 const waitsForFirstConsumer = (claim: PersistentVolumeClaim, listers: VolumeListers): boolean =>
   !claim.spec.volumeName && listers.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer";
@@ -80,25 +80,28 @@ const waitsForFirstConsumer = (claim: PersistentVolumeClaim, listers: VolumeList
 interface ClaimRejection {
   readonly reason: string;
   /** Set if a PersistentVolume is missing. */
-  readonly volume?: true;
+  readonly isVolumeMissing?: true;
 }
 
 /**
  * Runs the checks of the VolumeRestrictions plugin. They cover only claims that the pod names directly, and not
  * ephemeral volumes.
  */
-function checkVolumeRestrictions(pod: Pod, listers: VolumeListers): Pick<PodClaims, "conflicts"> | ClaimRejection {
+function checkVolumeRestrictions(
+  pod: Pod,
+  listers: VolumeListers,
+): Pick<PodClaims, "hasReadWriteOncePodConflict"> | ClaimRejection {
   const namespace = pod.metadata.namespace ?? "";
-  let conflicts = false;
+  let hasReadWriteOncePodConflict = false;
   for (const volume of pod.spec.volumes ?? []) {
     const name = volume.persistentVolumeClaim?.claimName;
     if (name === undefined) continue;
     const claim = listers.claim(namespace, name);
     if (!claim) return { reason: `persistentvolumeclaim "${name}" not found` };
     if (claim.spec.accessModes?.includes("ReadWriteOncePod") && listers.claimInUse(`${namespace}/${name}`))
-      conflicts = true;
+      hasReadWriteOncePodConflict = true;
   }
-  return { conflicts };
+  return { hasReadWriteOncePodConflict };
 }
 
 /** Looks up the claim of one of the pod's volumes, and checks that the pod can use the claim. */
@@ -131,7 +134,7 @@ function checkBoundVolumesExist(
 ): ClaimRejection | undefined {
   for (const claim of bound) {
     const name = claim.spec.volumeName ?? "";
-    if (!listers.volume(name)) return { reason: `persistentvolume "${name}" not found`, volume: true };
+    if (!listers.volume(name)) return { reason: `persistentvolume "${name}" not found`, isVolumeMissing: true };
   }
   return undefined;
 }
@@ -159,7 +162,13 @@ export function podClaims(pod: Pod, listers: VolumeListers): PodClaims | ClaimRe
   }
   if (hasUnboundImmediateClaim) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
 
-  return checkBoundVolumesExist(bound, listers) ?? { bound, delayed, conflicts: restrictions.conflicts };
+  return (
+    checkBoundVolumesExist(bound, listers) ?? {
+      bound,
+      delayed,
+      hasReadWriteOncePodConflict: restrictions.hasReadWriteOncePodConflict,
+    }
+  );
 }
 
 /**
@@ -213,14 +222,14 @@ function matchDelayedClaims(claims: PodClaims, node: NodeInfo, listers: VolumeLi
   const provisions: PersistentVolumeClaim[] = [];
   const claimsToMatch: PersistentVolumeClaim[] = [];
   for (const claim of claims.delayed) {
-    const selectedNode = annotation(claim, SELECTED_NODE);
+    const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
     if (selectedNode === undefined) claimsToMatch.push(claim);
     else if (selectedNode === node.name) provisions.push(claim);
     else return undefined;
   }
 
   // Match the smallest claims first, so that each gets the smallest sufficient volume.
-  claimsToMatch.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
+  claimsToMatch.sort((a, b) => quantityToNumber(requestedStorage(a)) - quantityToNumber(requestedStorage(b)));
   const chosenVolumes = new Set<string>();
   for (const claim of claimsToMatch) {
     const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
@@ -268,7 +277,7 @@ export function chooseVolumes(
   return reasons.length > 0 ? { reasons } : choice;
 }
 
-export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
+export const ZONE_LABELS = [ZONE_LABEL, REGION_LABEL, BETA_ZONE_LABEL, BETA_REGION_LABEL] as const;
 
 /**
  * Whether a bound volume's zone labels exclude the node (the VolumeZone filter). A label can list several zones, joined

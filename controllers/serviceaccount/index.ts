@@ -4,7 +4,7 @@ import { CONFIG_MAPS, NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 
 const DEFAULT_ACCOUNT = "default";
@@ -47,7 +47,7 @@ export const serviceAccountController: Controller = {
         },
       }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };
 
@@ -98,7 +98,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");
       };
       const watchedNames = [ROOT_CA_NAME];
-      return stoppable(
+      return toRunningController(
         namespaces.handle({ add: enqueue, update: enqueue }),
         configMaps.handle(
           { add: onConfigMapChange, update: onConfigMapChange, delete: onConfigMapChange },

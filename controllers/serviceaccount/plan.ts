@@ -36,7 +36,7 @@ export const isTokenSecret = ({ type, metadata }: Secret): boolean =>
   type === "kubernetes.io/service-account-token" && Boolean(metadata.annotations?.[NAME_KEY]);
 
 /** The name of the account whose token a Secret holds. */
-export const accountOf = ({ metadata }: ApiObject): string => metadata.annotations?.[NAME_KEY] ?? "";
+export const serviceAccountNameOf = ({ metadata }: ApiObject): string => metadata.annotations?.[NAME_KEY] ?? "";
 
 /**
  * Whether a token Secret belongs to this ServiceAccount rather than a deleted account with the same name. Source:
@@ -44,7 +44,7 @@ export const accountOf = ({ metadata }: ApiObject): string => metadata.annotatio
  */
 export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject): boolean {
   const annotatedUid = secret.metadata.annotations?.[UID_KEY];
-  return accountOf(secret) === name && (!annotatedUid || annotatedUid === uid);
+  return serviceAccountNameOf(secret) === name && (!annotatedUid || annotatedUid === uid);
 }
 
 const toBase64 = (text = ""): string => Buffer.from(text).toString("base64");

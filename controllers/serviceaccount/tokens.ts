@@ -4,8 +4,8 @@ import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { accountOf, belongsTo, isTokenSecret, needsUpdate, withoutSecret, withTokenData } from "./plan.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { belongsTo, isTokenSecret, needsUpdate, serviceAccountNameOf, withoutSecret, withTokenData } from "./plan.js";
 
 const BY_ACCOUNT = "tokens by account";
 
@@ -13,14 +13,14 @@ export interface TokenControllerOptions {
   /** PEM of the cluster's CA. */
   readonly caCert: string;
   /** Issues the token to store in a ServiceAccount's Secret. */
-  readonly token: (account: ServiceAccount, secret: Secret) => string;
+  readonly issueToken: (account: ServiceAccount, secret: Secret) => string;
 }
 
 /**
  * Fills Secrets of type kubernetes.io/service-account-token, and deletes those whose account is gone. Source:
  * pkg/controller/serviceaccount/tokens_controller.go.
  */
-export const createTokenController = ({ caCert, token }: TokenControllerOptions): Controller => ({
+export const createTokenController = ({ caCert, issueToken }: TokenControllerOptions): Controller => ({
   name: "service-account-token-controller",
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as("system:kube-controller-manager", "kube-controller-manager");
@@ -32,16 +32,16 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
     ];
 
     secretInformer.addIndex(BY_ACCOUNT, (secret) =>
-      isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
+      isTokenSecret(secret) ? [`${secret.metadata.namespace}/${serviceAccountNameOf(secret)}`] : [],
     );
     /** Fills in the token data of a Secret, or deletes the Secret if its ServiceAccount is gone. */
 
     async function syncTokenSecret(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
-      const account = accountInformer.get(namespace, accountOf(secret));
+      const account = accountInformer.get(namespace, serviceAccountNameOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
       if (!needsUpdate(secret, caCert)) return;
-      const issuedToken = token(account, secret);
+      const issuedToken = issueToken(account, secret);
       // Skip the write if the Secret has changed since it was read. That change has already queued another reconcile.
       await secrets.modify(namespace, name, (current) =>
         current.metadata.resourceVersion === resourceVersion
@@ -81,7 +81,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         update: enqueue,
         delete(secret) {
           if (!isTokenSecret(secret)) return;
-          const account = accountInformer.get(secret.metadata.namespace ?? "", accountOf(secret));
+          const account = accountInformer.get(secret.metadata.namespace ?? "", serviceAccountNameOf(secret));
           if (!account || !belongsTo(secret, account)) return;
           const isListedInAccount = withoutSecret(account, secret.metadata.name) !== undefined;
           if (isListedInAccount) queue.add(`${keyOf(secret)}/${account.metadata.name}`);
@@ -93,6 +93,6 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         },
       }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 });

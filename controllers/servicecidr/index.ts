@@ -4,15 +4,21 @@
  */
 
 import { isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
-import { findServiceCIDRsOf, overlapping } from "../../api/kinds/networking/servicecidr/networks.js";
+import { findServiceCIDRsOf, overlappingCIDRNames } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type ReadyCondition } from "./plan.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import {
+  DEFAULT_READY,
+  defaultServiceCIDR,
+  planServiceCIDR,
+  type ReadyCondition,
+  SERVICE_CIDR_FINALIZER,
+} from "./plan.js";
 
 /** Sets a ServiceCIDR's Ready condition by server-side apply, with `manager` as the field manager. */
 async function applyReady(
@@ -22,7 +28,7 @@ async function applyReady(
   ready: ReadyCondition,
   now: number,
 ): Promise<void> {
-  const conditions = [{ type: "Ready", ...ready, lastTransitionTime: timestamp(now) }];
+  const conditions = [{ type: "Ready", ...ready, lastTransitionTime: formatTimestamp(now) }];
   const body = { apiVersion: "networking.k8s.io/v1", kind: "ServiceCIDR", metadata: { name }, status: { conditions } };
   await client.resource(SERVICE_CIDRS).patch("", name, "application/apply-patch+yaml", body, {
     subresource: "status",
@@ -34,7 +40,9 @@ async function applyReady(
 /** Adds or removes the finalizer with a strategic merge patch, which leaves other finalizers untouched. */
 async function patchFinalizer(client: Client, name: string, change: "add" | "remove"): Promise<void> {
   const metadata =
-    change === "add" ? { finalizers: [FINALIZER] } : { "$deleteFromPrimitiveList/finalizers": [FINALIZER] };
+    change === "add"
+      ? { finalizers: [SERVICE_CIDR_FINALIZER] }
+      : { "$deleteFromPrimitiveList/finalizers": [SERVICE_CIDR_FINALIZER] };
   await client.resource(SERVICE_CIDRS).patch("", name, "application/strategic-merge-patch+json", { metadata });
 }
 
@@ -77,13 +85,13 @@ export const serviceCIDRController: Controller = {
       cidrs.handle({
         add(serviceCidr) {
           enqueue(serviceCidr);
-          for (const name of overlapping(serviceCidr, cidrs.list())) queue.add(name);
+          for (const name of overlappingCIDRNames(serviceCidr, cidrs.list())) queue.add(name);
         },
         update: enqueue,
       }),
       addresses.handle({ canWait: true, add: onAddressChange, delete: onAddressChange }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };
 
@@ -129,6 +137,6 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
         if (serviceCidr.metadata.name === name) queue.addAfter(name, RECREATE_DELAY_MS);
       },
     });
-    return stoppable(stop, queue.stop);
+    return toRunningController(stop, queue.stop);
   },
 });

@@ -3,11 +3,11 @@
  * pkg/api/servicecidr.
  */
 import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
-import { findServiceCIDRsOf, networksOf, overlap } from "../../api/kinds/networking/servicecidr/networks.js";
+import { cidrsOverlap, findServiceCIDRsOf, networksOf } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 
-export const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
+export const SERVICE_CIDR_FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 
 /** A condition of type Ready, for server-side apply. */
 export interface ReadyCondition {
@@ -36,7 +36,9 @@ function isCoveredByOthers(object: ServiceCIDR, serviceCidrs: readonly ServiceCI
     // A ServiceCIDR is listed once for each of its networks that contains `network`. The list can include `object`
     // itself.
     const containing = serviceCidrs.flatMap((other) => {
-      const supernets = networksOf(other).filter((cidr) => cidr.prefix <= network.prefix && overlap(cidr, network));
+      const supernets = networksOf(other).filter(
+        (cidr) => cidr.prefixLength <= network.prefixLength && cidrsOverlap(cidr, network),
+      );
       return supernets.map(() => nameOf(other));
     });
     return containing.length > 1 || containing.some((name) => name !== nameOf(object));
@@ -50,7 +52,7 @@ function canDelete(
   addresses: readonly IPAddress[],
 ): boolean {
   if (isCoveredByOthers(object, serviceCidrs)) return true;
-  const families = new Set<string>(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
+  const families = new Set<string>(networksOf(object).map((network) => (network.addressBits === 32 ? "IPv4" : "IPv6")));
   const isOnlyCoveredHere = (address: IPAddress): boolean => {
     const containing = findServiceCIDRsOf(nameOf(address), serviceCidrs);
     return containing.length === 1 && containing[0] === nameOf(object);
@@ -80,7 +82,7 @@ export function planServiceCIDR(
   serviceCidrs: readonly ServiceCIDR[],
   listAddresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
-  const hasFinalizer = object.metadata.finalizers?.includes(FINALIZER) ?? false;
+  const hasFinalizer = object.metadata.finalizers?.includes(SERVICE_CIDR_FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
     if (canDelete(object, serviceCidrs, listAddresses())) return hasFinalizer ? { finalizer: "remove" } : {};
     return readyConditionDiffers(object, IN_USE) ? { ready: IN_USE } : {};

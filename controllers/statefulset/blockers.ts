@@ -46,7 +46,7 @@ export type Blocker =
 export interface BlockerInput {
   readonly set: StatefulSet;
   /** Name of the update revision. */
-  readonly update: string;
+  readonly updateRevision: string;
   /** The existing pods and the first missing replicas, sorted by ordinal. */
   readonly replicas: readonly StatefulSetReplica[];
   isUnavailable(replica: StatefulSetReplica): boolean;
@@ -64,9 +64,10 @@ const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number =>
   (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
 
 /** The pods that are not at the update revision, and not terminating. */
-const outdatedPods = ({ update, replicas }: BlockerInput): Pod[] =>
+const outdatedPods = ({ updateRevision, replicas }: BlockerInput): Pod[] =>
   replicas.filter(
-    (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
+    (replica): replica is Pod =>
+      !isMissing(replica) && revisionOf(replica) !== updateRevision && !isTerminating(replica),
   );
 
 /** Returns the outdated pods that a rolling update has to replace, sorted by ordinal. */

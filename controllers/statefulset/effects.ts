@@ -5,10 +5,10 @@
 import { type PersistentVolumeClaim, type Pod, type StatefulSet, withGvk } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { EventRecorder } from "../../client/component/types.js";
-import { aggregate, errorMessage, isAlreadyExists } from "../../client/errors.js";
+import { aggregateErrors, errorMessage, isAlreadyExists } from "../../client/errors.js";
 import {
+  buildClaims,
   claimNames,
-  claimsFor,
   identityMatches,
   newPod,
   ordinalOf,
@@ -18,7 +18,7 @@ import {
   storageMatches,
 } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
-import { hasUnexpectedController, isOwnerUpToDate, ownersFor } from "./retention.js";
+import { desiredClaimOwners, hasUnexpectedController, isOwnerUpToDate } from "./retention.js";
 
 interface EffectsDeps {
   readonly pods: ResourceClient<Pod>;
@@ -29,7 +29,7 @@ interface EffectsDeps {
 
 type WriteVerb = "Create" | "Update" | "Delete";
 
-export class Effects {
+export class StatefulSetStepRunner {
   constructor(private readonly deps: EffectsDeps) {}
 
   /** Performs one step. If a write fails, this throws the error, and usually records a Warning Event first. */
@@ -93,7 +93,7 @@ export class Effects {
   /** Creates the pod's missing claims. Throws when a claim is being deleted, because a new pod must not use it. */
   private async createClaims(set: StatefulSet, pod: Pod): Promise<void> {
     const errors: unknown[] = [];
-    for (const claim of claimsFor(set, ordinalOf(pod))) {
+    for (const claim of buildClaims(set, ordinalOf(pod))) {
       const { namespace = "", name = "" } = claim.metadata;
       const existing = this.deps.claimInformer.get(namespace, name);
       if (existing) {
@@ -111,7 +111,7 @@ export class Effects {
       if (!failure || !isAlreadyExists(failure)) this.recordClaimEvent(set, pod, name, failure);
     }
 
-    const failure = aggregate(errors);
+    const failure = aggregateErrors(errors);
     if (failure) throw failure;
   }
 
@@ -129,7 +129,7 @@ export class Effects {
       try {
         await this.deps.claims.modify(namespace, name, (current) => {
           const { ownerReferences: _, ...metadata } = current.metadata;
-          const owners = ownersFor(current, set, pod);
+          const owners = desiredClaimOwners(current, set, pod);
           return { ...current, metadata: owners ? { ...metadata, ownerReferences: owners } : metadata };
         });
       } catch (error) {

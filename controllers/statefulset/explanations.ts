@@ -10,7 +10,7 @@ import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";
-import { claimNames, inRange, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
+import { claimNames, isOrdinalInRange, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import type { ReplicaCounts } from "./status.js";
 
@@ -148,7 +148,7 @@ const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unbl
 });
 
 function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
-  const areAllScaledAway = blockedBy.every((pod) => !inRange(set, ordinalOf(pod)));
+  const areAllScaledAway = blockedBy.every((pod) => !isOrdinalInRange(set, ordinalOf(pod)));
   const state = areAllScaledAway
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
@@ -245,7 +245,7 @@ function explainMissingPod(
   return [
     {
       ...firstBlocked,
-      of: setRef(set),
+      reconciledObject: setRef(set),
       about: podRef(set, name),
       because: say`${firstBlocked.because}, and ${firstBlocked.about.name} comes first`,
     },
@@ -258,7 +258,7 @@ function explainOutdatedPod(
   ordinal: number,
   statements: readonly DecisionStatement[],
 ): readonly DecisionStatement[] {
-  const notUpdated = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
+  const notUpdated = { reconciledObject: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
     return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
   const index = ordinal - startOrdinal(set);
@@ -290,7 +290,7 @@ export function explainPod(
   statements: readonly DecisionStatement[],
 ): readonly DecisionStatement[] {
   const isAlreadyExplained = statements.some(({ about }) => about.kind === "Pod" && about.name === name);
-  if (isAlreadyExplained || !inRange(set, ordinal)) return [];
+  if (isAlreadyExplained || !isOrdinalInRange(set, ordinal)) return [];
   if (!pod) return explainMissingPod(set, name, statements);
 
   const { updateRevision } = set.status ?? {};

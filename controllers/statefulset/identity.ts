@@ -64,7 +64,7 @@ export function isMemberOf(set: StatefulSet, pod: Pod): boolean {
 export const startOrdinal = (set: StatefulSet): number => set.spec.ordinals?.start ?? 0;
 export const replicasOf = (set: StatefulSet): number => set.spec.replicas ?? 1;
 /** Whether the ordinal belongs to the set's replicas. */
-export const inRange = (set: StatefulSet, ordinal: number): boolean =>
+export const isOrdinalInRange = (set: StatefulSet, ordinal: number): boolean =>
   ordinal >= startOrdinal(set) && ordinal < startOrdinal(set) + replicasOf(set);
 
 export const podName = (set: StatefulSet, ordinal: number): string => `${set.metadata.name}-${ordinal}`;
@@ -91,7 +91,7 @@ export function claimNames(set: StatefulSet, ordinal: number): string[] {
  * Builds the PersistentVolumeClaims for an ordinal. The selector's `matchLabels` are added to each template's labels,
  * and win in a conflict.
  */
-export function claimsFor(set: StatefulSet, ordinal: number): PersistentVolumeClaim[] {
+export function buildClaims(set: StatefulSet, ordinal: number): PersistentVolumeClaim[] {
   return [...claimTemplates(set)].map(([name, template]) => {
     const claim = structuredClone(template) as PersistentVolumeClaim;
     const labels = { ...claim.metadata.labels, ...set.spec.selector?.matchLabels };

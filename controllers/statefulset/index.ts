@@ -1,6 +1,6 @@
 import {
-  CLAIMS,
   keyOf,
+  PERSISTENT_VOLUME_CLAIMS,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
@@ -9,7 +9,7 @@ import {
 } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { Controller } from "../../client/component/types.js";
-import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { explainPod } from "./explanations.js";
@@ -24,12 +24,12 @@ export const statefulSetController: Controller = {
   start(ctx) {
     const sets = ctx.informers.informer<StatefulSet>(STATEFUL_SETS);
     const pods = ctx.informers.informer<Pod>(PODS);
-    const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+    const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "StatefulSet"));
     const queue = createWorkQueue(ctx, {
       name: "statefulset",
       workers: 5,
-      sizeOf: sizeBy(sets, (set) => set.status?.replicas),
+      podCountOf: podCountBy(sets, (set) => set.status?.replicas),
       reconcile,
     });
     const enqueue = (set: StatefulSet): void => queue.add(keyOf(set));
@@ -44,7 +44,7 @@ export const statefulSetController: Controller = {
 
     const unsubscribes = [
       // Explains the state of a StatefulSet's pod for `mockube why`.
-      ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
+      ctx.journal.registerSource(NAME, ({ kind, namespace = "", name }) => {
         const { parent, ordinal } = parentAndOrdinal(name);
         const set = kind === "Pod" && ordinal >= 0 ? sets.get(namespace, parent) : undefined;
         if (!set) return [];
@@ -53,7 +53,7 @@ export const statefulSetController: Controller = {
           name,
           ordinal,
           pods.get(namespace, name),
-          ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }),
+          ctx.journal.decisionsAbout({ kind: "StatefulSet", namespace, name: parent }),
         );
       }),
       sets.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
@@ -70,6 +70,6 @@ export const statefulSetController: Controller = {
       // enqueue the StatefulSet.
       claims.handle({ delete: enqueueSetsOfOwningPods }),
     ];
-    return stoppable(...unsubscribes, queue.stop);
+    return toRunningController(...unsubscribes, queue.stop);
   },
 };

@@ -23,7 +23,7 @@ import {
 import {
   claimNames,
   identityMatches,
-  inRange,
+  isOrdinalInRange,
   ordinalOf,
   type Revision,
   replicasOf,
@@ -55,7 +55,7 @@ interface PlanInput {
 export type StatefulSetStep =
   /** Creates the claims first, then the pod. */
   | { readonly do: "create"; readonly ordinal: number; readonly revision: Revision }
-  | { readonly do: "delete"; readonly pod: Pod; readonly why: "finished" | "scale-in" | "update" }
+  | { readonly do: "delete"; readonly pod: Pod; readonly reason: "finished" | "scale-in" | "update" }
   /** Creates missing claims of a pending pod, and sets their owners. */
   | { readonly do: "claims"; readonly pod: Pod }
   /** Corrects the pod's identity labels and volumes, and the owner references of its claims. */
@@ -73,7 +73,7 @@ export interface StatefulSetPhase {
    * The steps of each pod. A pod that needs no steps has an empty list, which still counts toward the size of its
    * batch.
    */
-  readonly work: readonly (readonly StatefulSetStep[])[];
+  readonly stepsPerPod: readonly (readonly StatefulSetStep[])[];
 }
 
 export interface StatefulSetPlan {
@@ -131,7 +131,7 @@ function listReplicas(input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>)
   const replicas: StatefulSetReplica[] = [];
   let nextOrdinal = startOrdinal(input.set);
   let createCount = 0;
-  while (createCount < MAX_CREATES && inRange(input.set, nextOrdinal)) {
+  while (createCount < MAX_CREATES && isOrdinalInRange(input.set, nextOrdinal)) {
     replicas.push(replicaAt(input, podsByOrdinal, nextOrdinal));
     if (!podsByOrdinal.has(nextOrdinal) && !hasStaleClaim(input, nextOrdinal)) createCount++;
     nextOrdinal++;
@@ -146,7 +146,7 @@ function splitByOrdinalRange({ set, pods }: PlanInput): { podsByOrdinal: Map<num
   const condemned: Pod[] = [];
   for (const pod of pods) {
     const ordinal = ordinalOf(pod);
-    if (inRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
+    if (isOrdinalInRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
     else if (ordinal >= 0) condemned.push(pod);
   }
   condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
@@ -173,15 +173,15 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
     isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
-  const blockerInput: BlockerInput = { set, update: input.update.name, replicas, isUnavailable };
+  const blockerInput: BlockerInput = { set, updateRevision: input.update.name, replicas, isUnavailable };
   const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
-    phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
+    phases: phases.filter((phase) => phase.stepsPerPod.some((steps) => steps.length > 0)),
     blockers,
     status,
   });
 
   const { work, waitsFor, staleClaimOrdinal } = planReplicas(input, replicas, ordered, isAvailable);
-  phases.push({ ordered, work });
+  phases.push({ ordered, stepsPerPod: work });
   const staleClaimBlockers: readonly Blocker[] =
     staleClaimOrdinal === undefined
       ? NO_BLOCKERS
@@ -196,11 +196,11 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const ownerUpdates = condemned.map((pod): StatefulSetStep[] =>
     claimsUpToDate(input, pod) ? [] : [{ do: "retain", pod }],
   );
-  phases.push({ ordered, work: ownerUpdates });
+  phases.push({ ordered, stepsPerPod: ownerUpdates });
 
   const firstUnavailable = replicas.find(isUnavailable) ?? condemned.findLast(isUnavailable);
   const condemnedPlan = planCondemned(condemned, firstUnavailable, ordered, isAvailable);
-  phases.push({ ordered, work: condemnedPlan.work });
+  phases.push({ ordered, stepsPerPod: condemnedPlan.work });
   if (condemnedPlan.blocked) {
     const { by, blockedPod } = condemnedPlan;
     return finishPlan(by ? blockersForScaleDown(blockerInput, by, blockedPod) : NO_BLOCKERS);
@@ -209,7 +209,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const { deletions, blocker } = input.features.MaxUnavailableStatefulSet
     ? planUpdateWithinBudget(blockerInput, input.features)
     : planUpdateOfOnePod(input, podsByOrdinal, blockerInput);
-  phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
+  phases.push({ ordered: true, stepsPerPod: deletions.map((pod) => [{ do: "delete", pod, reason: "update" }]) });
   const isRolledOut = staleClaimBlockers.length === 0 && !firstUnavailable && status.updatedReplicas === pods.length;
   if (isRolledOut) return finishPlan(NO_BLOCKERS);
   return finishPlan([...staleClaimBlockers, ...remainingBlockers(blockerInput, blocker, condemned)]);
@@ -267,7 +267,7 @@ function planReplica(
   // Replace a terminated pod regardless of its exit code. The replacement is created after the deletion completes.
   if (isPodTerminal(replica)) {
     const skipsDeletion = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
-    return { steps: skipsDeletion ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };
+    return { steps: skipsDeletion ? [] : [{ do: "delete", pod: replica, reason: "finished" }], mustWait: true };
   }
   return planExistingPod(input, replica, isAvailable);
 }
@@ -325,7 +325,7 @@ function planCondemned(
   isAvailable: (pod: Pod) => boolean,
 ): { work: StatefulSetStep[][]; blocked: boolean; blockedPod?: Pod; by?: StatefulSetReplica } {
   const deletionSteps = (pod: Pod): StatefulSetStep[] =>
-    isTerminating(pod) ? [] : [{ do: "delete", pod, why: "scale-in" }];
+    isTerminating(pod) ? [] : [{ do: "delete", pod, reason: "scale-in" }];
   if (!ordered) return { work: condemned.map(deletionSteps), blocked: false };
   if (condemned.length === 0) return { work: [], blocked: false };
 

@@ -1,8 +1,8 @@
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import {
-  CLAIMS,
   CONTROLLER_REVISIONS,
   type ControllerRevision,
+  PERSISTENT_VOLUME_CLAIMS,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
@@ -11,15 +11,15 @@ import {
   splitKey,
 } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
-import { aggregate, isNotFound } from "../../client/errors.js";
+import { aggregateErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
 import { expendableRevisions, RevisionHistory } from "../history/history.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { Effects } from "./effects.js";
+import { StatefulSetStepRunner } from "./effects.js";
 import { explainStatefulSet, type StepFailure } from "./explanations.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
 import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from "./plan.js";
@@ -31,7 +31,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { features } = deps.release;
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);
   const pods = deps.informers.informer<Pod>(PODS);
-  const claimInformer = deps.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const claimInformer = deps.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
   const setClient = deps.client.resource<StatefulSet>(STATEFUL_SETS);
   const podClient = deps.client.resource<Pod>(PODS);
   const history = new RevisionHistory(
@@ -39,9 +39,9 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     deps.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS),
     STATEFUL_SET,
   );
-  const effects = new Effects({
+  const effects = new StatefulSetStepRunner({
     pods: podClient,
-    claims: deps.client.resource<PersistentVolumeClaim>(CLAIMS),
+    claims: deps.client.resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS),
     claimInformer,
     recorder: deps.recorder,
   });
@@ -63,13 +63,13 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     return claimObjects({
       owner: set,
-      gvk: STATEFUL_SET,
+      ownerGvk: STATEFUL_SET,
       selector,
-      kind: "Pod",
-      candidates: [...ownedBy(pods, uid), ...orphans(pods, namespace)],
+      candidateKind: "Pod",
+      candidates: [...listControlledBy(pods, uid), ...listOrphans(pods, namespace)],
       filter: (pod) => isMemberOf(set, pod),
       resource: podClient,
-      fresh: () => setClient.get(namespace, name),
+      getLatestOwner: () => setClient.get(namespace, name),
     });
   };
 
@@ -114,7 +114,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     // Write the status even after an error, because the counts are still right.
     await writeStatus(set, counts).catch(collectError);
     await truncateHistory(history, set, members, revisions).catch(collectError);
-    const failure = aggregate(errors);
+    const failure = aggregateErrors(errors);
     if (failure) throw failure;
 
     return nextTimedSync(set, members, counts, now);
@@ -152,7 +152,7 @@ interface StatefulSetPhasesOutcome {
 
 /** Runs the phases in order, and stops at the first one that fails. */
 async function runPhases(
-  effects: Effects,
+  effects: StatefulSetStepRunner,
   set: StatefulSet,
   phases: readonly StatefulSetPhase[],
 ): Promise<StatefulSetPhasesOutcome> {
@@ -160,7 +160,7 @@ async function runPhases(
   const failures: StepFailure[] = [];
   let deletedForUpdate = 0;
   const runStep = async (step: StatefulSetStep): Promise<void> => {
-    const isDeletionForUpdate = step.do === "delete" && step.why === "update";
+    const isDeletionForUpdate = step.do === "delete" && step.reason === "update";
     try {
       await effects.run(set, step);
       if (isDeletionForUpdate) deletedForUpdate++;
@@ -185,10 +185,10 @@ async function runPhase(phase: StatefulSetPhase, run: (step: StatefulSetStep) =>
     for (const step of steps) await run(step);
   };
   if (phase.ordered) {
-    for (const steps of phase.work) await runAll(steps);
+    for (const steps of phase.stepsPerPod) await runAll(steps);
     return;
   }
-  const { errors } = await slowStartBatch(phase.work.length, (index) => runAll(phase.work[index]));
-  const failure = aggregate(errors);
+  const { errors } = await slowStartBatch(phase.stepsPerPod.length, (index) => runAll(phase.stepsPerPod[index]));
+  const failure = aggregateErrors(errors);
   if (failure) throw failure;
 }

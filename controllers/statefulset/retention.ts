@@ -4,7 +4,7 @@
  */
 import type { ApiObject, Gvk, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
-import { inRange, ordinalOf, STATEFUL_SET } from "./identity.js";
+import { isOrdinalInRange, ordinalOf, STATEFUL_SET } from "./identity.js";
 
 const POD: Gvk = { apiVersion: "v1", kind: "Pod" };
 
@@ -50,7 +50,7 @@ export function hasUnexpectedController(claim: PersistentVolumeClaim, set: State
  * a scale-down removes it.
  */
 function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
-  const isScaledAway = !inRange(set, ordinalOf(pod));
+  const isScaledAway = !isOrdinalInRange(set, ordinalOf(pod));
   const isOwnedByPod = deletesWhenScaled(set) && isScaledAway;
   return { set: deletesWhenDeleted(set) && !isOwnedByPod, pod: isOwnedByPod };
 }
@@ -70,7 +70,11 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
 /**
  * Computes the owner references that the retention policy requires on the claim. Returns undefined if there are none.
  */
-export function ownersFor(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): OwnerReference[] | undefined {
+export function desiredClaimOwners(
+  claim: PersistentVolumeClaim,
+  set: StatefulSet,
+  pod: Pod,
+): OwnerReference[] | undefined {
   const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
   if (!hasUnexpectedController(claim, set, pod)) {
     const desired = desiredOwners(set, pod);

@@ -5,7 +5,7 @@
 
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
 import { equalRevisions, newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
-import { dataText, extractTemplate, patchText } from "../history/patch.js";
+import { extractTemplate, serializeRevisionData, serializeTemplatePatch } from "../history/patch.js";
 import { restoresTemplate } from "../history/semantic.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
@@ -34,8 +34,8 @@ export async function syncRevisions(
 ): Promise<StatefulSetRevisions> {
   const sorted = sortRevisions(revisions);
   let collisionCount = set.status?.collisionCount ?? 0;
-  const text = patchText(set.spec.template);
-  const exactMatch = sorted.findLast((revision) => dataText(revision) === text);
+  const text = serializeTemplatePatch(set.spec.template);
+  const exactMatch = sorted.findLast((revision) => serializeRevisionData(revision) === text);
   const latest = sorted.at(-1);
   // The latest revision may hold the same template in a different serialization.
   const semanticMatch = !exactMatch && latest && restoresTemplate(latest, set.spec.template) ? latest : undefined;

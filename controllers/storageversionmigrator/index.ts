@@ -10,8 +10,8 @@ import type { Client, Informer, ResourceClient } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller, ControllerContext, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isConflict, isNotFound, isTransient } from "../../client/errors.js";
-import { parseTime, timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import {
   COMPLETED,
   type CrdStatusUpdate,
@@ -121,7 +121,10 @@ class MigrationRunner {
   }
 
   private async setConditions(migration: StorageVersionMigration, ...updates: MigrationCondition[]): Promise<void> {
-    await this.migrationClient.updateStatus("", withConditions(migration, updates, timestamp(this.ctx.clock.now())));
+    await this.migrationClient.updateStatus(
+      "",
+      withConditions(migration, updates, formatTimestamp(this.ctx.clock.now())),
+    );
   }
 
   private async updateCrdStatus(
@@ -130,7 +133,7 @@ class MigrationRunner {
   ): Promise<void> {
     const { name = "", resourceVersion, generation } = crd.metadata;
     const conditions = [
-      { ...condition, lastTransitionTime: timestamp(this.ctx.clock.now()), observedGeneration: generation },
+      { ...condition, lastTransitionTime: formatTimestamp(this.ctx.clock.now()), observedGeneration: generation },
     ];
     const configuration = {
       apiVersion: "apiextensions.k8s.io/v1",
@@ -157,7 +160,7 @@ export const createStorageVersionMigrator = (kinds: KindCatalogue): Controller =
       runner.runNextStep(resourceName, migrations.byIndex(BY_RESOURCE, resourceName));
     const queue = createWorkQueue(ctx, { name: NAME, workers: 5, reconcile });
     const enqueue = (migration: StorageVersionMigration): void => queue.add(migratedResourceName(migration));
-    return stoppable(
+    return toRunningController(
       migrations.handle({ add: enqueue, update: enqueue, delete: enqueue }),
       kinds.subscribe(() => migrations.list().forEach(enqueue)),
       queue.stop,

@@ -4,7 +4,7 @@ import { keyOf, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 /** Deletes bootstrap token Secrets when they expire. */
 export const tokenCleanerController: Controller = {
@@ -32,6 +32,6 @@ export const tokenCleanerController: Controller = {
       if (isBootstrapSecret(secret)) queue.add(keyOf(secret));
     };
     const unsubscribe = secrets.handle({ add: enqueue, update: enqueue });
-    return stoppable(unsubscribe, queue.stop);
+    return toRunningController(unsubscribe, queue.stop);
   },
 };

@@ -3,7 +3,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { nodeTtl, TTL_ANNOTATION } from "../../client/helpers/node-ttl.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 const NAME = "ttl-controller";
 
@@ -48,6 +48,6 @@ export const ttlController: Controller = {
         nodeCount--;
       },
     });
-    return stoppable(stop, queue.stop);
+    return toRunningController(stop, queue.stop);
   },
 };

@@ -4,7 +4,7 @@ import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 /**
  * The time at which a Job expires, in epoch milliseconds. Undefined if it is unfinished, has no TTL or is being
@@ -52,6 +52,6 @@ export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller
       else queue.add(keyOf(job));
     };
     const unsubscribe = jobs.handle({ add: enqueue, update: enqueue });
-    return stoppable(unsubscribe, queue.stop);
+    return toRunningController(unsubscribe, queue.stop);
   },
 });

@@ -3,7 +3,7 @@ import { typedResource } from "../../api/kinds/resources.js";
 import type { ValidatingAdmissionPolicy } from "../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planStatus } from "./plan.js";
 
 const POLICIES = typedResource<ValidatingAdmissionPolicy>(
@@ -40,6 +40,6 @@ export const createPolicyStatusController = (kinds: KindCatalogue): Controller =
     });
     const enqueue = (policy: { metadata: { name?: string } }): void => queue.add(policy.metadata.name ?? "");
     const stop = policies.handle({ add: enqueue, update: enqueue });
-    return stoppable(stop, queue.stop);
+    return toRunningController(stop, queue.stop);
   },
 });

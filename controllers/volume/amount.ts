@@ -5,7 +5,7 @@ import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity
  * Converts a quantity to base units, such as bytes or cores, with a precision of 0.001. Returns 0 for a missing
  * quantity, and for a malformed one, which admission would have rejected.
  */
-export function amount(quantity: string | number | undefined | null): number {
+export function quantityToNumber(quantity: string | number | undefined | null): number {
   if (quantity === undefined || quantity === null || quantity === "") return 0;
   try {
     return quantityMilliValue(quantity) / 1000;
@@ -15,5 +15,5 @@ export function amount(quantity: string | number | undefined | null): number {
 }
 
 /** Formats a number of bytes as a binary quantity, such as `2Gi`. */
-export const quantityOf = (bytes: number): string =>
+export const bytesToQuantity = (bytes: number): string =>
   formatQuantity({ unscaled: BigInt(bytes), scale: 0, format: "BinarySI" });

@@ -4,18 +4,18 @@ import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import type { VolumeAttributesClass } from "../../api/kinds/schema/api/storage.v1.js";
 import {
-  CLAIMS,
   keyOf,
   NODES,
   type Node,
   type ObjectMeta,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
   splitKey,
   typedResource,
-  VOLUMES,
   withGvk,
 } from "../../client/api.js";
 import type { ResourceRef } from "../../client/client.js";
@@ -23,18 +23,18 @@ import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 import { PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
 
 export {
-  CLAIMS,
   keyOf,
   migratedDriver,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
   PROVISIONED_BY,
   splitKey,
-  VOLUMES,
 };
 export type StorageClass = storage.StorageClass;
 export type AttributesClass = storage.VolumeAttributesClass;
@@ -44,30 +44,30 @@ export const CLASSES: ResourceRef = { group: "storage.k8s.io", version: "v1", re
 export const ATTRIBUTES_CLASSES = typedResource<VolumeAttributesClass>("storage.k8s.io", "volumeattributesclasses");
 
 /** Marks a claim whose binding has completed. The value is ignored. */
-export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
+export const BIND_COMPLETED_ANNOTATION = "pv.kubernetes.io/bind-completed";
 /** Marks a claim or volume that was bound by the controller rather than by the user. */
 export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 /** The claim annotation that names the node chosen for its first consumer. */
-export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
+export const SELECTED_NODE_ANNOTATION = "volume.kubernetes.io/selected-node";
 /** The claim or volume annotation that names the CSI driver replacing an in-tree plugin. */
-export const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
+export const MIGRATED_TO_ANNOTATION = "pv.kubernetes.io/migrated-to";
 /** The claim annotation that names its provisioner. The beta annotation is still written too. */
-export const STORAGE_PROVISIONER = "volume.kubernetes.io/storage-provisioner";
+export const STORAGE_PROVISIONER_ANNOTATION = "volume.kubernetes.io/storage-provisioner";
 export const BETA_STORAGE_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
 /** The claim annotation that names its resizer. */
-export const STORAGE_RESIZER = "volume.kubernetes.io/storage-resizer";
+export const STORAGE_RESIZER_ANNOTATION = "volume.kubernetes.io/storage-resizer";
 /** The volume annotation that records the claim's previous capacity until the filesystem is expanded. */
 export const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
 /**
  * The annotation that selected a StorageClass before `spec.storageClassName` existed. It takes precedence over that
  * field.
  */
-export const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
+export const BETA_CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
 /** The provisioner name of classes with statically provisioned volumes. */
 export const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
-export const CLAIM_PROTECTION = "kubernetes.io/pvc-protection";
-export const VOLUME_PROTECTION = "kubernetes.io/pv-protection";
+export const PVC_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
+export const PV_PROTECTION_FINALIZER = "kubernetes.io/pv-protection";
 /** Protects a volume of an in-tree provisioner until its storage is deleted. */
 export const IN_TREE_FINALIZER = "kubernetes.io/pv-controller";
 /** Protects an externally provisioned volume until its storage is deleted. */
@@ -96,13 +96,13 @@ export const withoutFinalizer = <T extends KubeMeta>(object: T, finalizer: strin
  * GetPersistentVolumeClaimClass.
  */
 export const claimClass = (claim: PersistentVolumeClaim): string =>
-  annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? "";
+  annotation(claim, BETA_CLASS_ANNOTATION) ?? claim.spec.storageClassName ?? "";
 /** Whether a claim sets its class; "" counts as set. */
 export const claimHasClass = (claim: PersistentVolumeClaim): boolean =>
-  hasAnnotation(claim, BETA_CLASS) ||
+  hasAnnotation(claim, BETA_CLASS_ANNOTATION) ||
   (claim.spec.storageClassName !== undefined && claim.spec.storageClassName !== null);
 export const volumeClass = (volume: PersistentVolume): string =>
-  annotation(volume, BETA_CLASS) ?? volume.spec.storageClassName ?? "";
+  annotation(volume, BETA_CLASS_ANNOTATION) ?? volume.spec.storageClassName ?? "";
 
 /** Builds a reference to a claim. Like upstream's GetReference, it includes the resourceVersion. */
 export const claimReference = (claim: PersistentVolumeClaim): ObjectReference => ({
@@ -115,9 +115,9 @@ export const claimReference = (claim: PersistentVolumeClaim): ObjectReference =>
 });
 
 /** Returns the claim with its apiVersion and kind set, which are needed to record an Event about it. */
-export const asClaim = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+export const withClaimGvk = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withGvk(claim, { apiVersion: "v1", kind: "PersistentVolumeClaim" });
-export const asVolume = (volume: PersistentVolume): PersistentVolume =>
+export const withVolumeGvk = (volume: PersistentVolume): PersistentVolume =>
   withGvk(volume, { apiVersion: "v1", kind: "PersistentVolume" });
 
 /**

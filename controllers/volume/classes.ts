@@ -1,6 +1,6 @@
 /** The default StorageClasses of each environment, matching `kubectl get sc -o yaml` on the real platform. */
 
-import { DEFAULT_CLASS } from "../../api/kinds/storage/storageclass/default-class.js";
+import { DEFAULT_CLASS_ANNOTATION } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import type { StorageClass } from "./api.js";
 
@@ -44,7 +44,7 @@ function lastApplied(storageClass: Partial<StorageClass>): string {
 function buildStorageClass(preset: ClassPreset): StorageClass {
   const annotations: Record<string, string> = {
     ...preset.annotations,
-    ...(preset.isDefault ? { [DEFAULT_CLASS]: "true" } : {}),
+    ...(preset.isDefault ? { [DEFAULT_CLASS_ANNOTATION]: "true" } : {}),
   };
   const storageClass: StorageClass = {
     apiVersion: "storage.k8s.io/v1",

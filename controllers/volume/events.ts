@@ -4,18 +4,18 @@ import type { Features } from "../../api/kinds/releases/types.js";
 import type { Informer } from "../../client/client.js";
 import type { WorkQueue } from "../../client/component/types.js";
 import {
-  CLAIM_PROTECTION,
   claimKeysOf,
   hasFinalizer,
   keyOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
+  PV_PROTECTION_FINALIZER,
+  PVC_PROTECTION_FINALIZER,
   type StorageClass,
-  VOLUME_PROTECTION,
 } from "./api.js";
 import { affectsBoundClaim } from "./binder/plan.js";
-import type { Drivers } from "./driver/driver.js";
+import type { VolumeDriverLookup } from "./driver/driver.js";
 import { wantsExpansion } from "./expansion/plan.js";
 import { shouldEnqueueExpansion } from "./expansion/reconcile.js";
 import { concernsResizer, shouldEnqueueResize } from "./expansion/resizer.js";
@@ -23,12 +23,12 @@ import { shouldEnqueueModify } from "./modify/reconcile.js";
 import { hasStopped } from "./protection/unused.js";
 import { isDueForDeletion, volumesOnDisk } from "./provisioner/deletion.js";
 import { driverForVolume } from "./provisioner/reconcile.js";
-import { CLAIMS_BY_SOURCE, CLONING_PROTECTION, dataSourceOf, sourceKey } from "./provisioner/source.js";
+import { CLAIMS_BY_SOURCE, CLONING_PROTECTION_FINALIZER, dataSourceOf, sourceKey } from "./provisioner/source.js";
 
 /**
  * The index of unbound claims by what they wait for, with keys such as `volume:<name>`, `class:<name>` and `no-class`.
  */
-export const WAITING_CLAIMS = "volume.waiting";
+export const WAITING_CLAIMS_INDEX = "volume.waiting";
 
 /** The work queues of the volume controllers. */
 export interface VolumeQueues {
@@ -73,7 +73,7 @@ interface ClaimAndVolumeInformers {
 
 interface VolumeEventContext extends ClaimAndVolumeInformers {
   readonly queues: VolumeQueues;
-  readonly drivers: Drivers;
+  readonly drivers: VolumeDriverLookup;
   /** Whether claims record since when no pod has used them. */
   readonly tracksUsage: boolean;
 }
@@ -81,7 +81,7 @@ interface VolumeEventContext extends ClaimAndVolumeInformers {
 export function createVolumeEvents(
   { claims, volumes }: ClaimAndVolumeInformers,
   queues: VolumeQueues,
-  drivers: Drivers,
+  drivers: VolumeDriverLookup,
   features: Features,
 ): VolumeEvents {
   const tracksUsage = features.PersistentVolumeClaimUnusedSinceTime;
@@ -97,14 +97,14 @@ export function createVolumeEvents(
 }
 
 function enqueueWaitingClaims({ claims, queues }: VolumeEventContext, indexKey: string): void {
-  for (const claim of claims.byIndex(WAITING_CLAIMS, indexKey)) queues.claims.add(keyOf(claim));
+  for (const claim of claims.byIndex(WAITING_CLAIMS_INDEX, indexKey)) queues.claims.add(keyOf(claim));
 }
 
 function onClaim(context: VolumeEventContext, claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void {
   const { claims, queues, tracksUsage } = context;
   const key = keyOf(claim);
   queues.claims.add(key);
-  const isDeletedCloneSource = claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION);
+  const isDeletedCloneSource = claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION_FINALIZER);
   if (!claim.spec.volumeName || isDeletedCloneSource) queues.provision.add(key);
 
   if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
@@ -115,7 +115,7 @@ function onClaim(context: VolumeEventContext, claim: PersistentVolumeClaim, old?
   }
 
   enqueueVolumeChanges(context, claim, old);
-  if (tracksUsage || claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
+  if (tracksUsage || claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(PVC_PROTECTION_FINALIZER))
     queues.claimProtection.add(key);
 }
 
@@ -150,7 +150,7 @@ function onVolume(context: VolumeEventContext, volume: PersistentVolume, old?: P
   queues.volumes.add(name);
   if (driverForVolume(drivers, volume)) queues.remove.add(name);
   if (old && old.status?.phase !== "Released" && volume.status?.phase === "Released") onDiskFreed(context, volume);
-  if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
+  if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(PV_PROTECTION_FINALIZER))
     queues.volumeProtection.add(name);
   enqueueAffectedClaims(context, volume, old);
 }
@@ -177,7 +177,8 @@ function onClass(context: VolumeEventContext, storageClass: StorageClass): void 
   const classKey = `class:${storageClass.metadata.name}`;
   enqueueWaitingClaims(context, classKey);
   enqueueWaitingClaims(context, "no-class");
-  for (const claim of context.claims.byIndex(WAITING_CLAIMS, classKey)) context.queues.provision.add(keyOf(claim));
+  for (const claim of context.claims.byIndex(WAITING_CLAIMS_INDEX, classKey))
+    context.queues.provision.add(keyOf(claim));
 }
 
 const isUnschedulable = (pod: Pod): boolean =>

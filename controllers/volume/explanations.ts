@@ -3,14 +3,14 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { say, verbatim } from "../../client/component/phrase.js";
 import { podRef } from "../runtime/explanations.js";
 import {
-  CLAIM_PROTECTION,
   keyOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
+  PV_PROTECTION_FINALIZER,
+  PVC_PROTECTION_FINALIZER,
   type StorageClass,
   splitKey,
-  VOLUME_PROTECTION,
 } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
 import { defaultClassCommand, needsDefaultClass } from "./default-class.js";
@@ -78,7 +78,7 @@ export function explainClaim(
       return {
         about,
         state: say`is Lost`,
-        because: verbatim(action.note.message),
+        because: verbatim(action.event.message),
         unblocks: say`it is deleted and created again`,
       };
     case "fail":
@@ -93,14 +93,14 @@ export function explainClaim(
 
 function explainPendingClaim(
   claim: PersistentVolumeClaim,
-  { note }: Extract<ClaimAction, { do: "pending" }>,
+  { event }: Extract<ClaimAction, { do: "pending" }>,
   waitingPods: readonly string[],
   classes: readonly StorageClass[],
 ): DecisionStatement | undefined {
   const about = refOf(claim);
   const requestedVolume = claim.spec.volumeName;
   if (requestedVolume) {
-    const because = note ? verbatim(note.message) : say`it names volume ${requestedVolume}, which does not exist`;
+    const because = event ? verbatim(event.message) : say`it names volume ${requestedVolume}, which does not exist`;
     return {
       about,
       state: NOT_BOUND,
@@ -111,12 +111,12 @@ function explainPendingClaim(
     };
   }
 
-  if (!note) return undefined;
-  if (note.reason === "FailedBinding")
+  if (!event) return undefined;
+  if (event.reason === "FailedBinding")
     return {
       about,
       state: NOT_BOUND,
-      because: verbatim(note.message),
+      because: verbatim(event.message),
       rule: "storageClassName",
       unblocks: needsDefaultClass(claim, classes)
         ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
@@ -128,7 +128,7 @@ function explainPendingClaim(
   return {
     about,
     state: NOT_BOUND,
-    because: verbatim(note.message),
+    because: verbatim(event.message),
     rule: "WaitForFirstConsumer",
     waitsFor,
     unblocks,
@@ -162,7 +162,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
       return {
         about,
         state: NOT_BOUND,
-        because: verbatim(action.onVolume.message),
+        because: verbatim(action.volumeEvent.message),
         rule: "volumeMode",
         waitsFor: [claimRef(claimKey)],
         unblocks: say`claim and volume have the same volumeMode`,
@@ -199,7 +199,7 @@ export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readon
   about: refOf(claim),
   state: say`is not gone`,
   because: say`it is used by ${pods.map((pod) => pod.metadata.name).join(", ")}`,
-  rule: CLAIM_PROTECTION,
+  rule: PVC_PROTECTION_FINALIZER,
   waitsFor: pods.map(podRef),
   unblocks: say`no pod uses it any more`,
 });
@@ -211,7 +211,7 @@ export function explainProtectedVolume(volume: PersistentVolume): DecisionStatem
     about: volumeRef(volume.metadata.name ?? ""),
     state: say`is not gone`,
     because: say`claim ${namespace}/${name} is bound to it`,
-    rule: VOLUME_PROTECTION,
+    rule: PV_PROTECTION_FINALIZER,
     waitsFor: [claimRef(`${namespace}/${name}`)],
     unblocks: say`the claim is deleted`,
   };

@@ -13,41 +13,41 @@ import type {
   WorkQueue,
 } from "../../client/component/types.js";
 import { errorMessage } from "../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import {
   ATTRIBUTES_CLASSES,
   type AttributesClass,
-  CLAIMS,
   CLASSES,
   claimKeysOf,
   keyOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   PODS_BY_CLAIM,
   type Pod,
   type StorageClass,
-  VOLUMES,
 } from "./api.js";
 import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment, volumeKeys } from "./attachdetach/api.js";
 import { waitingKeys } from "./binder/plan.js";
 import { Binder, VOLUMES_BY_CLAIM } from "./binder/reconcile.js";
 import type { ClusterEnvironment } from "./classes.js";
-import type { Drivers } from "./driver/driver.js";
+import type { VolumeDriverLookup } from "./driver/driver.js";
 import { createSimulatedDrivers } from "./driver/simulated.js";
 import { EphemeralVolumes } from "./ephemeral/reconcile.js";
-import { createVolumeEvents, type VolumeQueues, WAITING_CLAIMS } from "./events.js";
+import { createVolumeEvents, type VolumeQueues, WAITING_CLAIMS_INDEX } from "./events.js";
 import { wantsExpansion } from "./expansion/plan.js";
 import { ExpandController, expansionMessage } from "./expansion/reconcile.js";
 import { Resizer } from "./expansion/resizer.js";
 import { explainResizerWait } from "./explanations.js";
-import { needsModification, wantedClass } from "./modify/plan.js";
+import { needsModification, requestedAttributesClass } from "./modify/plan.js";
 import { VolumeModifier } from "./modify/reconcile.js";
 import { Protection } from "./protection/reconcile.js";
-import { createDirectories, type Directories } from "./provisioner/directory.js";
+import { createDirectories, type VolumeDirectories } from "./provisioner/directory.js";
 import { ExternalProvisioner } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./provisioner/source.js";
 import { runSnapshotsWhileServed } from "./snapshots/index.js";
@@ -62,7 +62,7 @@ interface VolumeOptions {
   /** The platform to imitate, for driver details that differ between platforms. */
   readonly environment?: ClusterEnvironment;
   /** The drivers that make, attach and expand volumes; by default the simulated ones. */
-  readonly drivers?: Drivers;
+  readonly drivers?: VolumeDriverLookup;
   /** Reports when the snapshot CRDs are served. Without it, snapshots are disabled. */
   readonly served?: ServedResources;
 }
@@ -73,7 +73,7 @@ const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
   k3s: "/var/lib/rancher/k3s/storage",
 };
 
-export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeOptions): Drivers =>
+export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeOptions): VolumeDriverLookup =>
   drivers ?? createSimulatedDrivers(createDirectories(volumesDir), LOCAL_PATH_ROOT[environment]);
 
 /** The interval at which claims and volumes that are not Bound are reconciled again. */
@@ -94,8 +94,8 @@ export const createVolumeController = (options: VolumeOptions): Controller => ({
 
 /** Returns the informers that the volume controllers share, with their indexes added. */
 function createIndexedInformers(ctx: ControllerContext) {
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
   const classes = ctx.informers.informer<StorageClass>(CLASSES);
   const pods = ctx.informers.informer<Pod>(PODS);
   const nodes = ctx.informers.informer<Node>(NODES);
@@ -104,9 +104,9 @@ function createIndexedInformers(ctx: ControllerContext) {
 
   pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
   attachments.addIndex(BY_VOLUME, volumeKeys);
-  claims.addIndex(WAITING_CLAIMS, waitingKeys);
+  claims.addIndex(WAITING_CLAIMS_INDEX, waitingKeys);
   claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
-  claims.addIndex(CLAIMS_TO_MODIFY, (claim) => (needsModification(claim) ? [wantedClass(claim)] : []));
+  claims.addIndex(CLAIMS_TO_MODIFY, (claim) => (needsModification(claim) ? [requestedAttributesClass(claim)] : []));
   volumes.addIndex(VOLUMES_BY_CLAIM, (volume) => {
     const ref = volume.spec.claimRef;
     return [ref ? `${ref.namespace}/${ref.name}` : ""];
@@ -223,7 +223,7 @@ function addQueueHandlers(
 }
 
 /** Creates a handler that records an existing folder as the disk of its volume. A failure is only logged. */
-function createDiskAdopter(ctx: ControllerContext, directories: Directories): (volume: PersistentVolume) => void {
+function createDiskAdopter(ctx: ControllerContext, directories: VolumeDirectories): (volume: PersistentVolume) => void {
   return (volume) => {
     try {
       directories.disks.adopt(volume);
@@ -270,7 +270,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   const queues = createQueues(ctx, reconcilers);
 
   const events = createVolumeEvents(informers, queues, drivers, ctx.release.features);
-  const stopExplaining = ctx.journal.source("volume_expand", (object) => explainExpansion(informers, object));
+  const stopExplaining = ctx.journal.registerSource("volume_expand", (object) => explainExpansion(informers, object));
   const handlerCleanups = addQueueHandlers(informers, reconcilers, queues, events, createDiskAdopter(ctx, directories));
   const snapshots =
     options.served &&
@@ -278,12 +278,12 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       claims,
       volumes,
       drivers,
-      provision: (key) => queues.provision.add(key),
+      enqueueProvision: (key) => queues.provision.add(key),
     });
   const stopResync = startResync(ctx, informers, queues);
 
   const stopSnapshots = (): void => snapshots?.stop();
-  return stoppable(
+  return toRunningController(
     stopResync,
     stopSnapshots,
     stopExplaining,

@@ -5,7 +5,7 @@
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
-import { amount } from "./amount.js";
+import { quantityToNumber } from "./amount.js";
 import { claimClass, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
 
 /** Whether the volume's claimRef refers to this claim. The UIDs are compared only if the claimRef has one. */
@@ -52,7 +52,7 @@ interface MatchOptions {
 /** Checks the requirements that every volume must meet, even one that is pre-bound to the claim. */
 function isCandidate(volume: PersistentVolume, claim: PersistentVolumeClaim, requestedBytes: number): boolean {
   if (volume.spec.claimRef && !isVolumeBoundToClaim(volume, claim)) return false;
-  if (amount(volumeCapacity(volume)) < requestedBytes) return false;
+  if (quantityToNumber(volumeCapacity(volume)) < requestedBytes) return false;
   if (volumeModeMismatch(claim, volume) || !hasSameAttributesClass(claim, volume)) return false;
   return !volume.metadata.deletionTimestamp;
 }
@@ -80,7 +80,7 @@ export function findMatchingVolume(
   volumes: readonly PersistentVolume[],
   options: MatchOptions = {},
 ): PersistentVolume | undefined {
-  const requestedBytes = amount(requestedStorage(claim));
+  const requestedBytes = quantityToNumber(requestedStorage(claim));
   const selector = claim.spec.selector ? labelSelectorAsSelector(claim.spec.selector) : undefined;
   const labels = options.node?.metadata.labels ?? {};
 
@@ -91,7 +91,7 @@ export function findMatchingVolume(
     const fitsNode = !options.node || volumeFitsNode(volume, labels);
     if (isVolumeBoundToClaim(volume, claim)) return fitsNode ? volume : undefined;
     if (!fitsNode || !isAvailableFor(volume, claim, selector, options)) continue;
-    const size = amount(volumeCapacity(volume));
+    const size = quantityToNumber(volumeCapacity(volume));
     if (!smallest || size < smallestSize) {
       smallest = volume;
       smallestSize = size;
@@ -133,7 +133,8 @@ export function findBestMatch(
  */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
-  if (amount(volumeCapacity(volume)) < amount(requestedStorage(claim))) return "requested PV is too small";
+  if (quantityToNumber(volumeCapacity(volume)) < quantityToNumber(requestedStorage(claim)))
+    return "requested PV is too small";
   if (volumeClass(volume) !== claimClass(claim)) return "storageClassName does not match";
   if (!hasSameAttributesClass(claim, volume)) return "volumeAttributesClassName does not match";
   if (volumeModeMismatch(claim, volume)) return "incompatible volumeMode";

@@ -7,19 +7,19 @@
 import type { ApiObject } from "../../client/api.js";
 import type { Client, ResourceClient } from "../../client/client.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { amount } from "./amount.js";
+import { quantityToNumber } from "./amount.js";
 import {
   annotation,
-  BIND_COMPLETED,
+  BIND_COMPLETED_ANNOTATION,
   BOUND_BY_CONTROLLER,
-  CLAIMS,
   claimReference,
   hasAnnotation,
   keyOf,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PRE_RESIZE_CAPACITY,
-  VOLUMES,
 } from "./api.js";
 import { isVolumeBoundToClaim } from "./match.js";
 
@@ -49,7 +49,7 @@ function copyCapacity(volume: PersistentVolume, status: VolumeClaimStatus): void
   if (capacity === undefined)
     throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
   const oldCapacity = status.capacity?.storage;
-  if (oldCapacity === undefined || amount(oldCapacity) !== amount(capacity))
+  if (oldCapacity === undefined || quantityToNumber(oldCapacity) !== quantityToNumber(capacity))
     status.capacity = { ...volume.spec.capacity, storage: capacity };
 }
 
@@ -104,12 +104,12 @@ export class VolumeWriter {
   private readonly volumes: ResourceClient<PersistentVolume>;
 
   constructor(client: Client) {
-    this.claims = client.resource<PersistentVolumeClaim>(CLAIMS);
-    this.volumes = client.resource<PersistentVolume>(VOLUMES);
+    this.claims = client.resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    this.volumes = client.resource<PersistentVolume>(PERSISTENT_VOLUMES);
   }
 
   /** Updates the claim's metadata and spec. */
-  claim(
+  updateClaim(
     planned: PersistentVolumeClaim,
     change: VolumeObjectChange<PersistentVolumeClaim>,
   ): Promise<PersistentVolumeClaim> {
@@ -117,7 +117,7 @@ export class VolumeWriter {
   }
 
   /** Updates the volume's metadata and spec. */
-  volume(planned: PersistentVolume, change: VolumeObjectChange<PersistentVolume>): Promise<PersistentVolume> {
+  updateVolume(planned: PersistentVolume, change: VolumeObjectChange<PersistentVolume>): Promise<PersistentVolume> {
     return modifyUnlessReplaced("volume", this.volumes, planned, change);
   }
 
@@ -177,7 +177,7 @@ export class VolumeWriter {
    */
   async bindVolume(planned: PersistentVolume, claim: PersistentVolumeClaim): Promise<PersistentVolume> {
     if (isVolumeBoundToClaim(planned, claim) && planned.spec.claimRef?.uid === claim.metadata.uid) return planned;
-    const volume = await this.volume(planned, (latest) => {
+    const volume = await this.updateVolume(planned, (latest) => {
       const currentRef = latest.spec.claimRef;
       const hasClaimUid = currentRef?.uid === claim.metadata.uid;
       const isForClaim = isVolumeBoundToClaim(latest, claim);
@@ -198,13 +198,13 @@ export class VolumeWriter {
   /** Points the claim's `volumeName` at the volume, and adds the annotations that record the binding. */
   async bindClaim(planned: PersistentVolumeClaim, volume: PersistentVolume): Promise<PersistentVolumeClaim> {
     const name = volume.metadata.name ?? "";
-    if (planned.spec.volumeName === name && hasAnnotation(planned, BIND_COMPLETED)) return planned;
-    const claim = await this.claim(planned, (latest) => {
+    if (planned.spec.volumeName === name && hasAnnotation(planned, BIND_COMPLETED_ANNOTATION)) return planned;
+    const claim = await this.updateClaim(planned, (latest) => {
       if (latest.spec.volumeName && latest.spec.volumeName !== name) return undefined;
       const addedAnnotations: Record<string, string> = {};
       if (latest.spec.volumeName !== name && !hasAnnotation(latest, BOUND_BY_CONTROLLER))
         addedAnnotations[BOUND_BY_CONTROLLER] = "yes";
-      if (!hasAnnotation(latest, BIND_COMPLETED)) addedAnnotations[BIND_COMPLETED] = "yes";
+      if (!hasAnnotation(latest, BIND_COMPLETED_ANNOTATION)) addedAnnotations[BIND_COMPLETED_ANNOTATION] = "yes";
       return withAnnotations({ ...latest, spec: { ...latest.spec, volumeName: name } }, addedAnnotations);
     });
     if (claim.spec.volumeName !== name)
@@ -214,7 +214,7 @@ export class VolumeWriter {
 
   /** Removes a claimRef that the controller set. For a claimRef that the user set, removes only the UID. */
   async unbindVolume(planned: PersistentVolume): Promise<PersistentVolume> {
-    const volume = await this.volume(planned, (latest) => {
+    const volume = await this.updateVolume(planned, (latest) => {
       if (!latest.spec.claimRef || latest.spec.claimRef.uid !== planned.spec.claimRef?.uid) return undefined;
       if (!hasAnnotation(latest, BOUND_BY_CONTROLLER)) {
         const { uid: _, ...claimRef } = latest.spec.claimRef;

@@ -41,7 +41,7 @@ function buildChain(
     const candidates = getDecisions(dependency).filter((decision) => !leadsBack(decision, path));
     // Prefer the decisions that were recorded for the dependency itself over those that were recorded for other
     // objects.
-    const direct = candidates.filter((decision) => isSameObject(decision.of, dependency));
+    const direct = candidates.filter((decision) => isSameObject(decision.reconciledObject, dependency));
     const preferred = direct.length > 0 ? direct : candidates;
 
     const unseen: ControllerDecision[] = [];
@@ -61,7 +61,7 @@ function buildChain(
  * The decisions about `object`, each with the chain of decisions that it waits for. A decision that is part of
  * another's chain is not repeated at the top level.
  */
-export function explain(
+export function buildDecisionChains(
   object: NamedObject,
   getDecisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain[] {

@@ -19,7 +19,7 @@ const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
  * Names an object in a sentence: a pod by its name alone, and other objects by kind and name. The kind is a nested
  * phrase, so that it gets translated too.
  */
-export const subject = ({ kind, name }: NamedObject): Phrase =>
+export const objectPhrase = ({ kind, name }: NamedObject): Phrase =>
   kind === "Pod"
     ? verbatim(name)
     : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
@@ -44,9 +44,9 @@ function formatClause(chain: DecisionChain, now: number, isFirst: boolean, trans
   // Remove the full stop that a message from the API server may end with.
   const reason = translate(because).replace(/\.$/, "");
   // `part` means that the reason describes a part of the object, such as its container.
-  if (chain.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(chain, now)}`;
-  const cause = chain.part ? say`its ${reason}` : reason;
-  return say`${subject(about)} ${state}: ${cause}${formatNextStep(chain, now)}${rule ? say` (${rule})` : ""}`;
+  if (chain.isAboutPart && !isFirst) return say`${objectPhrase(about)}'s ${reason}${formatNextStep(chain, now)}`;
+  const cause = chain.isAboutPart ? say`its ${reason}` : reason;
+  return say`${objectPhrase(about)} ${state}: ${cause}${formatNextStep(chain, now)}${rule ? say` (${rule})` : ""}`;
 }
 
 /** Flattens a decision and all decisions below it, depth first. */
@@ -56,7 +56,7 @@ export const flattenChain = (chain: DecisionChain): DecisionChain[] => [chain, .
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
  * CrashLoopBackOff, next try in 20 s`. `now` is in milliseconds.
  */
-export const sentence = (chain: DecisionChain, now: number, translate: PhraseTranslator): string =>
+export const formatSentence = (chain: DecisionChain, now: number, translate: PhraseTranslator): string =>
   flattenChain(chain)
     .map((decision, i) => translate(formatClause(decision, now, i === 0, translate)))
     .join(". ");
@@ -65,13 +65,13 @@ export const sentence = (chain: DecisionChain, now: number, translate: PhraseTra
  * Formats a chain as lines of text. The first line is the explanation. Each further line says what would end one wait,
  * which component reported it, and how long it has lasted. Duplicate lines are omitted.
  */
-export function paragraph(chain: DecisionChain, now: number, translate: PhraseTranslator): string[] {
+export function formatParagraph(chain: DecisionChain, now: number, translate: PhraseTranslator): string[] {
   const remedies = flattenChain(chain).flatMap(({ unblocks, by, since }) => {
     if (!unblocks) return [];
     if (since === undefined) return [say`continues when ${unblocks} (${by})`];
     return [say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`];
   });
-  return [sentence(chain, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
+  return [formatSentence(chain, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { DnsPlugin, PluginSetup, SetupContext } from "../plugin.js";
-import { ORDER, PLUGINS } from "../plugins/registry.js";
+import { PLUGIN_ORDER, PLUGINS } from "../plugins/registry.js";
 import { CorefileError, type ServerBlock } from "./directive.js";
 
 export interface BuiltBlock {
@@ -13,7 +13,7 @@ export type Registry = Readonly<Record<string, () => Promise<PluginSetup>>>;
 
 function describeUnknownDirective(name: string, registry: Registry): string {
   const understood = `understood are ${Object.keys(registry).toSorted().join(", ")}`;
-  return ORDER.includes(name)
+  return PLUGIN_ORDER.includes(name)
     ? `plugin '${name}' is not supported here; ${understood}`
     : `Unknown directive '${name}'; ${understood}`;
 }

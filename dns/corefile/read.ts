@@ -33,7 +33,7 @@ export function parseFlag(property: CorefileDirective): true {
 }
 
 /** Runs `read`. Any error that it throws becomes a CorefileError with this line number, unless it already is one. */
-export function atLine<T>(line: number, read: () => T): T {
+export function withErrorLine<T>(line: number, read: () => T): T {
   try {
     return read();
   } catch (error) {
@@ -43,7 +43,7 @@ export function atLine<T>(line: number, read: () => T): T {
 
 /** Parses a Go duration into milliseconds. `errorPrefix` returns a prefix for the error message. */
 export const parseDurationArg = (text: string, line: number, errorPrefix?: (text: string) => string): number =>
-  atLine(line, () => {
+  withErrorLine(line, () => {
     try {
       return parseDuration(text);
     } catch (error) {

@@ -1,4 +1,4 @@
-import { POSIX } from "../../api/regexp/ranges.js";
+import { POSIX_CLASSES } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
 /** Builds a character class such as `0-9A-Za-z` from a flat list of range bounds. */
@@ -38,8 +38,8 @@ export function compileGoRegexp(text: string, line: number): RegExp {
   const source = rest
     .replace(/\(\?P</g, "(?<")
     .replace(/\[:(\^?)(\w+):\]/g, (match, negation: string, name: string) => {
-      if (negation || !Object.hasOwn(POSIX, name)) throw parseError(`invalid character class range ${match}`);
-      return formatCharClass(POSIX[name]);
+      if (negation || !Object.hasOwn(POSIX_CLASSES, name)) throw parseError(`invalid character class range ${match}`);
+      return formatCharClass(POSIX_CLASSES[name]);
     })
     // Match every escape sequence, so that an escaped backslash is consumed whole.
     .replace(/\\./g, (sequence) => ANCHORS[sequence] ?? sequence);

@@ -110,15 +110,21 @@ function explainReverseLookup(answer: DnsAnswer, domain: string): DnsExplanation
 }
 
 /** Explains a DNS answer, using only the data that produced it. `domain` must be lower case. */
-export function explain(name: string, type: number, answer: DnsAnswer, zone: ZoneView, domain: string): DnsExplanation {
-  if (answer.by === undefined)
+export function explainAnswer(
+  name: string,
+  type: number,
+  answer: DnsAnswer,
+  zone: ZoneView,
+  domain: string,
+): DnsExplanation {
+  if (answer.answeredBy === undefined)
     return withoutTarget(
       answer.rcode === RCODE.REFUSED
         ? "no server block in the Corefile matches this name"
         : (answer.error ?? "no plugin had an answer"),
     );
-  if (answer.by !== "kubernetes")
-    return withoutTarget(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
+  if (answer.answeredBy !== "kubernetes")
+    return withoutTarget(`the plugin ${answer.answeredBy} answered${answer.error ? `: ${answer.error}` : ""}`);
 
   const labels = relativeLabels(name, domain);
   if (labels) return explainClusterName(labels, answer, zone);

@@ -51,7 +51,7 @@ export function podResolverConfig(
  * Expands a name with the search path, in the order in which a pod's resolver queries the results. The names have no
  * trailing dot. Source: resolv.conf(5).
  */
-export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
+export function expandSearchPath(name: string, { search, ndots }: ResolverConfig): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const qualified = search.map((suffix) => `${name}.${suffix}`);
   const dotCount = name.split(".").length - 1;

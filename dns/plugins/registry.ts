@@ -1,7 +1,7 @@
 import type { PluginSetup } from "../plugin.js";
 
 /** CoreDNS's directives in the order in which their plugins see a question. Source: plugin.cfg. */
-export const ORDER: readonly string[] =
+export const PLUGIN_ORDER: readonly string[] =
   `root metadata geoip cancel proxyproto quic grpc_server https https3 timeouts multisocket reload nsid bufsize bind debug trace ready health pprof shed
   prometheus errors log dnstap local dns64 siit any chaos loadbalance tsig rewrite autopath acl cache header dnssec tls minimal template transfer dynupdate
   hosts route53 azure clouddns k8s_external kubernetes file auto secondary etcd loop forward grpc erratic whoami on sign view nomad`.split(

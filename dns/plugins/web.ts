@@ -26,7 +26,7 @@ const isLoopback = (host: string): boolean => host === "::1" || (isIP(host) === 
  * Reads `:8080`, `127.0.0.1:8080` or `[::1]:8080`, like Go's net.SplitHostPort. The default host is 127.0.0.1. Throws
  * CorefileError.
  */
-export function webAddress(text: string, line: number): WebAddress {
+export function parseWebAddress(text: string, line: number): WebAddress {
   const fail = (why: string): CorefileError => new CorefileError(line, `address ${text}: ${why}`);
   const [, bracketed, bareHost, digits] = /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
   if (digits === undefined) throw fail(text.includes(":") ? "too many colons in address" : "missing port in address");
@@ -74,7 +74,7 @@ export function pagePlugin(name: string, owner: object, { host, port }: WebAddre
   return {
     name,
     serve: (request, next) => next(request),
-    exclusive: true,
+    bindsPort: true,
     async start() {
       const servers = serversByOwner.get(owner) ?? new Map<string, PluginWebServer>();
       serversByOwner.set(owner, servers);

@@ -13,20 +13,20 @@ export interface DnsAddress {
  */
 export function parseAddress(text: string): DnsAddress | undefined {
   const ip = parseIPSloppy(text);
-  if (!ip || ip.leadingZeros) return undefined;
+  if (!ip || ip.hasLeadingZeros) return undefined;
   // The parser stores an IPv4 address in the last 4 of its 16 bytes.
   return { family: ip.is4 ? 4 : 6, bytes: Uint8Array.from(ip.is4 ? ip.bytes.slice(12) : ip.bytes), text };
 }
 
 /** The canonical text (RFC 5952) of an address. */
 export const formatAddress = ({ family, bytes }: DnsAddress): string =>
-  family === 4 ? bytes.join(".") : ipText({ bytes: [...bytes], is4: false, is4In6: false, leadingZeros: false });
+  family === 4 ? bytes.join(".") : ipText({ bytes: [...bytes], is4: false, is4In6: false, hasLeadingZeros: false });
 
 /**
  * Converts the lower-case labels of a reverse name to a canonical IP address. Returns undefined if the address is
  * incomplete. Source: CoreDNS plugin/pkg/dnsutil ExtractAddressFromReverse, which joins groups of four nibbles as text.
  */
-export function reverseAddress(labels: readonly string[]): string | undefined {
+export function parseReverseName(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");
   const reversed = labels.slice(0, -2).toReversed();
   if (zone === "in-addr.arpa") {

@@ -13,7 +13,7 @@ export function addLengthPrefix(message: Buffer): Buffer {
  * Creates a handler for a TCP connection's data. It buffers the chunks, and passes each complete DNS message to
  * `onMessage`.
  */
-export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
+export function createFrameReader(onMessage: (message: Buffer) => void): (chunk: Buffer) => void {
   let buffered: Buffer = Buffer.alloc(0);
   return (chunk) => {
     buffered = buffered.length ? Buffer.concat([buffered, chunk]) : chunk;

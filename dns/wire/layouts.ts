@@ -61,7 +61,7 @@ function skipField(reader: DnsReader, field: string, end: number): void {
  * layout of the record type. The data may end after any field, and may be empty, as in dynamic updates. Source:
  * miekg/dns, msg.go UnpackRRWithHeader and the unpack functions of its types.
  */
-export function skipData(reader: DnsReader, type: number, end: number): void {
+export function skipRecordData(reader: DnsReader, type: number, end: number): void {
   if (reader.offset === end) return;
   for (const field of layoutOf(type)) {
     skipField(reader, field, end);

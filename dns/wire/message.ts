@@ -1,6 +1,6 @@
 import { type DnsHeader, type Edns, type QueryBody, readBody, readHeader } from "./read.js";
 import { CLASS_IN, type DnsAnswer, type DnsQuestion, FLAG, opcodeOf, RCODE } from "./records.js";
-import { type DnsMessage, encode, MAX_MESSAGE } from "./write.js";
+import { type DnsMessage, encodeMessage, MAX_MESSAGE_BYTES } from "./write.js";
 
 export type { Edns } from "./read.js";
 
@@ -15,7 +15,7 @@ const OPCODE_SHIFT = 11;
 const MAX_HEADER_RCODE = 0x0f;
 const MIN_UDP_BYTES = 512;
 /** The response size in bytes above which names are compressed, to help the response fit into one packet. */
-const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
+const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE_BYTES };
 /**
  * An EDNS record's TTL field holds the high bits of the response code (1 byte), the version (1 byte) and flags (2
  * bytes).
@@ -31,14 +31,14 @@ const BADVERS = 0x01000000;
 function encodeRejection(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : OPCODE_QUERY;
   const echoedFlags = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
-  return encode({ id: header.id, flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode, question });
+  return encodeMessage({ id: header.id, flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode, question });
 }
 
 function buildReply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
   const echoedFlags = opcode === OPCODE_QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
   // Echo the UDP size and the flags byte that holds the DNSSEC OK bit, but no options.
-  const edns: Edns | undefined = body.edns && { size: body.edns.size, ttl: body.edns.ttl & 0xff00 };
+  const edns: Edns | undefined = body.edns && { udpPayloadSize: body.edns.udpPayloadSize, ttl: body.edns.ttl & 0xff00 };
   return {
     id: header.id,
     flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode,
@@ -78,15 +78,15 @@ export function parseQuery(bytes: Buffer, transport: Transport, anyClass = false
   const body = readBody(bytes, header);
   if (body.malformed) return { reply: encodeRejection(header, RCODE.FORMERR, body.question) };
 
-  const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_UDP_BYTES, body.edns?.size ?? 0);
+  const limit = transport === "tcp" ? MAX_MESSAGE_BYTES : Math.max(MIN_UDP_BYTES, body.edns?.udpPayloadSize ?? 0);
   const compressAbove = COMPRESSION_THRESHOLD[transport];
-  const replyWith = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, compressAbove) });
+  const replyWith = (message: DnsMessage): Incoming => ({ reply: encodeMessage(message, limit, compressAbove) });
   const { question, edns } = body;
   if (!question) return replyWith(buildReply(header, body, RCODE.SERVFAIL));
   if (question.class !== CLASS_IN && !anyClass) return replyWith(buildReply(header, body, RCODE.REFUSED));
   const hasUnsupportedEdnsVersion = edns && (edns.ttl & EDNS_VERSION_MASK) !== 0;
   if (hasUnsupportedEdnsVersion)
-    return replyWith(buildReply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
+    return replyWith(buildReply(header, body, RCODE.NOERROR, { edns: { udpPayloadSize: 0, ttl: BADVERS } }));
   return { query: { header, question, edns, limit, compressAbove } };
 }
 
@@ -95,7 +95,7 @@ export function encodeResponse(
   { header, question, edns, limit, compressAbove }: QueryMessage,
   answer: DnsAnswer,
 ): Buffer {
-  const { answers, authorities, additionals, rcode, options } = answer;
+  const { answers, authorities, additionals, rcode, ednsOptions } = answer;
   const message = buildReply(header, { question, edns, malformed: false }, rcode & MAX_HEADER_RCODE, {
     answers,
     authorities,
@@ -104,11 +104,15 @@ export function encodeResponse(
   const answerFlags =
     (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
   const flags = message.flags | answerFlags;
-  const hasEdnsContent = rcode > MAX_HEADER_RCODE || options !== undefined;
-  if (!message.edns || !hasEdnsContent) return encode({ ...message, flags }, limit, compressAbove);
+  const hasEdnsContent = rcode > MAX_HEADER_RCODE || ednsOptions !== undefined;
+  if (!message.edns || !hasEdnsContent) return encodeMessage({ ...message, flags }, limit, compressAbove);
 
   // A response code above 15 does not fit in the header. Its upper 8 bits go into the top byte of the EDNS record's TTL
   // field (RFC 6891, section 6.1.3).
   const ttl = message.edns.ttl + (rcode >> 4) * 0x1000000;
-  return encode({ ...message, flags, edns: { ...message.edns, ttl, options } }, limit, compressAbove);
+  return encodeMessage(
+    { ...message, flags, edns: { ...message.edns, ttl, options: ednsOptions } },
+    limit,
+    compressAbove,
+  );
 }

@@ -108,23 +108,23 @@ function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordR
  * Prepares an encoded answer for reuse, or returns undefined if it cannot be reused. `shuffle` allows reordering its
  * addresses, and `ages` allows changing its TTL.
  */
-export function prepare(
+export function toReusableAnswer(
   answer: Buffer,
-  { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean },
+  { shuffle, hasAgingTtl }: { readonly shuffle: boolean; readonly hasAgingTtl: boolean },
 ): ReusableAnswer | undefined {
   const isTruncated = (answer.readUInt16BE(FLAGS_OFFSET) & FLAG.tc) !== 0;
   // A truncated answer cannot be reshuffled, because the order determines which records were dropped.
   if (shuffle && isTruncated) return undefined;
 
-  const positions = shuffle || ages ? recordPositions(answer) : [];
+  const positions = shuffle || hasAgingTtl ? recordPositions(answer) : [];
   const runs = shuffle ? findAddressRuns(positions) : [];
   if (!runs) return undefined;
 
-  const ttlOffsets = ages
+  const ttlOffsets = hasAgingTtl
     ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fieldsStart }) => fieldsStart + FIELD_OFFSET.ttl)
     : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
-  return { bytes: ages ? Buffer.from(answer) : answer, runs, ttlOffsets };
+  return { bytes: hasAgingTtl ? Buffer.from(answer) : answer, runs, ttlOffsets };
 }
 
 /** Copies the records of a run from `bytes` to the same area of `answer`, in random order (Fisher-Yates). */

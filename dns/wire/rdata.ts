@@ -1,5 +1,5 @@
 import { type DnsReader, MalformedMessage } from "./reader.js";
-import { FIELDS, joinLabels, OPAQUE, type RecordData, TYPE } from "./records.js";
+import { joinLabels, OPAQUE_TYPE, RECORD_FIELDS, type RecordData, TYPE } from "./records.js";
 import { layoutOf } from "./types.js";
 import type { DnsWriter } from "./write.js";
 
@@ -36,22 +36,23 @@ function readAddress(reader: DnsReader, family: 4 | 6, length: number): RecordDa
 }
 
 /** Reads a record's data, which ends at offset `end`, and advances the reader past it. May throw MalformedMessage. */
-export function readData(reader: DnsReader, type: number, end: number): RecordData {
+export function readRecordData(reader: DnsReader, type: number, end: number): RecordData {
   if (type === TYPE.A || type === TYPE.AAAA) return readAddress(reader, type === TYPE.A ? 4 : 6, end - reader.offset);
   if (type === TYPE.TXT) {
     const texts: string[] = [];
     while (reader.offset < end) texts.push(reader.text());
     return { type, texts };
   }
-  if (!FIELDS[type]) return { type: OPAQUE, actualType: type, bytes: readOpaque(reader, type, end) };
+  if (!RECORD_FIELDS[type]) return { type: OPAQUE_TYPE, actualType: type, bytes: readOpaque(reader, type, end) };
 
-  // `FIELDS` lists the fields of each type. A field's kind is the name of the reader's method for that field.
+  // `RECORD_FIELDS` lists the fields of each type. A field's kind is the name of the reader's method for that field.
   const data: Record<string, string | number> = { type };
-  for (const [field, kind] of FIELDS[type]) data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
+  for (const [field, kind] of RECORD_FIELDS[type])
+    data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
   return data as unknown as RecordData;
 }
 
-export function writeData(writer: DnsWriter, data: RecordData): void {
+export function writeRecordData(writer: DnsWriter, data: RecordData): void {
   if ("address" in data) writer.octets(data.address.bytes);
   else if ("bytes" in data) writer.octets(data.bytes);
   else if ("texts" in data) {
@@ -59,7 +60,7 @@ export function writeData(writer: DnsWriter, data: RecordData): void {
   } else {
     // The target of an SRV record must not be compressed. Source: RFC 2782.
     const compressesNames = data.type !== TYPE.SRV;
-    for (const [field, kind] of FIELDS[data.type]) {
+    for (const [field, kind] of RECORD_FIELDS[data.type]) {
       const value = data[field as keyof typeof data] as never;
       if (kind === "name") writer.name(value, compressesNames);
       else writer[kind](value);

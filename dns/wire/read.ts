@@ -1,6 +1,6 @@
-import { skipData } from "./layouts.js";
+import { skipRecordData } from "./layouts.js";
 import { isValidOption } from "./options.js";
-import { readData } from "./rdata.js";
+import { readRecordData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, joinLabels, type ResourceRecord, TYPE } from "./records.js";
 
@@ -20,7 +20,7 @@ export interface DnsHeader {
  * the DO bit.
  */
 export interface Edns {
-  readonly size: number;
+  readonly udpPayloadSize: number;
   readonly ttl: number;
   /** The options as received. */
   readonly options?: Uint8Array;
@@ -47,10 +47,10 @@ export function readHeader(bytes: Buffer): DnsHeader | undefined {
 
 /** Reads an EDNS record after its name and type. */
 function readEdns(reader: DnsReader): Edns {
-  const size = reader.word();
+  const udpPayloadSize = reader.word();
   const ttl = reader.long();
   const length = reader.word();
-  if (length === 0) return { size, ttl };
+  if (length === 0) return { udpPayloadSize, ttl };
 
   // Validate the options one by one, and then rewind to keep them as raw bytes.
   const from = reader.offset;
@@ -62,7 +62,7 @@ function readEdns(reader: DnsReader): Edns {
   }
   if (reader.offset !== end) throw new MalformedMessage();
   reader.offset = from;
-  return { size, ttl, options: reader.octets(length) };
+  return { udpPayloadSize, ttl, options: reader.octets(length) };
 }
 
 /** Validates and skips a record other than EDNS. Its name and type must have been read already. */
@@ -75,19 +75,19 @@ function skipRecord(reader: DnsReader, type: number): void {
   reader.skip(length);
   const end = reader.offset;
   reader.offset = from;
-  skipData(reader, type, end);
+  skipRecordData(reader, type, end);
 }
 
 function readQuestion(reader: DnsReader): DnsQuestion {
   const labels = reader.name();
-  const type = reader.ended ? 0 : reader.word();
-  return { labels, type, class: reader.ended ? 0 : reader.word() };
+  const type = reader.isAtEnd ? 0 : reader.word();
+  return { labels, type, class: reader.isAtEnd ? 0 : reader.word() };
 }
 
 /** Validates and skips the records of one section. Returns the section's last EDNS record, if it has one. */
 function scanSection(reader: DnsReader, count: number): Edns | undefined {
   let edns: Edns | undefined;
-  for (let i = 0; i < count && !reader.ended; i++) {
+  for (let i = 0; i < count && !reader.isAtEnd; i++) {
     reader.name();
     const type = reader.word();
     if (type === TYPE.OPT) edns = readEdns(reader);
@@ -103,7 +103,7 @@ function scanSection(reader: DnsReader, count: number): Edns | undefined {
 export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
   // Accept a message that ends right after its header, even if the header announces a question or records.
-  if (reader.ended) return { malformed: false };
+  if (reader.isAtEnd) return { malformed: false };
 
   const [, answerCount, authorityCount, additionalCount] = header.counts;
   let question: DnsQuestion | undefined;
@@ -131,13 +131,13 @@ export interface DnsReply {
   /** Whether parsing failed, in which case all record lists are empty. */
   readonly malformed: boolean;
   /** The message is malformed because it ends too early. */
-  readonly short?: boolean;
+  readonly endsEarly?: boolean;
 }
 
 /** Reads the records of one section. EDNS records go to `onEdns`. */
 function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => void): ResourceRecord[] {
   const records: ResourceRecord[] = [];
-  for (let i = 0; i < count && !reader.ended; i++) {
+  for (let i = 0; i < count && !reader.isAtEnd; i++) {
     const name = joinLabels(reader.name());
     const type = reader.word();
     if (type === TYPE.OPT) {
@@ -148,7 +148,7 @@ function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => v
     const ttl = reader.long();
     const dataLength = reader.word();
     const end = reader.offset + dataLength;
-    const data = readData(reader, type, end);
+    const data = readRecordData(reader, type, end);
     if (reader.offset !== end) throw new MalformedMessage();
     records.push(recordClass === CLASS_IN ? { name, ttl, data } : { name, class: recordClass, ttl, data });
   }
@@ -182,7 +182,7 @@ export function readMessage(bytes: Buffer): DnsReply | undefined {
       additionals: [],
       edns,
       malformed: true,
-      short: error.short,
+      endsEarly: error.endsEarly,
     };
   }
 }

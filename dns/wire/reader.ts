@@ -10,7 +10,7 @@ const POINTER_TAG = 0xc0;
  * stack trace takes longer than parsing the message.
  */
 export class MalformedMessage {
-  constructor(readonly short = false) {}
+  constructor(readonly endsEarly = false) {}
 }
 
 /**
@@ -21,7 +21,7 @@ export class DnsReader {
 
   constructor(private readonly bytes: Buffer) {}
 
-  get ended(): boolean {
+  get isAtEnd(): boolean {
     return this.offset === this.bytes.length;
   }
 

@@ -23,7 +23,7 @@ const TARGET = fieldsOf({ target: "name" });
 /**
  * The fields, in order, of record types that contain only names and numbers. A `word` has 2 bytes and a `long` has 4.
  */
-export const FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
+export const RECORD_FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
   [TYPE.NS]: TARGET,
   [TYPE.CNAME]: TARGET,
   [TYPE.PTR]: TARGET,
@@ -44,7 +44,7 @@ export const FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
  * The internal type of records whose data is passed on without being parsed. No real record type has the number 0 (RFC
  * 6895, section 3.1).
  */
-export const OPAQUE = 0;
+export const OPAQUE_TYPE = 0;
 
 export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
 
@@ -93,10 +93,10 @@ export type RecordData =
       readonly minimum: number;
     }
   /** A record of another type (`actualType`), whose data is not parsed; names in it are uncompressed. */
-  | { readonly type: typeof OPAQUE; readonly actualType: number; readonly bytes: Uint8Array };
+  | { readonly type: typeof OPAQUE_TYPE; readonly actualType: number; readonly bytes: Uint8Array };
 
 /** Returns a record's type number as it is sent on the wire. */
-export const typeOf = (data: RecordData): number => (data.type === OPAQUE ? data.actualType : data.type);
+export const typeOf = (data: RecordData): number => (data.type === OPAQUE_TYPE ? data.actualType : data.type);
 
 /** One resource record; `ttl` in seconds. */
 export interface ResourceRecord {
@@ -132,14 +132,14 @@ export interface DnsAnswer {
   /** Another server has already truncated the answer. */
   readonly tc?: boolean;
   /** EDNS options for clients that use EDNS. */
-  readonly options?: Uint8Array;
+  readonly ednsOptions?: Uint8Array;
   /** Set if the answer came from another server. If it has an error code, that server chose the code. */
-  readonly received?: boolean;
+  readonly isFromUpstream?: boolean;
   /**
    * Allows the response cache to reuse the answer until a zone or hosts file changes. A plugin that must see every
    * query leaves it unset.
    */
-  readonly fixed?: boolean;
+  readonly isCacheable?: boolean;
   /**
    * Set by the `cache` plugin for an answer whose TTL counts down. `preventCaching` clears it together with `fixed`.
    */
@@ -147,7 +147,7 @@ export interface DnsAnswer {
   /** Addresses are sent in another order each time (`loadbalance`). */
   readonly shuffle?: boolean;
   /** The plugin that answered. */
-  readonly by?: string;
+  readonly answeredBy?: string;
   /** The cause of a failure. It is logged by the `errors` plugin and never sent to the client. */
   readonly error?: string;
   readonly answers: readonly ResourceRecord[];

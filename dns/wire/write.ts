@@ -1,10 +1,10 @@
-import { writeData } from "./rdata.js";
+import { writeRecordData } from "./rdata.js";
 import type { Edns } from "./read.js";
 import { HEADER_SIZE } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, FLAG, joinLabels, type ResourceRecord, TYPE, typeOf } from "./records.js";
 
 /** The maximum size of a DNS message in bytes. Over TCP, the length must fit into a two-byte prefix. */
-export const MAX_MESSAGE = 65_535;
+export const MAX_MESSAGE_BYTES = 65_535;
 /** The size of an EDNS record without options. */
 const EDNS_SIZE = 11;
 const NO_OPTIONS = new Uint8Array(0);
@@ -142,15 +142,15 @@ export class DnsWriter {
     // Reserve two bytes for the length of the data, and fill them in afterwards.
     const lengthOffset = this.offset;
     this.word(0);
-    writeData(this, data);
+    writeRecordData(this, data);
     this.bytes.writeUInt16BE(this.offset - lengthOffset - 2, lengthOffset);
   }
 
-  edns({ size, ttl, options = NO_OPTIONS }: Edns): void {
+  edns({ udpPayloadSize, ttl, options = NO_OPTIONS }: Edns): void {
     // The name of an OPT record is always the root.
     this.octet(0);
     this.word(TYPE.OPT);
-    this.word(size);
+    this.word(udpPayloadSize);
     this.long(ttl);
     this.word(options.length);
     this.octets(options);
@@ -220,7 +220,11 @@ function write(
  * Encodes a message. Names are compressed only if the message exceeds `compressAbove` bytes. Records that still do not
  * fit within `limit` are dropped. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
-export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, compressAbove: number = limit): Buffer {
+export function encodeMessage(
+  message: DnsMessage,
+  limit: number = MAX_MESSAGE_BYTES,
+  compressAbove: number = limit,
+): Buffer {
   const uncompressed = write(message, Math.min(limit, compressAbove), { compress: false });
   return uncompressed.isComplete ? uncompressed.bytes : write(message, limit, { compress: true }).bytes;
 }

@@ -1,5 +1,5 @@
 import { parseAddress } from "./address.js";
-import { CLASS_IN, FIELDS, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "./records.js";
+import { CLASS_IN, RECORD_FIELDS, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "./records.js";
 import { classNumber, typeNumber } from "./types.js";
 
 /** The TTL of a record without one, in seconds. Source: miekg/dns, NewRR. */
@@ -77,7 +77,7 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
   if (typeCode === TYPE.A || typeCode === TYPE.AAAA) return parseAddressData(type, typeCode, words);
   if (typeCode === TYPE.TXT) return parseTextData(words);
 
-  const fields = FIELDS[typeCode];
+  const fields = RECORD_FIELDS[typeCode];
   if (!fields) throw new Error(`records of type ${type} are not supported`);
   expectValueCount(type, words, fields.length);
   const values = fields.map(([field, kind], i) => [

@@ -9,16 +9,16 @@
 import { performance } from "node:perf_hooks";
 import timers from "node:timers";
 import { runInThisContext } from "node:vm";
-import { isFake } from "./is-fake.js";
+import { isFakeTimer } from "./is-fake.js";
 import * as fallback from "./scheduler-timers.js";
 
-const real = [timers.setTimeout, timers.setInterval, timers.setImmediate].some(isFake) ? fallback : timers;
+const real = [timers.setTimeout, timers.setInterval, timers.setImmediate].some(isFakeTimer) ? fallback : timers;
 export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = real;
 
 /** The globals outside of Jest's sandbox. */
 const outer = runInThisContext("globalThis") as typeof globalThis;
 const { nextTick } = outer.process;
-export const queueMicrotask: typeof outer.queueMicrotask = isFake(outer.queueMicrotask)
+export const queueMicrotask: typeof outer.queueMicrotask = isFakeTimer(outer.queueMicrotask)
   ? (run) => void Promise.resolve().then(run)
   : outer.queueMicrotask;
 
@@ -32,7 +32,8 @@ const RealDate = findRealDate(globalThis.Date.prototype);
 
 // A test may have replaced only `Date.now`, as with `vi.spyOn(Date, "now")`. In that case, read the time from a new
 // Date.
-const dateNow = RealDate.now.name === "now" && !isFake(RealDate.now) ? RealDate.now : () => new RealDate().getTime();
+const dateNow =
+  RealDate.now.name === "now" && !isFakeTimer(RealDate.now) ? RealDate.now : () => new RealDate().getTime();
 const performanceNow = performance.now.bind(performance);
 
 export {

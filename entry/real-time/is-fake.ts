@@ -2,5 +2,5 @@
  * Whether a test has faked a timer function. @sinonjs/fake-timers (Vitest and Jest) adds a `clock` property, spies have
  * a `mock` property, and node:test uses bound methods.
  */
-export const isFake = (timer: (...args: never[]) => unknown): boolean =>
+export const isFakeTimer = (timer: (...args: never[]) => unknown): boolean =>
   "clock" in timer || "mock" in timer || timer.name.startsWith("bound ");

@@ -12,7 +12,7 @@ import type {
 } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { killingEvent, type PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
@@ -63,14 +63,14 @@ export interface Resizing {
   /** Restores a resize that was in progress before a restart. */
   recover(pod: Pod, runtime: PodRuntime): void;
   /** Whether `sync` is needed: the spec has changed, or a resize is deferred. */
-  isDue(pod: Pod, runtime: PodRuntime): boolean;
+  needsSync(pod: Pod, runtime: PodRuntime): boolean;
   /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
   sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
   /**
    * Returns the timed step ("interrupt") that applies the allocated resources to the containers, if a resize is in
    * progress.
    */
-  next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
+  nextInterrupt(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startDeferred">): Interrupt | undefined;
   /** The pods on a node whose resize is deferred, most urgent first. */
   deferredPodsOn(node: string): Pod[];
   forget(pod: Pod): void;
@@ -138,7 +138,7 @@ function startResize(pod: Pod, resize: Resize, { now, pace }: ResizingOptions): 
   delete resize.pending;
   resize.allocated = readRequestedAllocation(pod);
   resize.progress = {
-    ...resizeCondition(IN_PROGRESS, undefined, timestamp(now()), generation),
+    ...resizeCondition(IN_PROGRESS, undefined, formatTimestamp(now()), generation),
     due: now() + atPace(RESIZE_DURATION, pace),
   };
   return [{ type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) }];
@@ -151,7 +151,7 @@ function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize, now: () => n
     const from = resize.actual.get(container.spec.name);
     const to = resize.allocated.get(container.spec.name);
     if (!to) continue;
-    if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, timestamp(now())));
+    if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, formatTimestamp(now())));
     setResources(container, to);
   }
 
@@ -192,11 +192,11 @@ class PodResizeManager implements Resizing {
       ...(progress ? { progress: { ...progress, due: this.options.now() } } : {}),
     });
     for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
-    // This makes `isDue` true, so that the pod is synced.
+    // This makes `needsSync` true, so that the pod is synced.
     delete runtime.generation;
   }
 
-  isDue(pod: Pod, runtime: PodRuntime): boolean {
+  needsSync(pod: Pod, runtime: PodRuntime): boolean {
     return runtime.generation !== pod.metadata.generation || this.deferredResizes.has(runtime.uid);
   }
 
@@ -205,7 +205,7 @@ class PodResizeManager implements Resizing {
     const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
     if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
       // The pod already has what its spec asks for, so cancel any deferred resize.
-      if (resize?.pending) runtime.dirty = true;
+      if (resize?.pending) runtime.needsStatusWrite = true;
       delete resize?.pending;
       this.deferredResizes.delete(runtime.uid);
       return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
@@ -216,7 +216,7 @@ class PodResizeManager implements Resizing {
     const activeResize = resize ?? { allocated, actual: allocated };
     this.resizes.set(runtime, activeResize);
     const events = this.allocateOrDefer(pod, activeResize);
-    if (events.length > 0) runtime.dirty = true;
+    if (events.length > 0) runtime.needsStatusWrite = true;
     return { pod: withAllocation(pod, activeResize.actual), events };
   }
 
@@ -234,7 +234,7 @@ class PodResizeManager implements Resizing {
   private deferResize(pod: Pod, resize: Resize, rejection: PodRejection): PodEvent[] {
     const generation = pod.metadata.generation ?? 0;
     const previousPending = resize.pending;
-    resize.pending = resizeCondition(PENDING, previousPending, timestamp(this.options.now()), generation, {
+    resize.pending = resizeCondition(PENDING, previousPending, formatTimestamp(this.options.now()), generation, {
       reason: "Deferred",
       message: rejection.message,
     });
@@ -248,7 +248,7 @@ class PodResizeManager implements Resizing {
     return [{ type: "Warning", reason: "ResizeDeferred", message }];
   }
 
-  next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined {
+  nextInterrupt(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startDeferred">): Interrupt | undefined {
     const { now } = this.options;
     const resize = this.resizes.get(runtime);
     if (!resize?.progress || runtime.terminated) return undefined;
@@ -261,13 +261,13 @@ class PodResizeManager implements Resizing {
     });
     if (unstartedContainer && runner)
       return {
-        at: now(),
+        dueAt: now(),
         apply() {
-          runner.startIdle(runtime, unstartedContainer);
-          return { events: [], silent: true };
+          runner.startDeferred(runtime, unstartedContainer);
+          return { events: [], keepsStatus: true };
         },
       };
-    return { at: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize, now) }) };
+    return { dueAt: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize, now) }) };
   }
 
   deferredPodsOn(node: string): Pod[] {

@@ -1,6 +1,11 @@
 /** The resources that containers have, which can differ from those in the pod's spec during a resize. Pure. */
 
-import { equalLists, listOf, maskList, sortedAmounts } from "../../api/kinds/resource-list.js";
+import {
+  canonicalResourceList,
+  maskResourceList,
+  resourceListsEqual,
+  sortedQuantities,
+} from "../../api/kinds/resource-list.js";
 import type { Container, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
@@ -10,7 +15,7 @@ export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
 
 const POD_LEVEL = "";
 const isSameResources = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean =>
-  equalLists(a.requests, b.requests) && equalLists(a.limits, b.limits);
+  resourceListsEqual(a.requests, b.requests) && resourceListsEqual(a.limits, b.limits);
 
 /**
  * All but ephemeral containers can be resized (InPlacePodVerticalScalingInitContainers, on in 1.36). Source:
@@ -39,8 +44,8 @@ const podLevelResources = ({ spec, status }: Pod): ResourceRequirements => {
   const readField = (field: "requests" | "limits"): object => {
     const requested = spec.resources?.[field];
     if (!requested) return {};
-    const amounts = listOf(status?.resources?.[field] ?? requested);
-    return { [field]: maskList(amounts, Object.keys(requested)) };
+    const amounts = canonicalResourceList(status?.resources?.[field] ?? requested);
+    return { [field]: maskResourceList(amounts, Object.keys(requested)) };
   };
   return spec.resources ? { ...readField("requests"), ...readField("limits") } : {};
 };
@@ -111,7 +116,7 @@ export function needsRestart(
 
 /** The message of a resize Event, with the pod's resources. Source: pkg/kubelet/events/resize.go. */
 export function resizeMessage(prefix: string, { spec }: Pod, generation: number, error?: string): string {
-  const sorted = (list: ResourceRequirements["requests"]): object => Object.fromEntries(sortedAmounts(list));
+  const sorted = (list: ResourceRequirements["requests"]): object => Object.fromEntries(sortedQuantities(list));
   const summarizeContainer = ({ name, resources: { limits, requests } = {} }: Container): object => ({
     name,
     resources: { ...(limits ? { limits: sorted(limits) } : {}), ...(requests ? { requests: sorted(requests) } : {}) },

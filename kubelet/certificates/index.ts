@@ -4,7 +4,7 @@ import type { ClusterTrustBundleProjection } from "../../api/kinds/schema/api/co
 import type { Pod } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
-import { stoppable } from "../../client/workqueue/work-queue.js";
+import { toRunningController } from "../../client/workqueue/work-queue.js";
 import type { Folders } from "../programs/folders.js";
 import { CredentialStore } from "./credential-store.js";
 import { type CertificateCallbacks, runPodCertificates } from "./pod-certificates.js";
@@ -55,7 +55,7 @@ export function runCertificateProjections(
       if (resolved.error) waitingNamespaces.add(namespace);
       return resolved;
     },
-    ...stoppable(
+    ...toRunningController(
       bundles.handle({ add: onBundleChange, update: onBundleChange, delete: onBundleChange }, CHANGES_ONLY),
       runPodCertificates(ctx, store, callbacks).stop,
     ),

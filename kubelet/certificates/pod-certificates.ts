@@ -6,10 +6,10 @@ import { keyOf, NODES, type Node, PODS, type Pod, splitKey } from "../../client/
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { indexByNode, isPodTerminal } from "../../client/helpers/pod-util.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { PodEvent } from "../events.js";
 import { isStopped } from "../node/status.js";
-import { clientAs } from "../node-clients.js";
+import { kubeletClientFor } from "../node-clients.js";
 import type { CredentialStore } from "./credential-store.js";
 import { generateKeyAndProof } from "./keys.js";
 import { ABANDON_AFTER_MS, advanceCredential, type CredentialState, needsRequest, nextDeadline } from "./plan.js";
@@ -30,7 +30,7 @@ async function createRequest(
 ): Promise<CredentialState["pending"]> {
   const { namespace = "", name = "", uid = "" } = pod.metadata;
   const { nodeName = "", serviceAccountName = "" } = pod.spec;
-  const client = clientAs(ctx.client, nodeName);
+  const client = kubeletClientFor(ctx.client, nodeName);
   const account = await client.resource(SERVICE_ACCOUNTS).get(namespace, serviceAccountName);
   const { privateKey, stubPKCS10Request } = await generateKeyAndProof(source.keyType ?? "");
   const request = await client.resource(POD_CERTIFICATE_REQUESTS).create(namespace, {
@@ -133,7 +133,7 @@ export function runPodCertificates(
     queue.add(`${metadata.namespace}/${spec.podName}`);
   const enqueuePodsOn = ({ metadata }: Node): void => podsOn(metadata.name ?? "").forEach(enqueue);
 
-  return stoppable(
+  return toRunningController(
     pods.handle(
       {
         canWait: true,

@@ -1,6 +1,6 @@
 /** The devices that containers get from the claims of their pod. Pure. Source: pkg/kubelet/cm/dra/manager.go. */
 
-import { amountOf } from "../../api/kinds/resource-list.js";
+import { quantityOf } from "../../api/kinds/resource-list.js";
 import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
@@ -89,7 +89,7 @@ export function containerGPUs(
   findClaim: ClaimLookup,
 ): readonly ContainerGPU[] {
   const { claims, limits } = container.resources ?? {};
-  const limit = amountOf(limits, "nvidia.com/gpu");
+  const limit = quantityOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];
 
   const gpusOnNode = nodeGPUs(node);

@@ -10,7 +10,7 @@ import {
   RESOURCE_SLICES,
   type ResourceSlice,
 } from "../../client/helpers/resource-claims.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { isStopped } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 
@@ -72,5 +72,5 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
       if (spec.driver === GPU_DRIVER && spec.nodeName) queue.add(spec.nodeName);
     },
   });
-  return stoppable(stopWatchingNodes, stopWatchingSlices, queue.stop);
+  return toRunningController(stopWatchingNodes, stopWatchingSlices, queue.stop);
 }

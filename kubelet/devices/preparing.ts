@@ -24,7 +24,7 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, findClai
     const claim = findClaim(reference.name);
     if (!claim)
       return `fetch ResourceClaim ${reference.name}: resourceclaims.resource.k8s.io "${reference.name}" not found`;
-    if (reference.own && !isClaimForPod({ metadata, spec }, claim))
+    if (reference.isGenerated && !isClaimForPod({ metadata, spec }, claim))
       return `ResourceClaim ${namespace}/${reference.name} was not created for Pod ${namespace}/${name} (Pod is not owner)`;
     if (!claim.status?.reservedFor?.some((consumer) => consumer.uid === uid))
       return `pod ${name} (${uid}) is not allowed to use ResourceClaim ${reference.name} (${claim.metadata.uid})`;
@@ -33,11 +33,11 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, findClai
 }
 
 /** The stage that reports unusable ResourceClaims before the pod's sandbox is created, and retries after a backoff. */
-export const PREPARING: PodStage = {
+export const PREPARE_DEVICES_STAGE: PodStage = {
   name: "devices fail",
   match: ({ runtime, pod, devices }) =>
     pod.spec.resourceClaims !== undefined &&
-    runtime.mounted &&
+    runtime.areVolumesMounted &&
     !runtime.sandbox &&
     !runtime.terminated &&
     devices.faultOf(pod) !== undefined,
@@ -48,5 +48,5 @@ export const PREPARING: PodStage = {
     const message = `Failed to prepare dynamic resources: prepare dynamic resources: ${devices.faultOf(pod)}`;
     return [{ type: "Warning", reason: "FailedPrepareDynamicResources", message }];
   },
-  silent: true,
+  keepsStatus: true,
 };

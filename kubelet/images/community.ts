@@ -6,7 +6,7 @@ const SHELL = { exitCode: "shell" } as const;
 const BITNAMI = { user: 1001 } as const;
 
 /** Popular images on Docker Hub that are not official: `docker.io/NAME`. Their versions are not listed. */
-export const COMMUNITY: Readonly<Record<string, ImageProfile>> = {
+export const COMMUNITY_IMAGES: Readonly<Record<string, ImageProfile>> = {
   "bitnami/kafka": { ...BITNAMI, stopCode: 143, ports: [9092] },
   "bitnami/mariadb": { ...BITNAMI, ports: [3306] },
   "bitnami/memcached": { ...BITNAMI, ports: [11211] },

@@ -1,9 +1,9 @@
 /** Looks up well-known images, to tell which tags exist and how a container without a command behaves. */
-import { COMMUNITY } from "./community.js";
+import { COMMUNITY_IMAGES } from "./community.js";
 import type { ImageProfile } from "./facts.js";
-import { KUBERNETES, MIRRORS } from "./kubernetes.js";
-import { MISSPELT } from "./misspelt.js";
-import { OFFICIAL } from "./official.js";
+import { KUBERNETES_IMAGES, MIRRORS } from "./kubernetes.js";
+import { MISSPELT_IMAGES } from "./misspelt.js";
+import { OFFICIAL_IMAGES } from "./official.js";
 import type { ImageReference } from "./reference.js";
 import { hasTag } from "./tags.js";
 
@@ -33,14 +33,14 @@ function withVariant(profile: ImageProfile, tag: string): ImageProfile {
 
 function findDockerHubProfile(path: string): ImageProfile | undefined {
   const officialName = OFFICIAL_PATH.exec(path)?.[1];
-  return officialName ? lookup(OFFICIAL, officialName) : lookup(COMMUNITY, path);
+  return officialName ? lookup(OFFICIAL_IMAGES, officialName) : lookup(COMMUNITY_IMAGES, path);
 }
 
 /** Looks up an image in the table of well-known images. */
 export function findImageProfile(reference: ImageReference): ImageProfile | undefined {
   const { domain, path } = resolveMirror(reference);
   const profile = domain === "docker.io" ? findDockerHubProfile(path) : undefined;
-  const found = profile ?? lookup(KUBERNETES, `${domain}/${path}`);
+  const found = profile ?? lookup(KUBERNETES_IMAGES, `${domain}/${path}`);
   return found && withVariant(found, reference.tag ?? "latest");
 }
 
@@ -53,7 +53,7 @@ export function findMissingPart(reference: ImageReference): "registry" | "reposi
   // Podman names local builds `localhost/…`, but nodes run no registry there. `localhost:PORT` is accepted, because it
   // may be a real registry.
   if (domain === "localhost") return "registry";
-  if (domain === "docker.io" && MISSPELT.has(OFFICIAL_PATH.exec(path)?.[1] ?? "")) return "repository";
+  if (domain === "docker.io" && MISSPELT_IMAGES.has(OFFICIAL_PATH.exec(path)?.[1] ?? "")) return "repository";
   const profile = digest === undefined ? findImageProfile(reference) : undefined;
   return profile && !hasTag(profile, tag) ? "tag" : undefined;
 }

@@ -14,7 +14,7 @@ const SAMPLES = "gcr.io/google-samples";
  * Images of the Kubernetes project, and those of kubernetes.io's tutorials. Source: registry.k8s.io/images in
  * github.com/kubernetes/k8s.io, test/images in kubernetes.
  */
-export const KUBERNETES: Readonly<Record<string, ImageProfile>> = {
+export const KUBERNETES_IMAGES: Readonly<Record<string, ImageProfile>> = {
   "registry.k8s.io/busybox": SHELL,
   "registry.k8s.io/coredns/coredns": { ...COMPONENT, versions: "v1.6-40", ports: [53] },
   "registry.k8s.io/echoserver": { versions: "1.0-10", needsFullVersion: true, ports: [8080, 8443] },

@@ -2,7 +2,7 @@
  * Common misspellings of official images, which do not exist on Docker Hub. A name that a real image could have does
  * not belong here.
  */
-export const MISSPELT: ReadonlySet<string> = new Set(
+export const MISSPELT_IMAGES: ReadonlySet<string> = new Set(
   [
     "ngnix ngninx ngix nignx nginix nginxx ngingx ngnx nginxs ngimx nginz nignix ningx",
     "busybx busyboz busyboxx busyox bussybox buzybox bsuybox busbox busibox",

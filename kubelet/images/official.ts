@@ -29,7 +29,7 @@ const JAVA = { stopCode: 143 } as const;
  * Docker's official images, `docker.io/library/NAME`. Source: their tags in github.com/docker-library/official-images,
  * and their Dockerfiles.
  */
-export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
+export const OFFICIAL_IMAGES: Readonly<Record<string, ImageProfile>> = {
   // operating systems
   almalinux: { ...SHELL, versions: "8-15", namedTags: "minimal", suffixes: "kitten minimal beta 0" },
   alpine: {

@@ -8,9 +8,9 @@ import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Sink } from "../../containers/container.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
-import { createFilter, formatLogTime, type OutputName, Splitter } from "./lines.js";
+import { createLogLineFilter, formatLogTime, LogLineSplitter, type OutputName } from "./lines.js";
 import { readLog } from "./reading.js";
-import { listSegments, Segments, segmentPath } from "./segments.js";
+import { LogSegments, listSegments, segmentPath } from "./segments.js";
 import { createSkippedCommands, type SkippedCommands } from "./skipped.js";
 
 /** Chunks of a log. They share a buffer, so each is valid only until the next one is read. */
@@ -21,14 +21,14 @@ export interface LogChunks extends AsyncIterable<Uint8Array> {
 
 export interface ContainerLogs {
   /** Opens a log for writing. `startedAt` is the container's start time in milliseconds. */
-  writer(attempt: ContainerAttempt, startedAt?: number): LogWriter;
+  openWriter(attempt: ContainerAttempt, startedAt?: number): LogWriter;
   /**
    * Reads a log as `kubectl logs` shows it. With `follow`, reading continues until the container exits. Yields nothing
    * if the container has no output.
    */
   read(attempt: ContainerAttempt, options: PodLogOptions): LogChunks;
   /** Reads a log as it is on the disk. */
-  file(attempt: ContainerAttempt): LogChunks;
+  readRaw(attempt: ContainerAttempt): LogChunks;
   /** Returns the size of a log's files, in bytes. */
   size(attempt: ContainerAttempt): number;
   /** Returns the last `lines` lines of a log, truncated to `bytes` bytes. */
@@ -66,14 +66,14 @@ const MAX_BACKDATE_MS = 200;
 class OpenLog implements LogWriter {
   readonly stdout = this.createSink("stdout");
   readonly stderr = this.createSink("stderr");
-  private readonly splitters: Splitter[] = [];
+  private readonly splitters: LogLineSplitter[] = [];
   private buffered: Uint8Array[] = [];
   private bufferedBytes = 0;
   private isFlushScheduled = false;
   private hasEnded = false;
   private readonly followers = new Set<LogFollower>();
 
-  private readonly segments: Segments;
+  private readonly segments: LogSegments;
   /**
    * Whether this log was started before the cluster restarted. If so, it already contains the container's startup
    * output.
@@ -90,7 +90,7 @@ class OpenLog implements LogWriter {
   ) {
     this.isResumed = backdateTo !== undefined && listSegments(folder).length > 0;
     const oldestFollowedSegment = (): number => Math.min(...[...this.followers].map(({ segment }) => segment));
-    this.segments = new Segments(folder, oldestFollowedSegment);
+    this.segments = new LogSegments(folder, oldestFollowedSegment);
   }
 
   endStartup(): void {
@@ -141,7 +141,7 @@ class OpenLog implements LogWriter {
   }
 
   private createSink(stream: OutputName): Sink {
-    let splitter: Splitter | undefined;
+    let splitter: LogLineSplitter | undefined;
     return {
       write: (bytes, done) => {
         const now = this.now();
@@ -149,7 +149,7 @@ class OpenLog implements LogWriter {
         const isRepeatedStartupOutput = this.isResumed && this.backdateTo !== undefined;
         if (!isRepeatedStartupOutput) {
           if (!splitter) {
-            splitter = new Splitter(stream);
+            splitter = new LogLineSplitter(stream);
             this.splitters.push(splitter);
           }
           if (!this.hasEnded) this.addToBuffer(splitter.split(bytes, now));
@@ -236,7 +236,7 @@ function readTail(logFolder: string, lines: number, bytes: number): string {
   const newest = listSegments(logFolder).at(-1);
   if (newest === undefined) return "";
 
-  const extractOutput = createFilter({ timestamps: false });
+  const extractOutput = createLogLineFilter({ timestamps: false });
   const text = extractOutput(readFileSync(segmentPath(logFolder, newest))).toString();
   // Split after each newline, so that the lines keep their terminators.
   const lastLines = text
@@ -249,8 +249,8 @@ function readTail(logFolder: string, lines: number, bytes: number): string {
 export function createLogs(options: LogsOptions): ContainerLogs {
   const { folder, now, isFolderLost } = options;
   const openLogs = new Map<string, OpenLog>();
-  const folderOf = ({ uid, container, restarts }: ContainerAttempt): string =>
-    path.join(folder, uid, container, String(restarts));
+  const folderOf = ({ uid, container, restartCount }: ContainerAttempt): string =>
+    path.join(folder, uid, container, String(restartCount));
   const flushAndGetFolder = (attempt: ContainerAttempt): string => {
     const logFolder = folderOf(attempt);
     openLogs.get(logFolder)?.flush();
@@ -259,20 +259,21 @@ export function createLogs(options: LogsOptions): ContainerLogs {
 
   return {
     skipped: createSkippedCommands(folder, isFolderLost),
-    writer(attempt, startedAt) {
+    openWriter(attempt, startedAt) {
       const logFolder = folderOf(attempt);
       openLogs.get(logFolder)?.end();
       const log = new OpenLog(logFolder, options, () => openLogs.delete(logFolder), startedAt);
       openLogs.set(logFolder, log);
       // Like a real kubelet, keep only the logs of the current and the previous run.
-      if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
+      if (attempt.restartCount > 1 && !isFolderLost?.())
+        remove(folderOf({ ...attempt, restartCount: attempt.restartCount - 2 }));
       return log;
     },
     read(attempt, readOptions) {
       const logFolder = flushAndGetFolder(attempt);
       return readLogChunks(logFolder, openLogs.get(logFolder), readOptions, now);
     },
-    file(attempt) {
+    readRaw(attempt) {
       const logFolder = flushAndGetFolder(attempt);
       return Object.assign(readLog(logFolder, { timestamps: true, isRaw: true }), { end: () => {} });
     },

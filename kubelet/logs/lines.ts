@@ -47,7 +47,7 @@ function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined 
 }
 
 /** Splits the output of one stream into log lines, buffering an unfinished line until its newline arrives. */
-export class Splitter {
+export class LogLineSplitter {
   private partial: Uint8Array[] = [];
   private partialBytes = 0;
 
@@ -153,7 +153,7 @@ function isSelected(bytes: Buffer, from: number, { since, stream }: LogLineOptio
  * Creates a filter that converts complete log lines to their displayed form, in place. Source:
  * pkg/kubelet/kuberuntime/logs/logs.go.
  */
-export function createFilter(options: LogLineOptions): (bytes: Buffer) => Buffer {
+export function createLogLineFilter(options: LogLineOptions): (bytes: Buffer) => Buffer {
   const { timestamps, isRaw } = options;
   if (isRaw) return (bytes) => bytes;
   let isContinuation = false;

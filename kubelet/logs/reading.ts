@@ -3,7 +3,7 @@
  * memory.
  */
 import { type FileHandle, open } from "node:fs/promises";
-import { createFilter, type LogLineOptions } from "./lines.js";
+import { createLogLineFilter, type LogLineOptions } from "./lines.js";
 import { listSegments, segmentPath } from "./segments.js";
 
 const CHUNK_BYTES = 65_536;
@@ -105,7 +105,7 @@ type SegmentOutcome = "finished" | "continue";
 /** One read of a log. Tracks the current position, and how much of the line and byte limits is left. */
 class LogReader {
   private readonly chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-  private readonly filter: ReturnType<typeof createFilter>;
+  private readonly filter: ReturnType<typeof createLogLineFilter>;
   private segment: number;
   private position: number;
   private remainingBytes: number;
@@ -119,7 +119,7 @@ class LogReader {
     start: LogPosition,
   ) {
     const { tail, limitBytes = Number.POSITIVE_INFINITY, waitForMore } = options;
-    this.filter = createFilter(options);
+    this.filter = createLogLineFilter(options);
     this.segment = start.segment;
     this.position = start.position;
     this.remainingBytes = limitBytes;

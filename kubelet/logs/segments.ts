@@ -23,7 +23,7 @@ export const listSegments = (folder: string): number[] => {
 };
 export const segmentPath = (folder: string, segment: number): string => path.join(folder, `${segment}.log`);
 
-export class Segments {
+export class LogSegments {
   private newest = 0;
   private size = 0;
   private fileDescriptor: number | undefined;

@@ -25,20 +25,20 @@ const SOURCES = [
  */
 export type SkipSource = (typeof SOURCES)[number];
 
-export interface Skip {
+export interface SkippedCommand {
   readonly source: SkipSource;
   /** The program or file that mockube lacks. Absent if the entire source was skipped. */
   readonly missing?: string | undefined;
 }
 
 /** Whether the container's own command was affected, and not only a probe or hook. */
-export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
+export const affectsCommand = ({ source }: SkippedCommand): boolean => ["image", "opaque", "command"].includes(source);
 
 /**
  * A skip can also report that a database's init scripts left tables incomplete. Returns the description of those
  * tables, or undefined for any other skip.
  */
-export const incompleteDataOf = ({ missing }: Skip): string | undefined =>
+export const incompleteDataOf = ({ missing }: SkippedCommand): string | undefined =>
   missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
 
 /** Limits for the record of one container. */
@@ -46,16 +46,16 @@ const MAX_SKIPS_PER_SOURCE = 5;
 const MAX_NAME_LENGTH = 300;
 
 export interface SkippedCommands {
-  add(uid: string, container: string, skip: Skip): void;
-  list(uid: string, container: string): Skip[];
+  add(uid: string, container: string, skip: SkippedCommand): void;
+  list(uid: string, container: string): SkippedCommand[];
   clear(uid: string, container: string): void;
 }
 
-const formatSkip = ({ source, missing = "" }: Skip): string =>
+const formatSkip = ({ source, missing = "" }: SkippedCommand): string =>
   `${source}\t${missing.slice(0, MAX_NAME_LENGTH).replace(/\s/g, " ")}`;
 
 /** Parses one line of the record. Lines written by earlier releases contain only the name of the missing program. */
-function parseSkip(line: string): Skip {
+function parseSkip(line: string): SkippedCommand {
   const source = SOURCES.find((name) => line.startsWith(`${name}\t`));
   const missing = source ? line.slice(source.length + 1) : line;
   return { source: source ?? "command", ...(missing ? { missing } : {}) };
@@ -67,7 +67,7 @@ function parseSkip(line: string): Skip {
  */
 export function createSkippedCommands(folder: string, isFolderLost?: () => boolean): SkippedCommands {
   const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
-  const list = (uid: string, container: string): Skip[] => {
+  const list = (uid: string, container: string): SkippedCommand[] => {
     const file = fileOf(uid, container);
     return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1).map(parseSkip) : [];
   };

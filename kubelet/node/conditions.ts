@@ -1,9 +1,9 @@
 import { NODES, type Node } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { clientAs, ignoreGone } from "../node-clients.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { ignoreGone, kubeletClientFor } from "../node-clients.js";
 import { isStopped, isUnreachable, nodeRef, overwrittenConditions, withConditions } from "./status.js";
 
 /** The default of nodeStatusUpdateFrequency. */
@@ -29,9 +29,9 @@ export function restoreConditions(
       let restored: ReturnType<typeof conditionsToRestore> = [];
       const restore = (node: Node): Node | undefined => {
         restored = conditionsToRestore(node);
-        return restored.length > 0 ? withConditions(node, restored, timestamp(ctx.clock.now())) : undefined;
+        return restored.length > 0 ? withConditions(node, restored, formatTimestamp(ctx.clock.now())) : undefined;
       };
-      await clientAs(ctx.client, name)
+      await kubeletClientFor(ctx.client, name)
         .resource<Node>(NODES)
         .modify("", name, restore, { subresource: "status" })
         .catch(ignoreGone);
@@ -59,5 +59,5 @@ export function restoreConditions(
       if (node.status?.conditions?.length && !isUnreachable(node)) scheduleRestore(node);
     },
   });
-  return stoppable(stop, queue.stop);
+  return toRunningController(stop, queue.stop);
 }

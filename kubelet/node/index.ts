@@ -4,11 +4,11 @@ import type { Release } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { internalAddress } from "../addresses.js";
 import type { AddressAllocator } from "../network.js";
-import { clientAs, ignoreGone } from "../node-clients.js";
+import { ignoreGone, kubeletClientFor } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
 import { gatewayOf } from "../programs/http.js";
 import { runLeases } from "./lease.js";
@@ -29,7 +29,7 @@ interface NodesOptions {
   /** Milliseconds between renewals of a node's Lease. */
   readonly leaseRenewMs: number;
   /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
-  readonly reach?: ((node: string) => KubeletEndpoint) | undefined;
+  readonly endpointOf?: ((node: string) => KubeletEndpoint) | undefined;
 }
 
 /** Records the Events of a kubelet's start. NodeReady is omitted if the node was already Ready. */
@@ -49,16 +49,16 @@ function recordStartEvents(ctx: ControllerContext, node: Node): void {
 }
 
 /** Registers the node's existing pod CIDR and IP with the address allocator. */
-function adoptAddresses({ metadata: { name = "" }, spec, status }: Node, { network, reach }: NodesOptions): void {
+function adoptAddresses({ metadata: { name = "" }, spec, status }: Node, { network, endpointOf }: NodesOptions): void {
   const podCIDR = network.podCIDR(name, spec?.podCIDR);
   // With a remote API server, several processes run nodes, and none knows which addresses the others assigned. The
   // gateway of the node's pod CIDR is unique, so use it as the node's address.
-  const nodeIP = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
+  const nodeIP = endpointOf ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
   if (nodeIP) network.adoptNode(name, nodeIP);
 }
 
 class NodeStatusReporter {
-  private readonly clients = new PerNode((node) => clientAs(this.ctx.client, node).resource<Node>(NODES));
+  private readonly clients = new PerNode((node) => kubeletClientFor(this.ctx.client, node).resource<Node>(NODES));
   /** The UIDs of the nodes for which the kubelet's startup Events have been recorded. */
   private readonly announcedNodeUids = new Set<string>();
   /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
@@ -91,12 +91,12 @@ class NodeStatusReporter {
   }
 
   async report(node: Node): Promise<void> {
-    const { network, reach, release } = this.options;
+    const { network, endpointOf, release } = this.options;
     const name = node.metadata.name ?? "";
     adoptAddresses(node, this.options);
     await this.syncAllocatable(node);
 
-    const endpoint = reach?.(name);
+    const endpoint = endpointOf?.(name);
     const needsReport = (current: Node): boolean =>
       !isStopped(current) && (this.isMarkedRestarted(name) || needsStatus(current, endpoint, release));
     if (!needsReport(node)) return;
@@ -104,7 +104,7 @@ class NodeStatusReporter {
     const machine = {
       ip: network.nodeIP(name),
       reach: endpoint,
-      now: timestamp(this.ctx.clock.now()),
+      now: formatTimestamp(this.ctx.clock.now()),
       seed: createHash("sha256").update(`node/${name}`).digest("hex"),
       release,
     };
@@ -114,7 +114,7 @@ class NodeStatusReporter {
     this.restartedNodes.delete(name);
 
     // A remote node that is already Ready has only moved here from another process, so it gets no startup Events.
-    if (!reach || !isNodeReady(node)) this.recordStartEventsOnce(node);
+    if (!endpointOf || !isNodeReady(node)) this.recordStartEventsOnce(node);
   }
 
   /** Updates `allocatable` to match the capacity of extended resources. */
@@ -138,7 +138,7 @@ class NodeStatusReporter {
 
 /** Reports the status of every Node and renews its Lease, unless the node is stopped. */
 export function runNodes(ctx: ControllerContext, options: NodesOptions): RunningController {
-  const { network, reach } = options;
+  const { network, endpointOf } = options;
   const nodes = ctx.informers.informer<Node>(NODES);
   const reporter = new NodeStatusReporter(ctx, options);
   const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
@@ -157,7 +157,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     add: (node) => {
       // Reserve the node's existing addresses before any pod starts. Otherwise the allocator could give a node the
       // addresses of another.
-      if (reach || internalAddress(node)) adoptAddresses(node, options);
+      if (endpointOf || internalAddress(node)) adoptAddresses(node, options);
       // A MemoryPressure condition from before this process started is stale, so report a fresh status.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
         reporter.markRestarted(node.metadata.name ?? "");

@@ -9,10 +9,10 @@ import type { Informer, ResourceRef } from "../../client/client.js";
 import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
 import { isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
-import { microTimestamp } from "../../client/helpers/time.js";
+import { formatMicroTimestamp } from "../../client/helpers/time.js";
 import { describeError } from "../../client/user-error.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { clientAs } from "../node-clients.js";
+import { kubeletClientFor } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
 import { isStopped } from "./status.js";
 
@@ -58,14 +58,14 @@ function ignoreExpectedCreateFailure(failure: unknown): void {
 }
 
 export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOptions): Leases {
-  const clients = new PerNode((node) => clientAs(ctx.client, node).resource<NodeLease>(LEASES));
+  const clients = new PerNode((node) => kubeletClientFor(ctx.client, node).resource<NodeLease>(LEASES));
   const leases = ctx.informers.informer<NodeLease>(LEASES);
   const leaseOf = (name: string): NodeLease | undefined => leases.get(LEASE_NAMESPACE, name);
   /** Nodes whose kubelet runs. */
   const runningNodes = new Set<string>();
 
   const renew = async ({ metadata: { name = "", uid = "" } }: Node): Promise<void> => {
-    const renewTime = microTimestamp(ctx.clock.now());
+    const renewTime = formatMicroTimestamp(ctx.clock.now());
     const client = clients.getOrCreate(name);
     try {
       await client.modify(LEASE_NAMESPACE, name, (lease) => ({ ...lease, spec: { ...lease.spec, renewTime } }));
@@ -103,7 +103,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   // Renew on demand, and also periodically while a client watches the Leases.
   const unregisterHeartbeats = ctx.heartbeats.registerSource({
     isBeating: (name) => runningNodes.has(name),
-    renew: renewOnce,
+    renewLeases: renewOnce,
   });
   let timer: Timer;
   const tick = (): void => {

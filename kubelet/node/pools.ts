@@ -1,6 +1,12 @@
 /** Node objects for simulated nodes: those of a new cluster, and those that are added later. */
 
-import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
+import {
+  BETA_REGION_LABEL,
+  BETA_ZONE_LABEL,
+  HOSTNAME_LABEL,
+  REGION_LABEL,
+  ZONE_LABEL,
+} from "../../api/kinds/core/node/labels.js";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
 import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
@@ -37,7 +43,7 @@ export interface NodePool extends NodeMachine {
 }
 
 /** The Node label that holds the name of the node's pool. */
-export const POOL = "mockube.dev/node-pool";
+export const NODE_POOL_LABEL = "mockube.dev/node-pool";
 export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
 
 /** The region of a zone: `us-east-1` for `us-east-1a`, `europe-west1` for `europe-west1-b`. */
@@ -66,14 +72,14 @@ export function buildNode(
         "beta.kubernetes.io/arch": "amd64",
         "beta.kubernetes.io/instance-type": machineType,
         "beta.kubernetes.io/os": "linux",
-        [BETA_REGION]: region,
-        [BETA_ZONE]: zone,
+        [BETA_REGION_LABEL]: region,
+        [BETA_ZONE_LABEL]: zone,
         "kubernetes.io/arch": "amd64",
-        [HOSTNAME]: name,
+        [HOSTNAME_LABEL]: name,
         "kubernetes.io/os": "linux",
         "node.kubernetes.io/instance-type": machineType,
-        [REGION]: region,
-        [ZONE]: zone,
+        [REGION_LABEL]: region,
+        [ZONE_LABEL]: zone,
         ...labels,
       },
     },
@@ -110,7 +116,10 @@ export const defaultNodes = (count: number, services?: string): Node[] =>
 export const expandPools = (pools: readonly NodePool[]): Node[] =>
   pools.flatMap(({ name, count = 1, zones = ZONES, ...machine }) =>
     Array.from({ length: count }, (_, i) =>
-      buildNode(`${name}-${i}`, zones[i % zones.length], { ...machine, labels: { [POOL]: name, ...machine.labels } }),
+      buildNode(`${name}-${i}`, zones[i % zones.length], {
+        ...machine,
+        labels: { [NODE_POOL_LABEL]: name, ...machine.labels },
+      }),
     ),
   );
 

@@ -1,8 +1,8 @@
 import { NODES, type Node } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { clientAs, ignoreGone } from "../node-clients.js";
+import { ignoreGone, kubeletClientFor } from "../node-clients.js";
 import { isStopped, isUnderPressure, nodeRef, withPressure } from "./status.js";
 
 /** How long a node reports memory pressure after its last eviction: the default of evictionPressureTransitionPeriod. */
@@ -27,9 +27,11 @@ export function runPressure(ctx: ControllerContext): Pressure {
     let hasChanged = false;
     const setCondition = (node: Node): Node | undefined => {
       hasChanged = isUnderPressure(node) !== hasMemoryPressure;
-      return hasChanged ? withPressure(node, hasMemoryPressure, timestamp(ctx.clock.now())) : undefined;
+      return hasChanged ? withPressure(node, hasMemoryPressure, formatTimestamp(ctx.clock.now())) : undefined;
     };
-    await clientAs(ctx.client, name).resource<Node>(NODES).modify("", name, setCondition, { subresource: "status" });
+    await kubeletClientFor(ctx.client, name)
+      .resource<Node>(NODES)
+      .modify("", name, setCondition, { subresource: "status" });
     if (!hasChanged) return;
 
     const reason = hasMemoryPressure ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";

@@ -1,4 +1,4 @@
-import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
+import { HOSTNAME_LABEL } from "../../api/kinds/core/node/labels.js";
 import { isExtendedResource } from "../../api/kinds/core/pod/resources.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { DEFAULT_RELEASE, getRelease, type Release } from "../../api/kinds/releases/index.js";
@@ -148,7 +148,7 @@ export function nodeStatus(
 ): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
   const old = node.status ?? {};
   const capacity = isNonEmpty(old.capacity) ? old.capacity : allocatableOf(node);
-  const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
+  const hostname = node.metadata.labels?.[HOSTNAME_LABEL] ?? node.metadata.name;
   const localAddresses = isNonEmpty(old.addresses)
     ? old.addresses
     : [internalIP(machine.ip), { type: "Hostname", address: hostname ?? "" }];
@@ -269,9 +269,10 @@ export function withPressure(node: Node, hasMemoryPressure: boolean, now: string
  * The Node annotation that stops the node's kubelet when set to "true". Nothing happens on the node while it is
  * stopped.
  */
-export const STOPPED = "simulate.mockube.dev/stopped";
+export const STOPPED_ANNOTATION = "simulate.mockube.dev/stopped";
 
-export const isStopped = (node: Pick<Node, "metadata">): boolean => node.metadata.annotations?.[STOPPED] === "true";
+export const isStopped = (node: Pick<Node, "metadata">): boolean =>
+  node.metadata.annotations?.[STOPPED_ANNOTATION] === "true";
 
 /** Whether the control plane has marked the node as unreachable. */
 export function isUnreachable(node: Node): boolean {

@@ -12,12 +12,12 @@ import {
  * backoff keys. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage.
  */
 function resetBackOff(container: ContainerRuntime): void {
-  const isBackingOff = container.pull !== undefined || container.retryAt !== undefined;
+  const isBackingOff = container.pullBackoff !== undefined || container.retryAt !== undefined;
   if (container.state.kind === "waiting" && isBackingOff)
     container.state = { kind: "waiting", reason: "ContainerCreating" };
-  delete container.pull;
+  delete container.pullBackoff;
   delete container.retryAt;
-  delete container.crashes;
+  delete container.consecutiveCrashes;
 }
 
 /** Applies a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
@@ -34,10 +34,10 @@ export function applySpec(pod: Pod, runtime: PodRuntime): void {
     (container as { spec: ContainerSpec }).spec = spec;
   }
 
-  const existingNames = new Set(runtime.ephemeral.map((container) => container.spec.name));
+  const existingNames = new Set(runtime.ephemeralContainers.map((container) => container.spec.name));
   for (const spec of ephemeralContainers)
-    if (!existingNames.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
+    if (!existingNames.has(spec.name)) runtime.ephemeralContainers.push(newContainer(pod, spec, "ephemeral"));
 
   runtime.generation = pod.metadata.generation;
-  runtime.dirty = true;
+  runtime.needsStatusWrite = true;
 }

@@ -9,7 +9,7 @@ import type { ResourceClient } from "../../client/client.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import type { PodRejection } from "../allocation/admission.js";
 import type { Allocations } from "../allocation/index.js";
@@ -24,7 +24,7 @@ import type { VolumeManager } from "../volume-manager/index.js";
 import { createEventRepeater } from "../volume-manager/mounting.js";
 import { applySpec } from "./apply-spec.js";
 import { nextInterrupt } from "./interrupts.js";
-import { endOfStage, nextStep, type PodStep, sooner } from "./next-step.js";
+import { earlierInterrupt, endOfStage, nextStep, type PodStep } from "./next-step.js";
 import type { PodView } from "./view.js";
 import { retryNow, WaitingPods } from "./waiting.js";
 
@@ -37,11 +37,11 @@ export interface PodWorkersOptions
   client(node: string): Pick<ResourceClient<Pod>, "delete">;
   behaviourOn(node: string): Behaviour;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
-  readonly volumes: PodView["volumes"] & Pick<VolumeManager, "changed">;
+  readonly volumes: PodView["volumes"] & Pick<VolumeManager, "onMountsChanged">;
   readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "getOrCreate" | "find">;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
-  readonly resizing: Pick<Resizing, "isDue" | "sync" | "next">;
+  readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextInterrupt">;
 }
 
 interface PodWorkers extends RunningController {
@@ -50,15 +50,15 @@ interface PodWorkers extends RunningController {
   /** Retries a namespace's pods that are waiting for a claim ("volumes"), or for a ConfigMap or Secret ("config"). */
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
-  due(pod: Pod): number | undefined;
+  stageEndsAt(pod: Pod): number | undefined;
   /** Stops tracking a deleted pod. */
   forget(pod: Pod): void;
 }
 
 function requeueFor(step: PodStep, clock: ControllerContext["clock"]): ReconcileResult {
   // An infinite due time means that the pod waits for a change in the API.
-  if (!Number.isFinite(step.at)) return undefined;
-  return { requeueAfterMs: step.at - clock.now(), ...(step.isRoutine() ? { periodic: "periodic" } : {}) };
+  if (!Number.isFinite(step.dueAt)) return undefined;
+  return { requeueAfterMs: step.dueAt - clock.now(), ...(step.isRoutine() ? { periodic: "periodic" } : {}) };
 }
 
 /** Syncs a pod: admits it, runs its due steps and writes its status. */
@@ -78,7 +78,7 @@ class PodSyncer {
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
     if (rejection) return this.rejectPod(pod, runtime, rejection);
 
-    const resized = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
+    const resized = resizing.needsSync(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
     recordEvents(pod, resized.events);
     applySpec(resized.pod, runtime);
     const next = await this.runDueSteps(pod, runtime);
@@ -116,7 +116,7 @@ class PodSyncer {
   private async rejectPod(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> {
     const { statuses, recordEvents } = this.options;
     await statuses.reject(pod, runtime, rejection);
-    runtime.startTime = timestamp(this.clock.now());
+    runtime.startTime = formatTimestamp(this.clock.now());
     runtime.terminated = true;
     recordEvents(pod, [{ type: "Warning", ...rejection }]);
   }
@@ -132,13 +132,13 @@ class PodSyncer {
       if (idle) await idle;
 
       const view = this.createView(pod, runtime);
-      const interrupt = sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner));
+      const interrupt = earlierInterrupt(nextInterrupt(view), resizing.nextInterrupt(pod, runtime, view.runner));
       const next = nextStep(view, interrupt, this.nextRepeatedEvents(view));
-      if (!next || next.at > view.now) return next;
+      if (!next || next.dueAt > view.now) return next;
 
       const events = next.apply();
       if (runtime.terminated) {
-        volumes.changed(pod);
+        volumes.onMountsChanged(pod);
         allocations.release(pod);
       }
       recordEvents(pod, events);
@@ -189,7 +189,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
         queue.add(key);
       }
     },
-    due(pod) {
+    stageEndsAt(pod) {
       const runtime = runtimes.find(pod.metadata.uid ?? "");
       return runtime && endOfStage(syncer.createView(pod, runtime));
     },

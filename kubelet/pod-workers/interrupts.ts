@@ -9,11 +9,11 @@ import type { PodView } from "./view.js";
 
 export interface Interrupt {
   /** When the interrupt is due, in milliseconds on the cluster's clock. */
-  readonly at: number;
+  readonly dueAt: number;
   /** Whether the interrupt recurs indefinitely, so that `settle()` must not wait for it. */
   readonly isRoutine?: boolean;
   /** Updates the pod's runtime. The result has `silent` set if the status is unaffected. */
-  apply(): { readonly events: PodEvent[]; readonly silent?: true };
+  apply(): { readonly events: PodEvent[]; readonly keepsStatus?: true };
 }
 
 /**
@@ -43,7 +43,7 @@ const scheduleAfterStart = (
 ): Interrupt | undefined =>
   seconds === undefined || !startTime
     ? undefined
-    : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
+    : { dueAt: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
 
 /** Schedules the failure of a pod that exceeds its `activeDeadlineSeconds`. Source: pkg/kubelet/active_deadline.go. */
 const scheduleDeadline = (view: PodView): Interrupt | undefined =>
@@ -70,7 +70,7 @@ function evictionMessage(view: PodView): string {
 }
 
 const scheduleMemoryEviction = (view: PodView): Interrupt | undefined =>
-  scheduleAfterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
+  scheduleAfterStart(view, view.behaviour.evictedAfterSeconds?.(view.pod), () => {
     const message = evictionMessage(view);
     view.onEviction(view.runtime.node);
     const killingEvents = failPod(view, { reason: "Evicted", message, disruption: true });
@@ -90,13 +90,13 @@ function scheduleStorageCheck(view: PodView): Interrupt | undefined {
   }
   runtime.usageCheckAt ??= now + atPace(MONITORING_PERIOD, pace);
   return {
-    at: runtime.usageCheckAt,
+    dueAt: runtime.usageCheckAt,
     isRoutine: true,
     apply() {
       delete runtime.usageCheckAt;
       for (const program of programs) program.markUsageChecked();
       const message = view.runtimes.checkDiskUsage(pod, runtime);
-      if (message === undefined) return { events: [], silent: true };
+      if (message === undefined) return { events: [], keepsStatus: true };
       const killingEvents = failPod(view, { reason: "Evicted", message });
       return { events: [{ type: "Warning", reason: "Evicted", message }, ...killingEvents] };
     },
@@ -118,7 +118,7 @@ export function nextInterrupt(view: PodView): Interrupt | undefined {
   ];
   let next: Interrupt | undefined;
   for (const interrupt of candidates) {
-    if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
+    if (interrupt && (!next || interrupt.dueAt < next.dueAt)) next = interrupt;
   }
   return next && { ...next, isRoutine: candidates.every((interrupt) => !interrupt || interrupt.isRoutine) };
 }

@@ -1,18 +1,18 @@
 /** The stages in the life of a pod. Most are defined in the part of the kubelet that they belong to. */
-import { timestamp } from "../../client/helpers/time.js";
-import { PREPARING } from "../devices/preparing.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { PREPARE_DEVICES_STAGE } from "../devices/preparing.js";
 import type { PodEvent } from "../events.js";
 import { NO_DELAY, type PacedDuration } from "../pace.js";
-import { ENDING } from "../runtime-manager/ending.js";
-import { REPLACING } from "../runtime-manager/replacing.js";
-import { RESTART_ALL } from "../runtime-manager/restart-all.js";
-import { RETRYING } from "../runtime-manager/retrying.js";
-import { RUNNING } from "../runtime-manager/running.js";
-import { SANDBOX } from "../runtime-manager/sandbox.js";
+import { ENDING_STAGES } from "../runtime-manager/ending.js";
+import { REPLACING_STAGES } from "../runtime-manager/replacing.js";
+import { RESTART_ALL_STAGE } from "../runtime-manager/restart-all.js";
+import { RETRYING_STAGES } from "../runtime-manager/retrying.js";
+import { RUNNING_STAGES } from "../runtime-manager/running.js";
+import { SANDBOX_STAGE } from "../runtime-manager/sandbox.js";
 import { isBackingOff, startableContainers } from "../runtime-manager/start-order.js";
 import { startPodContainer } from "../runtime-manager/starting.js";
-import { STOPPING } from "../runtime-manager/stopping.js";
-import { MOUNTING } from "../volume-manager/mounting.js";
+import { STOPPING_STAGES } from "../runtime-manager/stopping.js";
+import { MOUNTING_STAGES } from "../volume-manager/mounting.js";
 import type { PodView } from "./view.js";
 
 /**
@@ -30,11 +30,11 @@ export interface PodStage {
    */
   notBefore?(view: PodView): number;
   /** Lets later stages, which may concern other containers, run while this stage waits for `notBefore`. */
-  readonly yields?: true;
+  readonly isNonBlocking?: true;
   /** Whether the stage recurs indefinitely, so that `settle()` must not wait for it. */
   isRoutine?(view: PodView): boolean;
   /** The stage does not change the status. */
-  readonly silent?: true;
+  readonly keepsStatus?: true;
 }
 
 /** The stages of a pod that is not being deleted, in order. */
@@ -44,14 +44,14 @@ const STARTING: readonly PodStage[] = [
     match: ({ runtime }) => !runtime.startTime,
     duration: () => NO_DELAY,
     apply: (view) => {
-      view.runtime.startTime = timestamp(view.now);
+      view.runtime.startTime = formatTimestamp(view.now);
       return [];
     },
   },
-  ...MOUNTING,
-  PREPARING,
-  SANDBOX,
-  RESTART_ALL,
+  ...MOUNTING_STAGES,
+  PREPARE_DEVICES_STAGE,
+  SANDBOX_STAGE,
+  RESTART_ALL_STAGE,
   {
     name: "containers started",
     match: ({ runtime }) => startableContainers(runtime).some((container) => !isBackingOff(container)),
@@ -61,10 +61,10 @@ const STARTING: readonly PodStage[] = [
         .filter((container) => !isBackingOff(container))
         .flatMap((container) => startPodContainer(view, container)),
   },
-  ...REPLACING,
-  ...RUNNING,
-  ...ENDING,
-  ...RETRYING,
+  ...REPLACING_STAGES,
+  ...RUNNING_STAGES,
+  ...ENDING_STAGES,
+  ...RETRYING_STAGES,
 ];
 
 /**
@@ -74,9 +74,9 @@ const STARTING: readonly PodStage[] = [
 export function findCurrentStage(view: PodView): PodStage | undefined {
   let soonestStage: PodStage | undefined;
   let soonestDueAt = Number.POSITIVE_INFINITY;
-  for (const stage of view.pod.metadata.deletionTimestamp ? STOPPING : STARTING) {
+  for (const stage of view.pod.metadata.deletionTimestamp ? STOPPING_STAGES : STARTING) {
     if (!stage.match(view)) continue;
-    const dueAt = stage.yields ? (stage.notBefore?.(view) ?? 0) : 0;
+    const dueAt = stage.isNonBlocking ? (stage.notBefore?.(view) ?? 0) : 0;
     if (dueAt <= view.now) return stage;
     if (dueAt < soonestDueAt) {
       soonestStage = stage;

@@ -1,8 +1,8 @@
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
 /** Whether a missing ConfigMap or Secret may be blocking a volume mount or the creation of a container. */
-function lacksConfig({ mounted, mounting, containers }: PodRuntime): boolean {
-  const isRetryingMount = !mounted && mounting !== undefined;
+function lacksConfig({ areVolumesMounted, mountBackoff, containers }: PodRuntime): boolean {
+  const isRetryingMount = !areVolumesMounted && mountBackoff !== undefined;
   return isRetryingMount || containers.some((container) => container.configRetryAt !== undefined);
 }
 
@@ -12,7 +12,7 @@ export class WaitingPods {
 
   /** Tracks a pod if it is waiting for volumes or configuration. */
   add(key: string, runtime: PodRuntime): void {
-    if (!runtime.mounted && !runtime.terminated) this.lists.volumes.add(key);
+    if (!runtime.areVolumesMounted && !runtime.terminated) this.lists.volumes.add(key);
     if (lacksConfig(runtime)) this.lists.config.add(key);
   }
 
@@ -32,6 +32,6 @@ export class WaitingPods {
 
 /** Ends the back-off of steps that failed because an object was missing. */
 export function retryNow(runtime: PodRuntime, now: number): void {
-  if (runtime.mounting) runtime.mounting = { ...runtime.mounting, retryAt: now };
+  if (runtime.mountBackoff) runtime.mountBackoff = { ...runtime.mountBackoff, retryAt: now };
   for (const container of runtime.containers) if (container.configRetryAt !== undefined) container.configRetryAt = now;
 }

@@ -22,9 +22,9 @@ interface PodDiagnostics {
   /** Volumes that cannot be mounted, with the reasons. */
   readonly faults?: readonly VolumeFailure[];
   /** Image pull secrets that do not exist. */
-  readonly pullSecrets?: readonly string[];
+  readonly missingPullSecrets?: readonly string[];
   /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
-  readonly due?: number;
+  readonly stageEndsAt?: number;
 }
 
 const podRef = (pod: Pod): NamedObject => ({
@@ -72,9 +72,9 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
 
 const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try`, at });
 
-/** `because` states the container's waiting reason. `pullSecrets` lists the image pull secrets that do not exist. */
+/** `because` states the container's waiting reason. `missingPullSecrets` lists the image pull secrets that do not exist. */
 function explainFailedPull(
-  pull: NonNullable<ContainerRuntime["pull"]>,
+  pull: NonNullable<ContainerRuntime["pullBackoff"]>,
   reason: string,
   because: Phrase,
   pullSecrets: readonly string[],
@@ -104,11 +104,11 @@ function explainWaiting(
   container: ContainerRuntime,
   state: Extract<ContainerRuntime["state"], { kind: "waiting" }>,
   name: Phrase,
-  { pod, due, pullSecrets = [] }: PodDiagnostics,
+  { pod, stageEndsAt, missingPullSecrets = [] }: PodDiagnostics,
 ): ContainerExplanation {
   const reason = state.reason ?? "ContainerCreating";
   const because = say`${name} is in ${reason}`;
-  if (container.pull) return explainFailedPull(container.pull, reason, because, pullSecrets);
+  if (container.pullBackoff) return explainFailedPull(container.pullBackoff, reason, because, missingPullSecrets);
   if (container.configRetryAt !== undefined && state.message)
     return {
       because: say`${because}: ${state.message}`,
@@ -116,11 +116,11 @@ function explainWaiting(
       next: nextTry(container.configRetryAt),
     };
   if (container.retryAt !== undefined) {
-    const lastExit = container.last ? say` (${exitPhrase(say`it`, container.last)})` : "";
+    const lastExit = container.lastExit ? say` (${exitPhrase(say`it`, container.lastExit)})` : "";
     const unblocks = say`the container stays up${lastExit}`;
     return { because, rule: describeRestartPolicy(pod), unblocks, next: nextTry(container.retryAt) };
   }
-  return { because, ...describeStageEnd(due) };
+  return { because, ...describeStageEnd(stageEndsAt) };
 }
 
 /** Explains why a container is not ready. Returns undefined if it is ready. */
@@ -129,11 +129,11 @@ function explainContainer(
   runtime: PodRuntime,
   diagnostics: PodDiagnostics,
 ): ContainerExplanation | undefined {
-  const { pod, due } = diagnostics;
+  const { pod, stageEndsAt } = diagnostics;
   const name = containerPhrase(container, runtime);
   if (container.state.kind === "waiting") return explainWaiting(container, container.state, name, diagnostics);
 
-  const stageEnd = describeStageEnd(due);
+  const stageEnd = describeStageEnd(stageEndsAt);
   if (container.state.kind === "terminated") {
     if (container.role === "init" && container.ready) return undefined;
     const next = container.retryAt === undefined ? stageEnd : { next: nextTry(container.retryAt) };
@@ -183,7 +183,7 @@ function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionSt
 }
 
 /** Why a node is not Ready. */
-export function whyNode(node: Node): DecisionStatement[] {
+export function explainNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
   if (!isStopped(node)) return [];
   const unblocks = say`you start it: mockube node start ${name}`;
@@ -260,17 +260,17 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
   }
   return faults.map(({ volume, message }) =>
     notReady(pod, {
-      since: runtime.since,
+      since: runtime.stageStartedAt,
       because: say`its volume ${volume} cannot be mounted: ${message}`,
       unblocks: volumeRemedy(pod, { volume, message }),
-      ...(runtime.mounting ? { next: nextTry(runtime.mounting.retryAt) } : {}),
+      ...(runtime.mountBackoff ? { next: nextTry(runtime.mountBackoff.retryAt) } : {}),
     }),
   );
 }
 
 function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): DecisionStatement {
   return notReady(pod, {
-    since: runtime.since,
+    since: runtime.stageStartedAt,
     because: runtime.sandboxFault
       ? say`its sandbox cannot be created: ${runtime.sandboxFault}`
       : say`its node has no free pod IP`,
@@ -289,7 +289,9 @@ function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): De
     : runtime.containers.filter((container) => container.role !== "init");
   const causes = containersToExplain.flatMap((container) => explainContainer(container, runtime, diagnostics) ?? []);
   // `part` marks a cause that describes a container rather than the whole pod.
-  return causes.map((details) => notReady(diagnostics.pod, { part: true, since: runtime.since, ...details }));
+  return causes.map((details) =>
+    notReady(diagnostics.pod, { isAboutPart: true, since: runtime.stageStartedAt, ...details }),
+  );
 }
 
 /** Explains a pod whose containers are all ready, from the conditions in its status. */
@@ -310,7 +312,7 @@ function explainConditions(pod: Pod): DecisionStatement[] {
 }
 
 /** Explains why a scheduled pod is not Ready, or not deleted yet. */
-export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
+export function explainPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   const { pod, runtime, node } = diagnostics;
   if (pod.metadata.deletionTimestamp) return whyTerminating(diagnostics);
   if (pod.status?.phase === "Succeeded") return [];
@@ -319,7 +321,7 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   if (isStopped(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
   if (!runtime) return [];
 
-  const volumeCauses = runtime.mounted ? [] : explainVolumes(diagnostics, runtime, node);
+  const volumeCauses = runtime.areVolumesMounted ? [] : explainVolumes(diagnostics, runtime, node);
   if (volumeCauses.length > 0) return volumeCauses;
   if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
     return [explainMissingSandbox(pod, runtime, runtime.sandboxRetryAt)];

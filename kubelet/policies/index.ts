@@ -7,7 +7,7 @@ import type { Informer, Informers } from "../../client/client.js";
 import type { DecisionJournal, DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { Place } from "../../containers/container.js";
-import { type Addresses, internalAddress } from "../addresses.js";
+import { type AddressIndex, internalAddress } from "../addresses.js";
 import {
   findBlockingPolicy,
   type NetworkPolicy,
@@ -28,7 +28,7 @@ export interface Policies {
 
 interface PoliciesOptions {
   readonly informers: Informers;
-  readonly addresses: Addresses;
+  readonly addresses: AddressIndex;
   readonly journal: DecisionJournal;
   now(): number;
 }
@@ -61,13 +61,13 @@ function findNameServerPort(name: string, protocol: PolicyProtocol): number | un
   return isDnsPort ? NAME_SERVER.port : undefined;
 }
 
-const toPolicyPod = (pod: Pod, namespaces: Informer<ApiObject>, addresses: Addresses): PolicyPod => ({
+const toPolicyPod = (pod: Pod, namespaces: Informer<ApiObject>, addresses: AddressIndex): PolicyPod => ({
   namespace: pod.metadata.namespace ?? "",
   name: pod.metadata.name ?? "",
   labels: pod.metadata.labels ?? {},
   namespaceLabels: namespaces.get("", pod.metadata.namespace ?? "")?.metadata.labels ?? {},
   nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
-  port: (name, protocol) => findNamedPort(pod, name, protocol),
+  findNamedPort: (name, protocol) => findNamedPort(pod, name, protocol),
 });
 
 const nameServerPod = (namespaces: Informer<ApiObject>): PolicyPod => ({
@@ -78,7 +78,7 @@ const nameServerPod = (namespaces: Informer<ApiObject>): PolicyPod => ({
     "kubernetes.io/metadata.name": "kube-system",
   },
   nodeAddress: undefined,
-  port: findNameServerPort,
+  findNamedPort: findNameServerPort,
 });
 
 const isSamePod = ({ pod }: PolicyPeer, about: NamedObject): boolean =>
@@ -127,14 +127,14 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
 
   const peerAt = (address: string): PolicyPeer => {
     if (address === NAME_SERVER.address) return { address, pod: nameServerPod(namespaces) };
-    const pod = addresses.pod(address);
+    const pod = addresses.podByIP(address);
     return { address, pod: pod && toPolicyPod(pod, namespaces, addresses) };
   };
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
   const evaluate = ({ from, to, protocol, snatAddress }: Omit<TrackedConnection, "since">) => {
     const peers = { from: peerAt(from), to: peerAt(to.address) };
     const snatPeer = snatAddress === undefined ? undefined : peerAt(snatAddress);
-    const denial = findBlockingPolicy({ ...peers, port: to.port, protocol, as: snatPeer }, policiesIn);
+    const denial = findBlockingPolicy({ ...peers, port: to.port, protocol, snatSource: snatPeer }, policiesIn);
     return { peers, denial };
   };
 
@@ -158,7 +158,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
 
   const unsubscribers = [
     policies.handle({ add: () => void policyCount++, delete: () => void policyCount-- }),
-    journal.source("network", explain),
+    journal.registerSource("network", explain),
   ];
   return {
     allows(from, to, protocol, snatAddress) {

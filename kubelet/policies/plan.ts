@@ -22,7 +22,7 @@ export interface PolicyPod {
   /** The address of the pod's node. */
   readonly nodeAddress: string | undefined;
   /** Finds a container port by its name. */
-  port(name: string, protocol: PolicyProtocol): number | undefined;
+  findNamedPort(name: string, protocol: PolicyProtocol): number | undefined;
 }
 
 export interface PolicyPeer {
@@ -37,7 +37,7 @@ export interface ConnectionAttempt {
   readonly port: number;
   readonly protocol: PolicyProtocol;
   /** The source that the destination pod sees, if a Service applies SNAT. */
-  readonly as?: PolicyPeer | undefined;
+  readonly snatSource?: PolicyPeer | undefined;
 }
 
 type Direction = "Egress" | "Ingress";
@@ -82,7 +82,7 @@ function matchesPort(
 ): boolean {
   if (protocol !== attemptProtocol) return false;
   if (port === undefined) return true;
-  if (typeof port === "string") return to.pod?.port(port, attemptProtocol) === wanted;
+  if (typeof port === "string") return to.pod?.findNamedPort(port, attemptProtocol) === wanted;
   return wanted >= port && wanted <= (endPort ?? port);
 }
 
@@ -90,7 +90,7 @@ function matchesPort(
  * Returns the peer that a policy's rules are matched against: the source for ingress, and the destination for egress.
  */
 const remotePeerOf = (attempt: ConnectionAttempt, direction: Direction): PolicyPeer =>
-  direction === "Ingress" ? (attempt.as ?? attempt.from) : attempt.to;
+  direction === "Ingress" ? (attempt.snatSource ?? attempt.from) : attempt.to;
 
 /** Whether any rule of a policy allows a connection. An empty list of peers or ports matches everything. */
 function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {

@@ -4,7 +4,7 @@ import type { CommandContext, Containers, ProgramActivity } from "../../containe
 import { isQuiet, succeedsWithin } from "../command.js";
 import { resolveImage } from "../identity.js";
 import { hasDefaultConfig } from "../ports.js";
-import { type ContainerRuntime, type ContainerSpec, PROBES, type Probe } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, type ContainerSpec, PROBE_FIELDS, type Probe } from "../runtime-manager/runtime.js";
 import type { LaunchConfig } from "./types.js";
 
 /**
@@ -23,7 +23,7 @@ const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: b
 
 /** Whether any probe needs the container's program to run. */
 const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
-  Object.values(PROBES).some((type) => {
+  Object.values(PROBE_FIELDS).some((type) => {
     const probe = container[type];
     return probe !== undefined && !isResultPredictable(container, probe, isSilent);
   });
@@ -41,14 +41,14 @@ export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy:
 function findWriteRestriction(
   pod: Pick<PodSpec, "securityContext" | "volumes">,
   { securityContext, volumeMounts = [] }: ContainerSpec,
-): CommandContext["restriction"] {
+): CommandContext["writeRestriction"] {
   const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
   const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
   if (!uid && !isRootReadOnly) return undefined;
   const isEmptyDir = (name: string): boolean =>
     pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
   const writableMounts = volumeMounts.filter(({ name, readOnly }) => !readOnly && isEmptyDir(name));
-  return { uid, isRootReadOnly, open: writableMounts.map(({ mountPath }) => mountPath) };
+  return { uid, isRootReadOnly, writablePaths: writableMounts.map(({ mountPath }) => mountPath) };
 }
 
 /**
@@ -80,8 +80,13 @@ export function classifyContainer(
   // The launch configuration has the command line with its `$(VAR)` references expanded.
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? launchConfig() : spec;
-  const commandContext = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
-  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, commandContext);
+  const commandContext = { volumeMounts: spec.volumeMounts, writeRestriction: findWriteRestriction(pod, spec) };
+  const activity = containers.classifyCommand(
+    resolveImage(spec.image ?? "").canonicalName,
+    command,
+    args,
+    commandContext,
+  );
   if (activity === "none") return activity;
 
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);

@@ -67,7 +67,11 @@ const latest = (times: readonly (string | undefined)[]): number =>
  * Estimates the time of the pod's latest sync. Syncs happen periodically, when a container starts, and when a client
  * changes the pod.
  */
-export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodRuntime, now: number): number {
+export function estimateLastSyncTime(
+  { metadata }: Pod,
+  { uid, startTime, containers }: PodRuntime,
+  now: number,
+): number {
   const startedAt = Date.parse(startTime ?? "") || now;
   // Derive a stable jitter from the pod's UID.
   const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (MAX_SYNC_MS - SYNC_MS));

@@ -36,15 +36,15 @@ interface ContainerAccessDeps {
   /** Starts a container's program, unless it is already running. */
   readonly wake: ReturnType<typeof createLazyStarter>;
   /** Whether the pod has `shareProcessNamespace`. */
-  isShared(runtime: PodRuntime): boolean;
+  sharesProcessNamespace(runtime: PodRuntime): boolean;
 }
 
 export function createContainerAccess({
   pods,
   find,
   wake,
-  isShared,
-}: ContainerAccessDeps): Omit<ContainerAccess, "skipped"> {
+  sharesProcessNamespace,
+}: ContainerAccessDeps): Omit<ContainerAccess, "skippedCommands"> {
   const wakeAll = (runtime: PodRuntime) =>
     runtime.containers.map((container) => container.state.kind === "running" && wake(runtime, container));
   return {
@@ -55,14 +55,14 @@ export function createContainerAccess({
         allContainers(runtime).find((candidate) => candidate.spec.name === name && candidate.state.kind === "running");
       if (!container) return undefined;
       // With a shared process namespace, the container can see the other containers' processes, so start those too.
-      if (isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
+      if (sharesProcessNamespace(runtime)) await Promise.allSettled(wakeAll(runtime));
       return wake(runtime, container);
     },
     hasSynced: (uid) => find(uid) !== undefined,
     writtenBytes(uid, name) {
       const runtime = find(uid);
       const container = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
-      return container?.program?.used ?? 0;
+      return container?.program?.rootFsUsedBytes ?? 0;
     },
     podAt(address) {
       for (const runtime of pods()) if (runtime.ip === address) return runtime;

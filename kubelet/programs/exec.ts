@@ -27,7 +27,7 @@ function createOutputCollector(): { readonly stream: Writable; readonly chunks: 
 }
 
 /** Runs a command and waits for it to exit. Resolves to undefined on timeout. Throws SystemError if it cannot start. */
-export async function run(
+export async function execInContainer(
   container: RunningContainer,
   command: readonly string[],
   clock: Clock,

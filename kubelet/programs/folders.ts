@@ -9,7 +9,7 @@ import type { PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
 import { normalizePath } from "./launch-config/folders.js";
-import { type FileKind, type HostPathOf, isWithinFolder, kindOf } from "./links.js";
+import { type FileKind, fileKindAt, type HostPathOf, isWithinFolder } from "./links.js";
 
 type FolderOwner = "pod" | "node";
 
@@ -39,9 +39,9 @@ export interface Folders {
    */
   contains(folder: string, path: string): boolean;
   /** Returns the type of the file at a path on a node's disk, or undefined if it is unknown. */
-  onNode(node: string, path: string): FileKind | undefined;
+  fileKindOnNode(node: string, path: string): FileKind | undefined;
   /** The uids of the pods that have a folder. */
-  pods(): readonly string[];
+  listPodUids(): readonly string[];
   /** Removes the folder of a deleted pod or node. */
   remove(owner: FolderOwner, name: string): void;
 }
@@ -71,11 +71,11 @@ function emptyTrash(stateFolder: string): void {
 /** Returns the type of the file at a path below `folder`, or "link" if the path leads through a symlink. */
 function findKindBelow(folder: string, file: string, hostPath: HostPathOf): FileKind | undefined {
   let current = folder;
-  let kind = kindOf(current);
+  let kind = fileKindAt(current);
   for (const name of normalizePath(file).split("/").filter(Boolean)) {
     if (kind !== "directory") return kind === "link" ? kind : undefined;
     current = hostPath(current, name);
-    kind = kindOf(current);
+    kind = fileKindAt(current);
   }
   return kind;
 }
@@ -88,7 +88,7 @@ function readShortFile(folder: string, file: string, hostPath: HostPathOf): stri
 
   // Every ancestor must be a real directory, so that no symlink is followed.
   const subfolders = segments.map((_, i) => hostPath(folder, segments.slice(0, i + 1).join("/")));
-  if ([folder, ...subfolders].some((ancestor) => kindOf(ancestor) !== "directory")) return undefined;
+  if ([folder, ...subfolders].some((ancestor) => fileKindAt(ancestor) !== "directory")) return undefined;
 
   const parent = hostPath(folder, segments.join("/"));
   const fullPath = hostPath(parent, fileName);
@@ -107,7 +107,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
     return join(stateFolder, `${owner}s`, name);
   };
-  const onNode: Folders["onNode"] = (node, file) => findKindBelow(path("node", node), file, hostPath);
+  const fileKindOnNode: Folders["fileKindOnNode"] = (node, file) => findKindBelow(path("node", node), file, hostPath);
   const disks = createDiskFolders(join(stateFolder, "volumes"));
   const locate = ({ folder, path }: DiskLocation): VolumeFolder => {
     const disk = join(stateFolder, "volumes", folder);
@@ -122,7 +122,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       // A host path chosen by the user may refer to the disk of a retained volume. However, if pods have already
       // written files at that path on the node, use the node's files instead.
       const file = (volume.spec.hostPath ?? volume.spec.local)?.path ?? "";
-      if (onNode(node, file) === "directory" && hasFiles(hostPath(path("node", node), normalizePath(file))))
+      if (fileKindOnNode(node, file) === "directory" && hasFiles(hostPath(path("node", node), normalizePath(file))))
         return undefined;
       const found = disks.find(volume);
       return found && locate(found);
@@ -133,8 +133,8 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     },
     read: (folder, file) => readShortFile(folder, file, hostPath),
     contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),
-    onNode,
-    pods() {
+    fileKindOnNode,
+    listPodUids() {
       const folder = join(stateFolder, "pods");
       return existsSync(folder) ? readdirSync(folder).filter(isPodFolder) : [];
     },

@@ -6,8 +6,8 @@ import type { Containers, OnSkipped } from "../../containers/container.js";
 import { httpFallbackEvent, type PodEvent } from "../events.js";
 import { resolveProbePort } from "../ports.js";
 import type { ContainerRuntime } from "../runtime-manager/runtime.js";
-import { run } from "./exec.js";
-import { gatewayOf, get, NotTlsError, type ProbeRequest } from "./http.js";
+import { execInContainer } from "./exec.js";
+import { gatewayOf, NotTlsError, type ProbeRequest, sendHttpGet } from "./http.js";
 
 interface HookContext {
   readonly kubernetesVersion: string;
@@ -18,7 +18,7 @@ interface HookContext {
   /** The pod has `hostNetwork`. */
   readonly usesHostNetwork: boolean;
   /** Reports a program that the hook needed but that is not simulated. */
-  readonly skipped: OnSkipped;
+  readonly onSkipped: OnSkipped;
   recordEvent(event: PodEvent): void;
 }
 
@@ -29,7 +29,7 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
  * Service IPs but does not use cluster DNS.
  */
 async function runHttpHook(
-  { containers, container, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
+  { containers, container, ip, usesHostNetwork, recordEvent, onSkipped, kubernetesVersion }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
   const { host: explicitHost, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
@@ -44,7 +44,7 @@ async function runHttpHook(
   const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${kubernetesVersion}` };
   // Any address other than the pod's own is dialled from the node.
   const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
-  const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
+  const send = (request: ProbeRequest): Promise<unknown> => sendHttpGet(network, request, new AbortController().signal);
 
   try {
     await send(target).catch(async (error) => {
@@ -61,15 +61,16 @@ async function runHttpHook(
   } catch {
     // If mockube does not fully simulate the pod's server, the real one might have answered. The hook then counts as
     // successful. Passing undefined to `skipped` reports that the whole hook was skipped.
-    const isResultUnknown = host === ip && (!containers.listens(host) || container.program?.hasSkippedProgram === true);
-    if (isResultUnknown) skipped(undefined);
+    const isResultUnknown =
+      host === ip && (!containers.isListening(host) || container.program?.hasSkippedProgram === true);
+    if (isResultUnknown) onSkipped(undefined);
     return isResultUnknown;
   }
 }
 
 /** Runs a lifecycle hook and resolves to whether it succeeded. */
 export async function runHook(context: HookContext, handler: LifecycleHandler): Promise<boolean> {
-  const { clock, container, skipped } = context;
+  const { clock, container, onSkipped } = context;
   if (handler.sleep) {
     const ms = handler.sleep.seconds * 1000;
     await new Promise<void>((resolve) => clock.setTimeout(resolve, ms));
@@ -81,7 +82,7 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
     const runningContainer = container.program?.ensureStarted();
     // Without a simulated program or a command, nothing can fail.
     if (!runningContainer || !handler.exec) return true;
-    const outcome = await run(runningContainer, command, clock, skipped);
+    const outcome = await execInContainer(runningContainer, command, clock, onSkipped);
     return !outcome || outcome.exitCode === 0;
   } catch {
     return false;

@@ -66,7 +66,7 @@ function startTls(connection: Duplex): Promise<Duplex> {
 }
 
 /** Sends a GET request. Rejects on a connection or TLS error, or when `signal` aborts. */
-export async function get(
+export async function sendHttpGet(
   containers: Pick<Containers, "connect">,
   { isSecure, address, port, path, headers, agent }: ProbeRequest,
   signal: AbortSignal,

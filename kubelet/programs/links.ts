@@ -13,7 +13,7 @@ export type HostPathOf = (folder: string, path: string) => string;
 /**
  * Returns the file type at a path. Returns undefined if the path is missing or invalid, since names come from users.
  */
-export function kindOf(path: string): FileKind | undefined {
+export function fileKindAt(path: string): FileKind | undefined {
   try {
     const stats = lstatSync(path);
     if (stats.isDirectory()) return "directory";
@@ -65,7 +65,7 @@ function resolvePath(
     ...toSegmentStack(path),
     ...from.map((name) => ({ name, isFromLink: false, isEscaped: true })).reverse(),
   ];
-  let parentKind = kindOf(root);
+  let parentKind = fileKindAt(root);
   let linksFollowed = 0;
   for (let segment = pending.pop(); segment; segment = pending.pop()) {
     if (segment.name === "..") {
@@ -76,7 +76,7 @@ function resolvePath(
     if (parentKind === "file" || parentKind === "link") return undefined;
 
     const entryPath = hostPathOfSegment(join(root, ...resolved), segment, hostPath);
-    const entryKind = parentKind && kindOf(entryPath);
+    const entryKind = parentKind && fileKindAt(entryPath);
     if (entryKind === undefined && segment.isFromLink) return undefined;
     if (entryKind !== "link") {
       resolved.push(basename(entryPath));

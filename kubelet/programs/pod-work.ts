@@ -20,14 +20,14 @@ export class PodWork {
   private readonly watched = new Set<PodRuntime>();
 
   /** Registers work that the next call to `whenIdle` waits for. */
-  begin(runtime: PodRuntime, ...work: (Promise<unknown> | undefined)[]): void {
+  track(runtime: PodRuntime, ...work: (Promise<unknown> | undefined)[]): void {
     const promises = this.pending.get(runtime) ?? [];
     this.pending.set(runtime, promises);
     for (const promise of work) if (promise) promises.push(promise);
   }
 
   /** Whether the kubelet is already waiting for the pod's work, and will sync the pod afterwards. */
-  isWatched(runtime: PodRuntime): boolean {
+  isAwaited(runtime: PodRuntime): boolean {
     return this.watched.has(runtime);
   }
 

@@ -18,7 +18,7 @@ export function findPortConflicts(
 ): readonly (readonly [PodRuntime, ContainerRuntime])[] {
   if (!usesHostNetwork && runtime.containers.length === 1) return [];
   const portsOf = ({ spec }: ContainerRuntime): readonly number[] =>
-    containers.portsOf(resolveImage(spec.image ?? "").full);
+    containers.portsOf(resolveImage(spec.image ?? "").canonicalName);
   const ports = portsOf(container);
   if (ports.length === 0) return [];
   const conflicts = (candidate: ContainerRuntime): boolean =>

@@ -4,8 +4,13 @@
  * "stand-in" is a program that the cluster supplies in place of the image's own.
  */
 import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
-import type { Skip, SkipSource } from "../logs/skipped.js";
-import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
+import {
+  type ContainerRuntime,
+  type PodRuntime,
+  START_ERROR,
+  START_ERROR_EXIT_CODE,
+} from "../runtime-manager/runtime.js";
 import { isForeignVolume } from "./foreign-volumes.js";
 import type { StartSnapshot } from "./launch-config/start.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
@@ -20,11 +25,11 @@ const MAX_RECORDED_SKIPS = 100;
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
   /** Called when the program exits without being stopped. */
-  ended(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
+  onExit(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
-  abandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
+  onAbandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
   /** Records that a command, probe or hook was not simulated. */
-  record(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: Skip): void;
+  recordSkip(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: SkippedCommand): void;
   /** Whether the volume at `mountPath` has a Secret whose contents may differ on a real cluster. */
   hasUnknownSecret(runtime: PodRuntime, containerRuntime: ContainerRuntime, mountPath: string): boolean;
 }
@@ -34,25 +39,25 @@ interface ProgramStart {
   readonly snapshot: StartSnapshot;
   readonly startedAt: number;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
-  readonly isRoutine: boolean;
+  readonly isBackgroundWork: boolean;
   /**
    * Set if the container runs an idle process from the start, instead of its command. Describes what was not simulated.
    */
-  readonly placeholder: Skip | undefined;
+  readonly placeholder: SkippedCommand | undefined;
   /** Set for init containers and Jobs. If their command cannot be simulated, they succeed immediately. */
-  readonly mustEnd: boolean;
+  readonly isExpectedToExit: boolean;
   readonly standIn?: StandIn | undefined;
 }
 
 /** The state of a container that is being stopped. */
 export interface Stopping {
   /** The time of the stop request and the grace period, both in milliseconds. */
-  readonly since: number;
+  readonly requestedAt: number;
   readonly graceMs: number;
   /** Whether the container is still running its preStop hook or handling SIGTERM. */
   readonly isBusy: boolean;
   /** When SIGTERM was sent, in milliseconds after `since`. Undefined until then. */
-  readonly termMs?: number;
+  readonly sigtermAfterMs?: number;
 }
 
 export class ContainerProgram {
@@ -61,7 +66,7 @@ export class ContainerProgram {
    * run only if this is true.
    */
   runsCommand: boolean;
-  readonly placeholder: Skip | undefined;
+  readonly placeholder: SkippedCommand | undefined;
   stopping: Stopping | undefined;
   hasExited = false;
   /** True until the first attempt to start the program. */
@@ -87,20 +92,20 @@ export class ContainerProgram {
     private readonly host: ProgramHost,
     private readonly runtime: PodRuntime,
     private readonly containerRuntime: ContainerRuntime,
-    { snapshot, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
+    { snapshot, startedAt, isBackgroundWork, placeholder, standIn, isExpectedToExit }: ProgramStart,
   ) {
     this.spec = containerRuntime.spec;
     this.snapshot = snapshot;
     this.startedAt = startedAt;
-    this.isRoutine = isRoutine;
+    this.isRoutine = isBackgroundWork;
     this.runsCommand = placeholder === undefined;
     this.placeholder = placeholder;
     this.standIn = standIn;
-    this.mustEnd = mustEnd;
+    this.mustEnd = isExpectedToExit;
   }
 
   private get attempt(): ContainerAttempt {
-    return { uid: this.runtime.uid, container: this.spec.name, restarts: this.containerRuntime.restarts };
+    return { uid: this.runtime.uid, container: this.spec.name, restartCount: this.containerRuntime.restartCount };
   }
 
   /** The program has started, and has not ended. */
@@ -122,7 +127,7 @@ export class ContainerProgram {
    * Returns a callback that records each unsimulated program that a command, probe or hook tries to run. Nothing is
    * recorded if an idle process has replaced the container's command.
    */
-  onSkipped(source: SkipSource): OnSkipped {
+  createSkipRecorder(source: SkipSource): OnSkipped {
     return (missing) => {
       const key = `${source} ${missing}`;
       this.recordedSkips ??= new Set();
@@ -130,7 +135,11 @@ export class ContainerProgram {
       const isWholeSourceSkipped = missing === undefined;
       if (!isWholeSourceSkipped && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
       this.recordedSkips.add(key);
-      this.host.record(this.runtime, this.containerRuntime, isWholeSourceSkipped ? { source } : { source, missing });
+      this.host.recordSkip(
+        this.runtime,
+        this.containerRuntime,
+        isWholeSourceSkipped ? { source } : { source, missing },
+      );
     };
   }
 
@@ -144,8 +153,8 @@ export class ContainerProgram {
   }
 
   /** The bytes written to the container's writable layer, which is deleted with the container. */
-  get used(): number {
-    return this.isRunning ? (this.container?.used() ?? 0) : 0;
+  get rootFsUsedBytes(): number {
+    return this.isRunning ? (this.container?.rootFsUsedBytes() ?? 0) : 0;
   }
 
   /**
@@ -162,7 +171,7 @@ export class ContainerProgram {
       // without a program.
       if (this.runsCommand) {
         this.hasExited = true;
-        this.host.ended(this.runtime, this.containerRuntime, NOT_STARTED, START_ERROR);
+        this.host.onExit(this.runtime, this.containerRuntime, START_ERROR_EXIT_CODE, START_ERROR);
       }
       throw error;
     }
@@ -171,7 +180,7 @@ export class ContainerProgram {
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
     this.wasNeverStarted = false;
-    const log = this.host.logs.writer(this.attempt, this.startedAt);
+    const log = this.host.logs.openWriter(this.attempt, this.startedAt);
     try {
       this.container = this.launch(log);
     } catch (error) {
@@ -192,19 +201,19 @@ export class ContainerProgram {
     // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
     const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
     const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
-    const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod;
+    const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
     return host.containers.start({
       ...launchConfig,
       stdin,
       startedAt,
-      isRoutine,
+      isBackgroundWork: isRoutine,
       standIn,
-      mustEnd,
+      isExpectedToExit: mustEnd,
       placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
       isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
       hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
-      skipped: this.onSkipped("command"),
-      abandoned: () => this.onCommandAbandoned(canRelease),
+      onSkipped: this.createSkipRecorder("command"),
+      onAbandoned: () => this.onCommandAbandoned(canRelease),
       stdout: log.stdout,
       stderr: log.stderr,
     });
@@ -214,7 +223,7 @@ export class ContainerProgram {
   private onCommandAbandoned(canRelease: boolean): void {
     if (!this.runsCommand) return;
     this.runsCommand = false;
-    this.host.abandoned(this.runtime, this.containerRuntime);
+    this.host.onAbandoned(this.runtime, this.containerRuntime);
     if (canRelease) void this.whenIdle().then(() => this.release());
   }
 
@@ -222,7 +231,7 @@ export class ContainerProgram {
     // Do not report an exit that `end` or `release` caused.
     if (this.hasExited || this.container !== container) return;
     this.hasExited = true;
-    this.host.ended(this.runtime, this.containerRuntime, code, container.isOomKilled ? "OOMKilled" : undefined);
+    this.host.onExit(this.runtime, this.containerRuntime, code, container.isOomKilled ? "OOMKilled" : undefined);
   }
 
   /**
@@ -231,7 +240,7 @@ export class ContainerProgram {
    */
   private release(): void {
     const { container, log } = this;
-    if (!container || container.hasWritten || this.hasClients || this.hasExited || this.stopping) return;
+    if (!container || container.hasWrittenToRootFs || this.hasClients || this.hasExited || this.stopping) return;
     this.container = undefined;
     this.log = undefined;
     this.isReleased = true;
@@ -269,7 +278,7 @@ export class ContainerProgram {
     if (!this.container) return undefined;
     const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.containerRuntime.spec;
     this.container.kill();
-    const messageBytes = this.container.read(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES);
+    const messageBytes = this.container.readFileHead(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES);
     let message: string | undefined = Buffer.from(messageBytes ?? []).toString();
     this.log?.end();
 

@@ -6,8 +6,8 @@ import { execID } from "../identity.js";
 import { connectionRefusedMessage, resolveProbePort } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
-import { run } from "./exec.js";
-import { gatewayOf, get, NotTlsError, type ProbeResponse } from "./http.js";
+import { execInContainer } from "./exec.js";
+import { gatewayOf, NotTlsError, type ProbeResponse, sendHttpGet } from "./http.js";
 
 export interface ProbeResult {
   /** The outcome. `errored` means that the probe could not be run, and counts as neither success nor failure. */
@@ -21,7 +21,7 @@ interface ProbeTarget {
   readonly container: RunningContainer;
   readonly containers: Pick<Containers, "connect">;
   /** Reports a program that the probe needed but that is not simulated. */
-  readonly skipped: OnSkipped;
+  readonly onSkipped: OnSkipped;
   readonly spec: Spec;
   readonly ip: string;
   readonly clock: Clock;
@@ -35,12 +35,12 @@ const PASSED: ProbeResult = { result: "passed", output: "" };
 const failed = (output: string): ProbeResult => ({ result: "failed", output });
 
 async function execProbe(
-  { container, spec, clock, skipped }: ProbeTarget,
+  { container, spec, clock, onSkipped }: ProbeTarget,
   argv: readonly string[],
   timeoutSeconds: number,
 ): Promise<ProbeResult> {
   try {
-    const outcome = await run(container, argv, clock, skipped, timeoutSeconds * 1000);
+    const outcome = await execInContainer(container, argv, clock, onSkipped, timeoutSeconds * 1000);
     if (!outcome)
       return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
     return { result: outcome.exitCode === 0 ? "passed" : "failed", output: outcome.output };
@@ -79,7 +79,7 @@ async function httpProbe(
       headers,
       agent: userAgent(probed),
     };
-    const reply = await get(probed.containers, target, signal);
+    const reply = await sendHttpGet(probed.containers, target, signal);
     if (!isRedirect(reply.status) || !reply.location) return httpResult(reply);
 
     const next = new URL(reply.location, url);

@@ -11,15 +11,15 @@ import type { Clock } from "../../client/component/types.js";
 import { readContainerMode } from "../annotations.js";
 import type { PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
-import { affectsCommand, type Skip } from "../logs/skipped.js";
+import { affectsCommand, type SkippedCommand } from "../logs/skipped.js";
 import { resolveProbePort } from "../ports.js";
-import { FOREVER, KILLED, predictPlaceholder, startErrorMessage } from "../prediction.js";
+import { FOREVER, predictPlaceholder, SIGKILL_EXIT_CODE, startErrorMessage } from "../prediction.js";
 import {
   allContainers,
   type ContainerRuntime,
   isBatchPod,
   type PodRuntime,
-  PROBES,
+  PROBE_FIELDS,
   type Probe,
   type ProbeType,
 } from "../runtime-manager/runtime.js";
@@ -50,7 +50,7 @@ export interface Runner extends ContainerAccess {
   /** Starts a container's program, or prepares it to start on demand. Returns an error message if it cannot start. */
   start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
   /** Runs the container's postStart hook. */
-  afterStart(runtime: PodRuntime, c: ContainerRuntime): void;
+  runPostStartHook(runtime: PodRuntime, c: ContainerRuntime): void;
   /**
    * Stops containers by running their preStop hooks and then sending SIGTERM. Sidecars are stopped last. The kubelet
    * kills any container that outlasts the grace period. Unless the whole pod is being killed, deferred programs are
@@ -58,7 +58,7 @@ export interface Runner extends ContainerAccess {
    */
   stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
   /** Starts a deferred program, so that it leaves a log. `whenIdle` waits for its first output. */
-  startIdle(runtime: PodRuntime, c: ContainerRuntime): void;
+  startDeferred(runtime: PodRuntime, c: ContainerRuntime): void;
   /** Whether the probe can be run against the container's simulated program. */
   canProbe(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
   probe(
@@ -95,13 +95,13 @@ const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
  * The records of why a container's command was not simulated. They are shared objects, because there can be thousands
  * of such containers.
  */
-const SKIPPED: Readonly<Record<"image" | "opaque" | "command", Skip>> = {
+const SKIPPED: Readonly<Record<"image" | "opaque" | "command", SkippedCommand>> = {
   image: { source: "image" },
   opaque: { source: "opaque" },
   command: { source: "command" },
 };
 
-function placeholderSkip({ spec }: ContainerRuntime, opaque: boolean): Skip {
+function placeholderSkip({ spec }: ContainerRuntime, opaque: boolean): SkippedCommand {
   if (opaque) return SKIPPED.opaque;
   return spec.command ? SKIPPED.command : SKIPPED.image;
 }
@@ -112,7 +112,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     containers,
     logs,
     launchConfigOf: helper.launchConfigOf,
-    record(runtime, c, skip) {
+    recordSkip(runtime, c, skip) {
       if (affectsCommand(skip)) c.hasSkipped = true;
       logs.skipped.add(runtime.uid, c.spec.name, skip);
       options.onSkip?.(helper.podOf(runtime), c.spec.name, skip);
@@ -123,13 +123,13 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
         options.isSecretUnknown?.(pod.metadata.namespace ?? "", name),
       );
     },
-    abandoned(runtime, c) {
+    onAbandoned(runtime, c) {
       // An idle process has replaced the program, so the predicted ports and signal handling no longer apply.
       const { ignoresSigterm: _, ports: __, ...prediction } = c.prediction ?? {};
       c.prediction = { ...prediction, stopCode: 0 };
       onChange(runtime);
     },
-    ended(runtime, c, exitCode, reason) {
+    onExit(runtime, c, exitCode, reason) {
       if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlivesProgram) return;
       // The lifecycle stages read exits from the prediction, so overwrite it with the actual result.
       const { ignoresSigterm: _, ...prediction } = c.prediction ?? { stopCode: exitCode };
@@ -147,7 +147,7 @@ const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
   role !== "ephemeral" &&
   (readContainerMode(pod, spec) ?? containerMode) === "opaque" &&
-  !containers.isOwn(resolveImage(spec.image ?? "").full);
+  !containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
 
 function canProbe(
   { containers }: RunnerOptions,
@@ -156,14 +156,14 @@ function canProbe(
   probe: Probe,
 ): boolean {
   // Do not probe a container that is stopping for a restart. Containers of a deleted pod still get readiness probes.
-  if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
+  if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.isStopRequested)) return false;
   if (probe.exec) return true;
   const hasPort = probe.grpc !== undefined || resolveProbePort(spec, probe) !== undefined;
   // A failed connection proves nothing if a skipped program might have listened on the port.
   const areAllListenersKnown =
     program.standIn !== undefined ||
     runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
-  return hasPort && areAllListenersKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
+  return hasPort && areAllListenersKnown && runtime.ip !== undefined && containers.isListening(runtime.ip);
 }
 
 /** The parts of the runner with which programs are started. */
@@ -205,17 +205,17 @@ class ProgramStarter {
     const activity = standIn ? "acts" : this.classify(opaque);
     if (c.state.kind !== "running") return undefined;
 
-    if (c.restarts > 0) options.logs.skipped.clear(runtime.uid, c.spec.name);
+    if (c.restartCount > 0) options.logs.skipped.clear(runtime.uid, c.spec.name);
     const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
     if (placeholder) this.reportPlaceholder(placeholder);
 
     c.program = new ContainerProgram(this.dependencies.host, runtime, c, {
       snapshot,
       startedAt: this.startTime(activity, Date.parse(c.state.startedAt)),
-      isRoutine: isRoutine(pod, c),
+      isBackgroundWork: isRoutine(pod, c),
       placeholder,
       // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
-      mustEnd: !placeholder && (c.role === "init" || isBatchMain),
+      isExpectedToExit: !placeholder && (c.role === "init" || isBatchMain),
       standIn,
     });
     if (activity !== "none") this.wakePortConflicts(activity);
@@ -236,11 +236,11 @@ class ProgramStarter {
     return runsToCompletion(this.c, this.pod.spec?.restartPolicy ?? "Always");
   }
 
-  private reportPlaceholder(placeholder: Skip): void {
+  private reportPlaceholder(placeholder: SkippedCommand): void {
     const { options, pod, runtime, c } = this;
     // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
     // keep the record in memory, because there can be thousands of them.
-    if (c.role === "init" || this.willComplete()) this.dependencies.host.record(runtime, c, placeholder);
+    if (c.role === "init" || this.willComplete()) this.dependencies.host.recordSkip(runtime, c, placeholder);
     else options.onSkip?.(pod, c.spec.name, placeholder);
   }
 
@@ -265,7 +265,7 @@ class ProgramStarter {
 
     const wakeUps = conflicts.map(([other, conflicting]) => wake(other, conflicting));
     // Let the conflicting containers finish starting before waking this one, so that they get the port.
-    work.begin(
+    work.track(
       runtime,
       Promise.allSettled(wakeUps).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
     );
@@ -287,12 +287,12 @@ class ProgramStarter {
     }
 
     // The running program now decides when the container exits, so replace the predicted exit.
-    if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
+    if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: SIGKILL_EXIT_CODE };
     // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
     // see a running container and try to attach to it.
-    work.begin(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
+    work.track(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
     // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
-    const hasProbes = Object.values(PROBES).some((type) => c.spec[type]);
+    const hasProbes = Object.values(PROBE_FIELDS).some((type) => c.spec[type]);
     if (hasProbes) void program.whenIdle().then(() => onChange(runtime));
     return undefined;
   }
@@ -310,7 +310,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { containers, logs, clock, find, kubernetesVersion } = options;
   const work = new PodWork();
   const onChange = (runtime: PodRuntime): void => {
-    if (!work.isWatched(runtime)) options.onChange(runtime);
+    if (!work.isAwaited(runtime)) options.onChange(runtime);
   };
   /** Pods with `shareProcessNamespace`. */
   const sharedPidPods = new WeakSet<PodRuntime>();
@@ -327,7 +327,7 @@ export function createRunner(options: RunnerOptions): Runner {
     handler: LifecycleHandler,
     type: "postStart" | "preStop",
   ): Promise<boolean> => {
-    const skipped = c.program?.onSkipped(type) ?? (() => {});
+    const onSkipped = c.program?.createSkipRecorder(type) ?? (() => {});
     const recordEvent = (event: PodEvent): void => options.recordEvents(runtime, [event]);
     // Give a server that has just started time to listen before sending the request.
     const ready = handler.httpGet && c.program?.isRunning ? waitAtMost(c.program.whenIdle()) : undefined;
@@ -341,21 +341,26 @@ export function createRunner(options: RunnerOptions): Runner {
           ip: runtime.ip ?? "",
           usesHostNetwork: usesHostNetwork.has(runtime),
           recordEvent,
-          skipped,
+          onSkipped,
         },
         handler,
       );
     const done = ready ? ready.then(run) : run();
-    work.begin(runtime, handler.httpGet ? done : c.program?.whenIdle());
+    work.track(runtime, handler.httpGet ? done : c.program?.whenIdle());
     return done;
   };
 
-  const stop = createStopper({ clock, work, hook, onChange, recordEvents: options.recordEvents });
+  const stop = createStopper({ clock, work, runHook: hook, onChange, recordEvents: options.recordEvents });
   const wake = createLazyStarter(onChange);
 
   return {
-    ...createContainerAccess({ pods: options.pods, find, wake, isShared: (runtime) => sharedPidPods.has(runtime) }),
-    skipped(uid, name) {
+    ...createContainerAccess({
+      pods: options.pods,
+      find,
+      wake,
+      sharesProcessNamespace: (runtime) => sharedPidPods.has(runtime),
+    }),
+    skippedCommands(uid, name) {
       const runtime = find(uid);
       const c = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
       return c?.program?.placeholder ? [c.program.placeholder] : logs.skipped.list(uid, name);
@@ -371,7 +376,7 @@ export function createRunner(options: RunnerOptions): Runner {
       if (target) void wake(runtime, target).catch(() => {});
       return new ProgramStarter(options, { host, work, wake, onChange, usesHostNetwork }, pod, runtime, c).start();
     },
-    afterStart(runtime, c) {
+    runPostStartHook(runtime, c) {
       const { program, spec } = c;
       const handler = spec.lifecycle?.postStart;
       if (!program?.runsCommand || !handler) return;
@@ -387,25 +392,25 @@ export function createRunner(options: RunnerOptions): Runner {
       });
     },
     stop,
-    startIdle: (runtime, c) => work.begin(runtime, startDeferred(c)),
+    startDeferred: (runtime, c) => work.track(runtime, startDeferred(c)),
     canProbe: (runtime, c, probe) => canProbe(options, runtime, c, probe),
     probe(runtime, c, probe, done, type) {
       const { program, spec } = c;
       const container = program?.ensureStarted();
       if (!program || !container) return;
-      const skipped = program.onSkipped(PROBES[type]);
+      const onSkipped = program.createSkipRecorder(PROBE_FIELDS[type]);
       const isFirstProbe =
         !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
       const ready = isFirstProbe ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
       const answered = ready
         .then(() =>
-          runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped, kubernetesVersion }, probe),
+          runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, onSkipped, kubernetesVersion }, probe),
         )
         .then((answer) => {
           done(answer);
           onChange(runtime);
         });
-      work.begin(runtime, probe.exec ? program?.whenIdle() : answered);
+      work.track(runtime, probe.exec ? program?.whenIdle() : answered);
     },
     whenIdle: (runtime) => work.whenIdle(runtime),
     forget(runtime) {

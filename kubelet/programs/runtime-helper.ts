@@ -1,14 +1,14 @@
 /** Validates containers and builds their launch configs from the kubelet's informers. */
 
 import {
-  CLAIMS,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
-  VOLUMES,
 } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext } from "../../client/component/types.js";
@@ -18,7 +18,7 @@ import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
-import { lastSync } from "./config-history.js";
+import { estimateLastSyncTime } from "./config-history.js";
 import { buildLaunchConfig } from "./launch-config/index.js";
 import { mountPointErrorMessage, validateMountpoints } from "./launch-config/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
@@ -32,7 +32,11 @@ export interface RuntimeHelper {
   /** Returns an error message if a `subPath` or `fileKeyRef` of the container is invalid. */
   validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Returns an error message if a file is mounted over a directory of the image, or the reverse. */
-  validateMounts(pod: Pod, container: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
+  validateMounts(
+    pod: Pod,
+    container: ContainerRuntime,
+    containers: Pick<Containers, "imageFileKind">,
+  ): string | undefined;
   /** The error for a container whose mount point cannot be created. */
   mountPointErrorMessage(pod: Pod, container: ContainerRuntime, mountPath: string, cause: string): string;
   /** Captures the API objects that a container reads only once, at its start. */
@@ -61,13 +65,13 @@ const EMPTY_ENVIRONMENT: KubeletEnvironment = {
     ofInlineVolume: () => undefined,
     read: () => undefined,
     contains: () => true,
-    onNode: () => undefined,
-    pods: () => [],
+    fileKindOnNode: () => undefined,
+    listPodUids: () => [],
     remove() {},
   },
 };
 
-type RuntimeHelperOptions = Pick<RuntimeManagerOptions, "network" | "lookup" | "history" | "certificates">;
+type RuntimeHelperOptions = Pick<RuntimeManagerOptions, "network" | "configLookup" | "history" | "certificates">;
 
 /** The caches and services that the environments of all pods share. */
 interface PodEnvironmentSources extends RuntimeHelperOptions {
@@ -121,19 +125,19 @@ class InformerPodEnvironment implements PodEnvironment {
     return this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
   }
 
-  object(kind: ConfigKind, name: string): ConfigObject | undefined {
-    return this.sources.lookup(this.identity.namespace)(kind, name);
+  configObject(kind: ConfigKind, name: string): ConfigObject | undefined {
+    return this.sources.configLookup(this.identity.namespace)(kind, name);
   }
 
   /**
    * Returns a ConfigMap or Secret as mounted volumes show it. If a history is kept, that is its state at the pod's
    * last sync.
    */
-  mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
+  mountedConfigObject(kind: ConfigKind, name: string): ConfigObject | undefined {
     const { history, clock } = this.sources;
-    const currentObject = this.object(kind, name);
+    const currentObject = this.configObject(kind, name);
     if (!history || !this.runtime) return currentObject;
-    const syncedAt = lastSync(this.pod(), this.runtime, clock.now());
+    const syncedAt = estimateLastSyncTime(this.pod(), this.runtime, clock.now());
     return history.asOf(kind, this.identity.namespace, name, syncedAt, currentObject);
   }
 
@@ -153,9 +157,9 @@ class InformerPodEnvironment implements PodEnvironment {
   deviceClaim = (name: string): ResourceClaim | undefined =>
     this.sources.deviceClaims.get(this.identity.namespace, name);
 
-  token(audience: string | undefined, seconds: number): string | undefined {
+  getToken(audience: string | undefined, seconds: number): string | undefined {
     const { environment, tokens } = this.sources;
-    const getToken = environment.renewsTokens ? environment.token : tokens.getToken;
+    const getToken = environment.renewsTokens ? environment.issueToken : tokens.getToken;
     return getToken?.(this.pod(), audience, seconds);
   }
 }
@@ -164,7 +168,7 @@ class InformerPodEnvironment implements PodEnvironment {
  * Removes the folders of pods that were deleted while no kubelet ran. Source: kubelet_pods.go cleanupOrphanedPodDirs.
  */
 function removeOrphanedPodFolders({ folders }: KubeletEnvironment, pods: Informer<Pod>): void {
-  const orphaned = new Set(folders.pods());
+  const orphaned = new Set(folders.listPodUids());
   if (orphaned.size === 0) return;
   for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
   for (const uid of orphaned) folders.remove("pod", uid);
@@ -176,12 +180,12 @@ export function createRuntimeHelper(
   environment = EMPTY_ENVIRONMENT,
 ): RuntimeHelper {
   const nodes = ctx.informers.informer<Node>(NODES);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
   const services = serviceInformer(ctx.informers);
   const pods = ctx.informers.informer<Pod>(PODS);
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
-  const tokens = createPodTokens(environment.token ?? (() => undefined), () => ctx.clock.now());
+  const tokens = createPodTokens(environment.issueToken ?? (() => undefined), () => ctx.clock.now());
 
   let cachedServices: readonly StoredService[] | undefined;
   /**

@@ -4,16 +4,21 @@ import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import { succeedsWithin } from "../command.js";
 import { hookFailedEvent, type PodEvent } from "../events.js";
-import { KILLED } from "../prediction.js";
+import { SIGKILL_EXIT_CODE } from "../prediction.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import type { PodWork } from "./pod-work.js";
 
 interface StopperOptions {
   readonly clock: Clock;
   /** Tracks the asynchronous work that is in progress for each pod. */
-  readonly work: Pick<PodWork, "begin">;
+  readonly work: Pick<PodWork, "track">;
   /** Runs a container's hook. Resolves to false if it fails. */
-  hook(runtime: PodRuntime, container: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
+  runHook(
+    runtime: PodRuntime,
+    container: ContainerRuntime,
+    handler: LifecycleHandler,
+    type: "preStop",
+  ): Promise<boolean>;
   /** Called when the state of one of the pod's containers has changed. */
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
@@ -75,12 +80,12 @@ function createGraceDeadline(clock: StopperOptions["clock"], graceMs: number) {
  * Creates the function that stops containers: preStop hooks first, then SIGTERM. Sidecars get SIGTERM after the other
  * containers have exited, or when the grace period ends.
  */
-export function createStopper({ clock, work, hook, onChange, recordEvents }: StopperOptions) {
+export function createStopper({ clock, work, runHook, onChange, recordEvents }: StopperOptions) {
   /** Runs a container's preStop hook, and records an Event if it fails. */
   const runPreStop = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
     const handler = container.spec.lifecycle?.preStop;
     if (!handler) return;
-    const hasSucceeded = await hook(runtime, container, handler, "preStop");
+    const hasSucceeded = await runHook(runtime, container, handler, "preStop");
     if (!hasSucceeded) recordEvents(runtime, [hookFailedEvent(container, "PreStop")]);
   };
 
@@ -92,10 +97,14 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     if (isRunning)
       container.prediction = {
         ...container.prediction,
-        stopCode: KILLED,
+        stopCode: SIGKILL_EXIT_CODE,
         ...(ignoresSigterm ? { ignoresSigterm } : {}),
       };
-    program.stopping = { ...stopping, isBusy: isRunning && !ignoresSigterm, termMs: clock.now() - stopping.since };
+    program.stopping = {
+      ...stopping,
+      isBusy: isRunning && !ignoresSigterm,
+      sigtermAfterMs: clock.now() - stopping.requestedAt,
+    };
     onChange(runtime);
     await program.terminate();
     program.stopping = { ...program.stopping, isBusy: false };
@@ -103,18 +112,18 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
 
   return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
     // Start deferred programs before a restart, so that `kubectl logs --previous` has output.
-    const startups = runtime.killed ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
-    if (startups.length > 0) work.begin(runtime, ...startups);
+    const startups = runtime.isStopRequested ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
+    if (startups.length > 0) work.track(runtime, ...startups);
 
     const toStop = containers.filter(needsStopping);
     if (toStop.length === 0) return;
 
     // The preStop hooks of all containers run in parallel.
-    const since = clock.now();
+    const requestedAt = clock.now();
     const grace = createGraceDeadline(clock, graceMs);
     const hooks = new Map<ContainerRuntime, Promise<void>>();
     for (const container of toStop) {
-      if (container.program) container.program.stopping = { since, graceMs, isBusy: true };
+      if (container.program) container.program.stopping = { requestedAt, graceMs, isBusy: true };
       if (graceMs > 0 && needsPreStopRun(container)) hooks.set(container, grace.wait(runPreStop(runtime, container)));
     }
 
@@ -134,6 +143,6 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     };
 
     void stopInOrder();
-    work.begin(runtime, ...toStop.map((container) => container.program?.whenIdle()));
+    work.track(runtime, ...toStop.map((container) => container.program?.whenIdle()));
   };
 }

@@ -37,10 +37,10 @@ export function hasStorageLimit({ spec }: Pod): boolean {
 export function findStorageExcess(
   pod: Pod,
   runtime: PodRuntime,
-  { containers, place }: ProgramOptions & { readonly place: KubeletEnvironment },
+  { containers, environment }: ProgramOptions & { readonly environment: KubeletEnvironment },
 ): string | undefined {
   const volumes = (pod.spec.volumes ?? []).filter(isOnDisk).map(({ name, emptyDir }) => {
-    return { name, limit: emptyDir?.sizeLimit, used: containers.used(emptyDirFolder(place, pod, name)) };
+    return { name, limit: emptyDir?.sizeLimit, used: containers.usedBytes(emptyDirFolder(environment, pod, name)) };
   });
   for (const { name, limit, used } of volumes) {
     if (exceeds(used, limit))
@@ -48,7 +48,7 @@ export function findStorageExcess(
   }
 
   // A container that has exited reports 0 bytes for its writable layer.
-  const layers = allContainers(runtime).map(({ spec, program }) => ({ spec, used: program?.used ?? 0 }));
+  const layers = allContainers(runtime).map(({ spec, program }) => ({ spec, used: program?.rootFsUsedBytes ?? 0 }));
   const total = [...volumes, ...layers].reduce((sum, { used }) => sum + used, 0);
   const podLimit = podRequirements(pod, "limits")[STORAGE];
   if (exceeds(total, podLimit))

@@ -4,11 +4,11 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, Pod } from "../../client/api.js";
 import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
 import type { CertificateProjections } from "../certificates/index.js";
-import type { Lookup } from "../config.js";
+import type { ConfigLookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
 import type { ContainerLogs } from "../logs/index.js";
-import type { Skip } from "../logs/skipped.js";
+import type { SkippedCommand } from "../logs/skipped.js";
 import type { Folders } from "./folders.js";
 import type { IssueToken } from "./tokens.js";
 
@@ -20,9 +20,9 @@ export interface PodEnvironment {
   /** The pod with its current status. */
   pod(): Pod;
   /** Looks up a ConfigMap or Secret in the pod's namespace. */
-  readonly object: Lookup;
+  readonly configObject: ConfigLookup;
   /** Like `configObject`, but returns the version that the pod's volumes expose, which may be outdated. */
-  readonly mounted: Lookup;
+  readonly mountedConfigObject: ConfigLookup;
   /** Lists all Services. The same array is returned until a Service changes. */
   services(): readonly StoredService[];
   node(): Node | undefined;
@@ -35,7 +35,7 @@ export interface PodEnvironment {
   /** Locates the folders on the host that hold the contents of volumes. */
   readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
   /** Returns a service account token for the pod, cached until it needs renewal, or undefined if none can be issued. */
-  token?(audience: string | undefined, seconds: number): string | undefined;
+  getToken?(audience: string | undefined, seconds: number): string | undefined;
   /** Resolves clusterTrustBundle and podCertificate sources. Undefined if the cluster does not have them. */
   readonly certificates?: Pick<CertificateProjections, "resolve"> | undefined;
 }
@@ -44,7 +44,7 @@ export interface PodEnvironment {
 export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
   /** Issues service account tokens. If absent, pods get no tokens. */
-  readonly token?: IssueToken;
+  readonly issueToken?: IssueToken;
   /** Set if `token` caches and renews tokens itself, so that the kubelet must not cache them. */
   readonly renewsTokens?: boolean;
   /**
@@ -59,7 +59,7 @@ export interface ContainerAttempt {
   readonly uid: string;
   readonly container: string;
   /** The container's restart count during this run. */
-  readonly restarts: number;
+  readonly restartCount: number;
 }
 
 /** Writes the output of a container into its log. */
@@ -76,7 +76,7 @@ export interface LogWriter {
 }
 
 /** The log functions that the kubelet needs. */
-export type LogStorage = Pick<ContainerLogs, "writer" | "tail" | "forget" | "skipped">;
+export type LogStorage = Pick<ContainerLogs, "openWriter" | "tail" | "forget" | "skipped">;
 
 export const CONTAINER_MODES = ["simulated", "opaque"] as const;
 /** `simulated`: containers run mockube's built-in programs. `opaque`: they run none. */
@@ -88,7 +88,7 @@ export interface SimulationOptions {
   /** Whether a Secret's real data is missing, because mockube skipped the program that would have stored it. */
   readonly isSecretUnknown?: ((namespace: string, name: string) => boolean) | undefined;
   /** Called when a command in a container is skipped because it is not simulated. */
-  readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
+  readonly onSkip?: ((pod: Pod, container: string, skip: SkippedCommand) => void) | undefined;
 }
 
 /** The container runtime and log storage with which the kubelet runs programs. */
@@ -114,7 +114,7 @@ export interface ContainerAccess {
   /** Whether the kubelet has synced the pod at least once. */
   hasSynced(uid: string): boolean;
   /** Lists the commands in a container that were skipped because they are not simulated. */
-  skipped(uid: string, name: string): readonly Skip[];
+  skippedCommands(uid: string, name: string): readonly SkippedCommand[];
   /** How many bytes a container has written outside of its volumes. */
   writtenBytes(uid: string, name: string): number;
   /** The running pod that has the address. */

@@ -5,7 +5,7 @@ import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { hasFinished, hasInitFailed } from "./restarts.js";
 import { allContainers, inStopOrder } from "./runtime.js";
-import { containersToSignal, endPod, gracePeriodMs, stoppedAt } from "./stopping.js";
+import { containersToSignal, endPod, expectedStopTime, gracePeriodMs } from "./stopping.js";
 
 /**
  * Whether the pod must now be ended, because its main containers have finished or an init container has failed for
@@ -20,7 +20,7 @@ function finish(view: PodView): PodEvent[] {
   return toKill.map((container) => killingEvent(container));
 }
 
-export const ENDING: readonly PodStage[] = [
+export const ENDING_STAGES: readonly PodStage[] = [
   {
     name: "sidecars told to stop",
     match: (view) => shouldEndPod(view) && containersToSignal(view).length > 0,
@@ -30,14 +30,14 @@ export const ENDING: readonly PodStage[] = [
       view.runner?.stop(view.runtime, sidecars, gracePeriodMs(view.pod));
       return sidecars.map((container) => killingEvent(container));
     },
-    silent: true,
+    keepsStatus: true,
   },
   {
     name: "over",
     match: shouldEndPod,
     duration: () => NO_DELAY,
     notBefore: (view) =>
-      Math.max(0, ...allContainers(view.runtime).map((container) => stoppedAt(view, container) ?? 0)),
+      Math.max(0, ...allContainers(view.runtime).map((container) => expectedStopTime(view, container) ?? 0)),
     apply: finish,
   },
 ];

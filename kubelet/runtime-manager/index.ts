@@ -6,7 +6,7 @@ import type { Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import type { Behaviour } from "../behaviour.js";
 import type { CertificateProjections } from "../certificates/index.js";
-import { type Lookup, validateEnvironment } from "../config.js";
+import { type ConfigLookup, validateEnvironment } from "../config.js";
 import type { PodEvent } from "../events.js";
 import type { AddressAllocator } from "../network.js";
 import { FOREVER } from "../prediction.js";
@@ -26,11 +26,11 @@ export interface RuntimeManagerOptions {
    * What is needed to run programs in containers. `place` has the cluster's DNS settings, folders and tokens. If
    * absent, no programs run.
    */
-  readonly inside?: ProgramOptions & { readonly place: KubeletEnvironment };
+  readonly programRuntime?: ProgramOptions & { readonly environment: KubeletEnvironment };
   /** Returns the rules that predict how containers behave on a node, such as when they exit. */
   behaviourOn(node: string): Behaviour;
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
-  lookup(namespace: string): Lookup;
+  configLookup(namespace: string): ConfigLookup;
   /** The history used to delay ConfigMap and Secret updates in volumes. If undefined, volumes update immediately. */
   readonly history?: ConfigHistory | undefined;
   /** Provides the trust bundles and pod certificates of projected volumes. */
@@ -79,8 +79,8 @@ function resumePrograms(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, { s
 }
 
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
-  const { network, inside: programs, lookup, onChange, recordEvents } = options;
-  const helper = createRuntimeHelper(ctx, options, programs?.place);
+  const { network, programRuntime: programs, configLookup, onChange, recordEvents } = options;
+  const helper = createRuntimeHelper(ctx, options, programs?.environment);
   /** Pod runtimes, by pod UID. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
@@ -110,14 +110,14 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       return runtime;
     },
     find,
-    checkSandbox: (pod) => validateHostname(pod, programs?.place.dns.domain ?? "cluster.local"),
+    checkSandbox: (pod) => validateHostname(pod, programs?.environment.dns.domain ?? "cluster.local"),
     checkEnvironment: (pod, container) =>
-      validateEnvironment(pod, container.spec, lookup(pod.metadata.namespace ?? "")) ??
+      validateEnvironment(pod, container.spec, configLookup(pod.metadata.namespace ?? "")) ??
       helper.validateStart(pod, container),
     checkCreation(pod, container) {
       if (!programs) return undefined;
       const existsOnNode = (path: string): boolean =>
-        programs.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined;
+        programs.environment.folders.fileKindOnNode(pod.spec.nodeName ?? "", path) !== undefined;
       return validateSeccompProfile(pod, container.spec, existsOnNode);
     },
     checkMounts: (pod, container) => programs && helper.validateMounts(pod, container, programs.containers),

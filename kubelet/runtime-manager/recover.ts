@@ -1,8 +1,8 @@
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { isOldID, resolveImage } from "../identity.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { isLegacyContainerID, resolveImage } from "../identity.js";
 import {
   allContainers,
   type ContainerExit,
@@ -18,7 +18,7 @@ import {
  * would delay the container's exit and probes.
  */
 const notAfter = (now: number, time: string | null | undefined): string | null =>
-  time && Date.parse(time) > now ? timestamp(now) : (time ?? null);
+  time && Date.parse(time) > now ? formatTimestamp(now) : (time ?? null);
 
 const toContainerExit = (terminated: core.ContainerStateTerminated, now: number): ContainerExit => ({
   exitCode: terminated.exitCode,
@@ -30,7 +30,7 @@ const toContainerExit = (terminated: core.ContainerStateTerminated, now: number)
 });
 
 function recoverContainer(container: ContainerRuntime, containerStatus: core.ContainerStatus, now: number): void {
-  container.restarts = containerStatus.restartCount ?? 0;
+  container.restartCount = containerStatus.restartCount ?? 0;
   container.ready = containerStatus.ready ?? false;
   container.started = containerStatus.started ?? false;
   if (containerStatus.containerID) {
@@ -40,7 +40,7 @@ function recoverContainer(container: ContainerRuntime, containerStatus: core.Con
 
   const { state, lastState } = containerStatus;
   const last = lastState?.terminated && toContainerExit(lastState.terminated, now);
-  if (last) container.last = last;
+  if (last) container.lastExit = last;
   if (state?.running) {
     container.state = { kind: "running", startedAt: notAfter(now, state.running.startedAt) ?? "" };
   } else if (state?.terminated) {
@@ -59,12 +59,12 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
   if (!status?.startTime) return runtime;
   runtime.startTime = status.startTime;
   if (status.podIP) {
-    runtime.mounted = true;
+    runtime.areVolumesMounted = true;
     runtime.ip = status.podIP;
     runtime.sandbox = { ip: status.podIP, running: true };
   }
   if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) {
-    runtime.killed = true;
+    runtime.isStopRequested = true;
     runtime.terminated = true;
   }
 
@@ -76,7 +76,11 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     recoverContainer(container, containerStatus, now);
     // Earlier versions of mockube never let containers outside Jobs exit. Keep that behaviour for containers that such
     // a version started.
-    if (container.id && !isJobPod(pod) && isOldID(container.id, runtime.uid, container.spec.name, container.restarts))
+    if (
+      container.id &&
+      !isJobPod(pod) &&
+      isLegacyContainerID(container.id, runtime.uid, container.spec.name, container.restartCount)
+    )
       container.prediction = { stopCode: 0 };
   }
   return runtime;

@@ -7,7 +7,7 @@ import { shouldRestartContainer } from "./restart-policy.js";
 import type { ContainerRuntime } from "./runtime.js";
 import { isWaiting } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
-import { endContainer, gracePeriodMs, needsStopSignal, stopMs } from "./stopping.js";
+import { endContainer, gracePeriodMs, needsStopSignal, stopDurationMs } from "./stopping.js";
 
 /**
  * Whether the image in the spec differs from the one that the container runs. Source: kuberuntime_manager.go
@@ -25,9 +25,9 @@ function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
   endContainer(view, container);
   if (container.state.kind !== "terminated") return events;
 
-  const { last: previousExit, state: terminatedState } = container;
+  const { lastExit: previousExit, state: terminatedState } = container;
   const { kind: _, ...exit } = terminatedState;
-  container.last = exit;
+  container.lastExit = exit;
   events.push(...startPodContainer(view, container));
 
   // If the new image cannot start, and the restart policy forbids a retry, leave the container terminated.
@@ -36,8 +36,8 @@ function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
     !shouldRestartContainer(container, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)
   ) {
     container.state = terminatedState;
-    container.last = previousExit;
-    delete container.pull;
+    container.lastExit = previousExit;
+    delete container.pullBackoff;
     delete container.configRetryAt;
   }
   return events;
@@ -46,7 +46,7 @@ function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
 const needsStopForNewImage = (container: ContainerRuntime): boolean =>
   hasNewImage(container) && (needsStopSignal(container) || container.program?.isDeferred === true);
 
-export const REPLACING: readonly PodStage[] = [
+export const REPLACING_STAGES: readonly PodStage[] = [
   {
     name: "changed, told to stop",
     match: ({ runtime }) => runtime.containers.some(needsStopForNewImage),
@@ -55,7 +55,7 @@ export const REPLACING: readonly PodStage[] = [
       runner?.stop(runtime, runtime.containers.filter(needsStopForNewImage), gracePeriodMs(pod));
       return [];
     },
-    silent: true,
+    keepsStatus: true,
   },
   {
     name: "image changed",
@@ -64,7 +64,7 @@ export const REPLACING: readonly PodStage[] = [
       const grace = gracePeriodMs(view.pod);
       const changed = view.runtime.containers.filter(hasNewImage);
       const slowestStopMs = (pace: Pace, ms: number): number =>
-        changed.reduce((max, container) => Math.max(max, stopMs(view, container, grace, pace, ms)), 0);
+        changed.reduce((max, container) => Math.max(max, stopDurationMs(view, container, grace, pace, ms)), 0);
       // The time to stop the old containers, plus the time to start the new ones.
       return {
         instant: slowestStopMs("instant", 0),

@@ -2,11 +2,11 @@
  * Restarts all containers of a pod, init containers first, if a container's restart rule asks for that. Source:
  * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go computePodActions.
  */
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { killingEvent, type PodEvent } from "../events.js";
 import type { PodStage } from "../pod-workers/stages.js";
-import { KILLED } from "../prediction.js";
-import { needsPodRestart, RESTARTING_ALL, restartsAll } from "./restart-policy.js";
+import { SIGKILL_EXIT_CODE } from "../prediction.js";
+import { needsPodRestart, RESTARTING_ALL_REASON, restartsAll } from "./restart-policy.js";
 import { type ContainerRuntime, stopContainer } from "./runtime.js";
 
 /**
@@ -21,22 +21,22 @@ const MESSAGE = "The container is removed because RestartAllContainers in place"
  * Source: kubelet_pods.go convertToAPIContainerStatuses.
  */
 function resetContainer(container: ContainerRuntime): void {
-  container.last = {
-    exitCode: KILLED,
-    reason: RESTARTING_ALL,
+  container.lastExit = {
+    exitCode: SIGKILL_EXIT_CODE,
+    reason: RESTARTING_ALL_REASON,
     message: MESSAGE,
     startedAt: null,
     finishedAt: null,
     containerID: "",
   };
-  container.state = { kind: "waiting", reason: RESTARTING_ALL, message: MESSAGE };
-  container.restarts++;
+  container.state = { kind: "waiting", reason: RESTARTING_ALL_REASON, message: MESSAGE };
+  container.restartCount++;
   container.started = false;
   container.ready = false;
   for (const field of ["id", "image", "prediction", "forceRestart", "probes"] as const) delete container[field];
 }
 
-export const RESTART_ALL: PodStage = {
+export const RESTART_ALL_STAGE: PodStage = {
   name: "all containers begin anew",
   match: ({ runtime }) => needsPodRestart(runtime),
   duration: () => ({ brisk: 1000, real: 2500 }),
@@ -50,7 +50,7 @@ export const RESTART_ALL: PodStage = {
     // A container that has never started keeps waiting, and needs no reset.
     const started = runtime.containers.filter((container) => container.state.kind !== "waiting");
     const running = started.filter((container) => container.state.kind === "running");
-    for (const container of running) stopContainer(container, KILLED, timestamp(now));
+    for (const container of running) stopContainer(container, SIGKILL_EXIT_CODE, formatTimestamp(now));
     for (const container of started) resetContainer(container);
     return running.map((container) => killingEvent(container, "killing"));
   },

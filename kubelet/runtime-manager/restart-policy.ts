@@ -6,7 +6,7 @@ import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js
 import type { ContainerRuntime, PodRuntime } from "./runtime.js";
 
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
-export const RESTARTING_ALL = "RestartingAllContainers";
+export const RESTARTING_ALL_REASON = "RestartingAllContainers";
 
 function matchesExitCode({ exitCodes = {} }: ContainerRestartRule, exitCode: number): boolean {
   const { operator, values = [] } = exitCodes;

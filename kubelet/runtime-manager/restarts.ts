@@ -48,9 +48,9 @@ const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
  * Returns the restart backoff in milliseconds. The first restart is immediate. Later delays start at 10 s and double up
  * to 5 min.
  */
-function backOffMs({ crashes = 1 }: ContainerRuntime): number {
-  if (crashes === 1) return 0;
-  const doublings = crashes - 2;
+function backOffMs({ consecutiveCrashes = 1 }: ContainerRuntime): number {
+  if (consecutiveCrashes === 1) return 0;
+  const doublings = consecutiveCrashes - 2;
   return 1000 * Math.min(INITIAL_BACKOFF_SECONDS * 2 ** doublings, MAX_BACKOFF_SECONDS);
 }
 
@@ -60,10 +60,11 @@ const podName = ({ pod: { metadata }, runtime }: PodView): string =>
 /** Counts a container's exit as a crash and schedules its restart. Returns a BackOff Event from the second crash on. */
 export function scheduleRestart(view: PodView, container: ContainerRuntime): PodEvent[] {
   container.ready = false;
-  if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
-  container.crashes = (container.crashes ?? 0) + 1;
+  if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS)
+    container.consecutiveCrashes = 0;
+  container.consecutiveCrashes = (container.consecutiveCrashes ?? 0) + 1;
 
-  if (container.crashes === 1) {
+  if (container.consecutiveCrashes === 1) {
     // A container that the kubelet stopped itself is restarted in the same sync, without the PLEG delay.
     container.retryAt = view.now + (container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace));
     return [];
@@ -88,10 +89,10 @@ export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: Contain
 export function rememberExit(container: ContainerRuntime): void {
   if (container.state.kind !== "terminated") return;
   const { kind: _, ...exit } = container.state;
-  container.last = exit;
+  container.lastExit = exit;
 }
 
-export function showCrashLoop(view: PodView, container: ContainerRuntime): void {
+export function enterCrashLoopBackOff(view: PodView, container: ContainerRuntime): void {
   rememberExit(container);
   const seconds = backOffMs(container) / 1000;
   const delayText = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;

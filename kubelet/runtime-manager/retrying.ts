@@ -3,7 +3,13 @@ import { type PodEvent, pullBackOffEvents } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
-import { crashLoopsAt, findContainersToRestart, rememberExit, scheduleRestart, showCrashLoop } from "./restarts.js";
+import {
+  crashLoopsAt,
+  enterCrashLoopBackOff,
+  findContainersToRestart,
+  rememberExit,
+  scheduleRestart,
+} from "./restarts.js";
 import type { ContainerRuntime } from "./runtime.js";
 import { earliest, startableContainers } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
@@ -19,7 +25,7 @@ const retryStage = (
   prepare?: (container: ContainerRuntime, now: number) => void,
 ): PodStage => ({
   name,
-  yields: true,
+  isNonBlocking: true,
   match: ({ runtime }) => startableContainers(runtime).some((container) => retryTime(container) !== undefined),
   duration: () => NO_DELAY,
   notBefore: ({ runtime }) => earliest(startableContainers(runtime), retryTime),
@@ -41,8 +47,8 @@ const showsPullError = ({ state }: ContainerRuntime): boolean =>
 
 /** Changes a container's waiting reason to ImagePullBackOff, and returns the events for that change. */
 function showPullBackOff(container: ContainerRuntime): readonly PodEvent[] {
-  if (!container.pull) return [];
-  const { needed, message } = container.pull;
+  if (!container.pullBackoff) return [];
+  const { needed, message } = container.pullBackoff;
   container.state = {
     kind: "waiting",
     reason: "ImagePullBackOff",
@@ -51,7 +57,7 @@ function showPullBackOff(container: ContainerRuntime): readonly PodEvent[] {
   return pullBackOffEvents(container, needed);
 }
 
-export const RETRYING: readonly PodStage[] = [
+export const RETRYING_STAGES: readonly PodStage[] = [
   {
     name: "failed",
     match: (view) => newlyEnded(view).length > 0,
@@ -60,13 +66,13 @@ export const RETRYING: readonly PodStage[] = [
   },
   {
     name: "backs off",
-    yields: true,
+    isNonBlocking: true,
     match: (view) => view.runtime.containers.some((container) => crashLoopsAt(view, container) !== undefined),
     duration: () => NO_DELAY,
     notBefore: (view) => earliest(view.runtime.containers, (container) => crashLoopsAt(view, container)),
     apply: (view) => {
       for (const container of view.runtime.containers) {
-        if (isDue(crashLoopsAt(view, container), view.now)) showCrashLoop(view, container);
+        if (isDue(crashLoopsAt(view, container), view.now)) enterCrashLoopBackOff(view, container);
       }
       return [];
     },
@@ -87,7 +93,7 @@ export const RETRYING: readonly PodStage[] = [
     duration: () => ({ brisk: 1000, real: 10_000 }),
     apply: ({ runtime }) => startableContainers(runtime).filter(showsPullError).flatMap(showPullBackOff),
   },
-  retryStage("pull again", (container) => container.pull?.retryAt),
+  retryStage("pull again", (container) => container.pullBackoff?.retryAt),
   retryStage(
     "configured again",
     (container) => container.configRetryAt,

@@ -2,15 +2,15 @@
  * The lifecycle stages of running containers: starting up, becoming ready and exiting. See `PodStage` for the fields of
  * a stage. Durations are in milliseconds for each simulation speed ("pace").
  */
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { hookFailedEvent, killingEvent } from "../events.js";
 import { longest, NO_DELAY, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { hasLongInitialDelay, isProbed } from "../prober.js";
 import { allContainers, type ContainerRuntime, stopContainer } from "./runtime.js";
-import { currentInit, earliest } from "./start-order.js";
-import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
+import { currentInitContainer, earliest } from "./start-order.js";
+import { endContainer, expectedStopTime, gracePeriodMs } from "./stopping.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -29,7 +29,7 @@ const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readin
 function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "startupProbe" | "readinessProbe"): boolean {
   const probe = container.spec[type];
   if (!probe) return false;
-  const run = view.behaviour.run(view.pod, container);
+  const run = view.behaviour.predictExit(view.pod, container);
   // An annotation can override the predicted run, and keep a container running after its program has ended.
   const isOverridden = run !== container.prediction?.run;
   const endsWithProgram = !isOverridden && !container.prediction?.outlivesProgram;
@@ -60,7 +60,7 @@ function predictedExit(
   if (container.state.kind !== "running") return undefined;
   // The prediction is lost when the kubelet restarts.
   container.prediction ??= behaviour.predict(pod, container.spec, container.role);
-  const run = behaviour.run(pod, container);
+  const run = behaviour.predictExit(pod, container);
   if (!run) return undefined;
   const at = Date.parse(container.state.startedAt) + Math.round(run.seconds * 1000);
   return { at, exitCode: run.exitCode, reason: run.reason };
@@ -75,7 +75,7 @@ function readyAt(view: PodView, container: ContainerRuntime): number {
   if (!container.started || container.ready) return NEVER;
   if (isProbed(view, container, "readiness") || endsBeforeProbe(view, container, "readinessProbe")) return NEVER;
   const { pod, behaviour } = view;
-  return Date.parse(container.state.startedAt) + (behaviour.readyAfter?.(pod, container.spec) ?? 0) * 1000;
+  return Date.parse(container.state.startedAt) + (behaviour.readyAfterSeconds?.(pod, container.spec) ?? 0) * 1000;
 }
 
 const nextReadyAt = (view: PodView): number =>
@@ -103,11 +103,11 @@ function nextExitRepeatsForever(view: PodView): boolean {
   if ((pod.spec?.restartPolicy ?? "Always") !== "Always") return false;
   return allContainers(runtime)
     .filter((container) => predictedExit(view, container)?.at === exitAt)
-    .every((container) => behaviour.run(pod, container) === container.prediction?.run);
+    .every((container) => behaviour.predictExit(pod, container) === container.prediction?.run);
 }
 
 /** The pod lifecycle stages that apply while containers run, such as passing a probe, becoming ready and exiting. */
-export const RUNNING: readonly PodStage[] = [
+export const RUNNING_STAGES: readonly PodStage[] = [
   {
     name: "started",
     match: (view) => view.runtime.containers.some((container) => isStarting(view, container)),
@@ -139,13 +139,13 @@ export const RUNNING: readonly PodStage[] = [
   {
     // A single container is being stopped, while the rest of its pod keeps running.
     name: "told to stop alone",
-    yields: true,
-    match: (view) => view.runtime.containers.some((container) => stoppedAt(view, container) !== undefined),
+    isNonBlocking: true,
+    match: (view) => view.runtime.containers.some((container) => expectedStopTime(view, container) !== undefined),
     duration: () => NO_DELAY,
-    notBefore: (view) => earliest(view.runtime.containers, (container) => stoppedAt(view, container)),
+    notBefore: (view) => earliest(view.runtime.containers, (container) => expectedStopTime(view, container)),
     apply: (view) => {
       for (const container of view.runtime.containers) {
-        const stopTime = stoppedAt(view, container) ?? NEVER;
+        const stopTime = expectedStopTime(view, container) ?? NEVER;
         if (stopTime <= view.now) endContainer(view, container);
       }
       return [];
@@ -155,18 +155,18 @@ export const RUNNING: readonly PodStage[] = [
     // An init container whose exit cannot be predicted succeeds after a short time.
     name: "init container done",
     match: (view) => {
-      const init = currentInit(view.runtime);
+      const init = currentInitContainer(view.runtime);
       return init?.role === "init" && init.state.kind === "running" && !predictedExit(view, init);
     },
     duration: () => ({ brisk: 300, real: 2000 }),
     apply: (view) => {
-      stopContainer(currentInit(view.runtime) as ContainerRuntime, 0, timestamp(view.now));
+      stopContainer(currentInitContainer(view.runtime) as ContainerRuntime, 0, formatTimestamp(view.now));
       return [];
     },
   },
   {
     name: "ready",
-    yields: true,
+    isNonBlocking: true,
     match: (view) => {
       const next = nextReadyAt(view);
       return next < NEVER && next <= nextExitAt(view);
@@ -187,7 +187,7 @@ export const RUNNING: readonly PodStage[] = [
   },
   {
     name: "ended",
-    yields: true,
+    isNonBlocking: true,
     match: (view) => nextExitAt(view) < NEVER,
     duration: (view) => (hasProgramExited(view, nextExitAt(view)) ? NO_DELAY : { brisk: 1000, real: 2500 }),
     notBefore: nextExitAt,
@@ -197,7 +197,7 @@ export const RUNNING: readonly PodStage[] = [
       const { runtime } = view;
       for (const container of allContainers(runtime)) {
         const end = predictedExit(view, container);
-        if (end && end.at <= view.now) stopContainer(container, end.exitCode, timestamp(view.now), end.reason);
+        if (end && end.at <= view.now) stopContainer(container, end.exitCode, formatTimestamp(view.now), end.reason);
       }
       return [];
     },

@@ -22,7 +22,7 @@ export const START_ERROR = "StartError";
  * containerd's exit code for a container that was created but failed to start. Source:
  * internal/cri/server/container_start.go StartContainer.
  */
-export const NOT_STARTED = 128;
+export const START_ERROR_EXIT_CODE = 128;
 
 /** How a container ended. The times are in RFC 3339 format with whole seconds. */
 export interface ContainerExit {
@@ -35,11 +35,15 @@ export interface ContainerExit {
 }
 
 /** The field of each probe in a container's spec. */
-export const PROBES = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const;
-export type ProbeType = keyof typeof PROBES;
+export const PROBE_FIELDS = {
+  startup: "startupProbe",
+  readiness: "readinessProbe",
+  liveness: "livenessProbe",
+} as const;
+export type ProbeType = keyof typeof PROBE_FIELDS;
 export interface ProbeState {
   /** The index of the next periodic run of the probe. */
-  round: number;
+  nextRunIndex: number;
   /** How many probes in a row have passed or failed. */
   successes: number;
   failures: number;
@@ -58,8 +62,8 @@ export interface ContainerRuntime {
     | { readonly kind: "running"; readonly startedAt: string }
     | ({ readonly kind: "terminated" } & ContainerExit);
   /** How the container's previous run ended. */
-  last?: ContainerExit;
-  restarts: number;
+  lastExit?: ContainerExit;
+  restartCount: number;
   /** Whether startup is complete, including the postStart hook and the startup probe. */
   started: boolean;
   ready: boolean;
@@ -78,7 +82,7 @@ export interface ContainerRuntime {
    */
   postStart?: "open" | "failed";
   /** Failures in a row, for the back-off. */
-  crashes?: number;
+  consecutiveCrashes?: number;
   /** When the container last restarted, in milliseconds. */
   restartedAt?: number;
   /** When the failed container will restart, in milliseconds. */
@@ -90,7 +94,7 @@ export interface ContainerRuntime {
   /** When to retry after a configuration error, such as a missing ConfigMap, in milliseconds. */
   configRetryAt?: number;
   /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
-  pull?: {
+  pullBackoff?: {
     readonly failures: number;
     readonly retryAt: number;
     readonly message: string;
@@ -110,7 +114,7 @@ export interface PodRuntime {
   readonly node: string;
   startTime?: string;
   /** The volumes are mounted. */
-  mounted: boolean;
+  areVolumesMounted: boolean;
   /** The pod's sandbox. It stays set after the sandbox has stopped. */
   sandbox?: { readonly ip: string; running: boolean };
   /** The pod's address, which stays in the status when the sandbox is gone. */
@@ -118,17 +122,17 @@ export interface PodRuntime {
   /** The init containers and sidecars, followed by the main containers. */
   readonly containers: ContainerRuntime[];
   /** Ephemeral containers start once, and do not affect the pod's phase. */
-  readonly ephemeral: ContainerRuntime[];
+  readonly ephemeralContainers: ContainerRuntime[];
   /** When the pod came into its current stage, in milliseconds. */
-  since: number;
+  stageStartedAt: number;
   /** The name of the pod's current stage. */
-  waitingFor?: string;
+  stageName?: string;
   /** The runtime has changed since the last status write. */
-  dirty: boolean;
+  needsStatusWrite: boolean;
   /** The `metadata.generation` of the spec that this state reflects. */
   generation?: number;
   /** The containers were told to stop. */
-  killed: boolean;
+  isStopRequested: boolean;
   /** All containers have stopped, and none starts again. */
   terminated: boolean;
   /** Why the kubelet failed the pod. If `disruption` is set, the status gets a `DisruptionTarget` condition. */
@@ -136,7 +140,7 @@ export interface PodRuntime {
   /** When the pod's disk usage is checked next, in milliseconds. */
   usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */
-  mounting?: { readonly failures: number; readonly retryAt: number };
+  mountBackoff?: { readonly failures: number; readonly retryAt: number };
   /** When to retry preparing the pod's devices after a failure, in milliseconds. */
   devicesRetryAt?: number;
   /** When the sandbox is tried again after a failure, in milliseconds. */
@@ -171,7 +175,7 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
   spec,
   role,
   state: { kind: "waiting", reason: pod.spec.initContainers?.length ? "PodInitializing" : "ContainerCreating" },
-  restarts: 0,
+  restartCount: 0,
   started: false,
   ready: false,
 });
@@ -186,31 +190,31 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     namespace: pod.metadata.namespace ?? "",
     name: pod.metadata.name ?? "",
     node: pod.spec?.nodeName ?? "",
-    mounted: false,
+    areVolumesMounted: false,
     // Use concat to save memory. Building the array with a spread would allocate room for sixteen extra elements.
     containers: initContainers
       .map((container) => newContainer(pod, container, isSidecar(container) ? "sidecar" : "init"))
       .concat(createContainers("main", pod.spec?.containers)),
-    ephemeral: createContainers("ephemeral", pod.spec?.ephemeralContainers),
-    since: now,
-    dirty: false,
+    ephemeralContainers: createContainers("ephemeral", pod.spec?.ephemeralContainers),
+    stageStartedAt: now,
+    needsStatusWrite: false,
     ...(pod.metadata.generation !== undefined ? { generation: pod.metadata.generation } : {}),
-    killed: false,
+    isStopRequested: false,
     terminated: false,
   };
 }
 
 /** All containers of the pod, with the ephemeral ones. */
-export const allContainers = ({ containers, ephemeral }: PodRuntime): readonly ContainerRuntime[] =>
-  ephemeral.length > 0 ? [...containers, ...ephemeral] : containers;
+export const allContainers = ({ containers, ephemeralContainers }: PodRuntime): readonly ContainerRuntime[] =>
+  ephemeralContainers.length > 0 ? [...containers, ...ephemeralContainers] : containers;
 
 /** Marks a container as running. */
 export function startContainer(runtime: PodRuntime, container: ContainerRuntime, at: string): void {
   // If the container already has an ID, it has run before, so this is a restart. Source: kuberuntime_container.go
   // startContainer.
-  if (container.id) container.restarts++;
+  if (container.id) container.restartCount++;
   if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
-  container.id = containerID(runtime.uid, container.spec.name, container.restarts);
+  container.id = containerID(runtime.uid, container.spec.name, container.restartCount);
   container.state = { kind: "running", startedAt: at };
   // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
   container.started = container.role === "init";

@@ -8,9 +8,9 @@ import type { PodStage } from "../pod-workers/stages.js";
 /** How long the kubelet waits before it tries again to create a sandbox. Source: pod_workers.go backOffPeriod. */
 const BACK_OFF_MS = 10_000;
 
-export const SANDBOX: PodStage = {
+export const SANDBOX_STAGE: PodStage = {
   name: "sandbox ready",
-  match: ({ runtime }) => runtime.mounted && !runtime.sandbox && !runtime.terminated,
+  match: ({ runtime }) => runtime.areVolumesMounted && !runtime.sandbox && !runtime.terminated,
   duration: () => ({ brisk: 300, real: 800 }),
   notBefore: ({ runtime }) => runtime.sandboxRetryAt ?? 0,
   isRoutine: ({ runtime }) => runtime.sandboxRetryAt !== undefined,

@@ -5,15 +5,15 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import { creationFailedEvent, type NeededImage, type PodEvent, startedEvents, startFailedEvents } from "../events.js";
 import type { PodView } from "../pod-workers/view.js";
 import { verifyRunAsNonRoot } from "../user.js";
 import {
   type ContainerRuntime,
   type ContainerSpec,
-  NOT_STARTED,
   START_ERROR,
+  START_ERROR_EXIT_CODE,
   startContainer,
   stopContainer,
 } from "./runtime.js";
@@ -49,8 +49,8 @@ function ensureImage(
   const { events: pullEvents, fault } = images.ensureImageExists({ pod, container, needed, behaviour, now });
   events.push(...pullEvents);
   if (!fault) return true;
-  container.pull = fault.pull;
-  container.state = { kind: "waiting", reason: fault.reason, message: fault.pull.message };
+  container.pullBackoff = fault.pullBackoff;
+  container.state = { kind: "waiting", reason: fault.reason, message: fault.pullBackoff.message };
   return false;
 }
 
@@ -61,7 +61,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     const isPresent = ensureImage(view, container, needed, events);
     if (!isPresent) return events;
   }
-  delete container.pull;
+  delete container.pullBackoff;
 
   const prediction = behaviour.predict(pod, container.spec, container.role);
   const configError =
@@ -78,17 +78,17 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
   }
 
   container.prediction = prediction;
-  startContainer(runtime, container, timestamp(now));
+  startContainer(runtime, container, formatTimestamp(now));
   const startError =
     view.runtimes.checkMounts(pod, container) ??
     (view.runner ? view.runner.start(pod, runtime, container) : prediction.fault);
   if (startError === undefined) {
-    view.runner?.afterStart(runtime, container);
+    view.runner?.runPostStartHook(runtime, container);
     return [...events, ...startedEvents(container)];
   }
 
   // `stopContainer` copies the start time from the running state, so set containerd's zero time there first.
   container.state = { kind: "running", startedAt: ZERO_START_TIME };
-  stopContainer(container, NOT_STARTED, timestamp(now), START_ERROR, startError);
+  stopContainer(container, START_ERROR_EXIT_CODE, formatTimestamp(now), START_ERROR, startError);
   return [...events, ...startFailedEvents(container, startError)];
 }

@@ -3,15 +3,15 @@
  * setting. Source: kuberuntime_container.go killContainer.
  */
 
-import { milliseconds } from "../../api/machinery/int64.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
-import { timestamp } from "../../client/helpers/time.js";
-import { readCommand } from "../command.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { analyzeCommand } from "../command.js";
 import { killingEvent } from "../events.js";
 import { atPace, NO_DELAY, type Pace, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
-import { KILLED } from "../prediction.js";
+import { SIGKILL_EXIT_CODE } from "../prediction.js";
 import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
 
 /**
@@ -24,7 +24,7 @@ export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
   inStopOrder(runtime).filter(needsStopSignal);
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
-export const gracePeriodMs = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
+export const gracePeriodMs = ({ spec }: Pod): number => secondsToMs(spec.terminationGracePeriodSeconds ?? 30);
 
 const deletionGracePeriodMs = ({ metadata }: Pod): number => Number(metadata.deletionGracePeriodSeconds ?? 0) * 1000;
 
@@ -35,22 +35,23 @@ const SHUTDOWN_MS = { brisk: 300, real: 1500 };
 export const endContainer = (
   { pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">,
   container: ContainerRuntime,
-): void => stopContainer(container, behaviour.stopCode(pod, container) ?? KILLED, timestamp(now));
+): void =>
+  stopContainer(container, behaviour.sigtermExitCode(pod, container) ?? SIGKILL_EXIT_CODE, formatTimestamp(now));
 
 /** Ends all containers of a pod permanently. */
 export function endPod(view: PodView): void {
   const { runtime } = view;
   for (const container of inStopOrder(runtime)) endContainer(view, container);
   if (runtime.sandbox) runtime.sandbox.running = false;
-  runtime.killed = true;
+  runtime.isStopRequested = true;
   runtime.terminated = true;
 }
 
 /** How long a container's preStop hook takes, in milliseconds. */
 function preStopHookMs({ spec: { lifecycle } }: ContainerRuntime): number {
   const { exec, sleep } = lifecycle?.preStop ?? {};
-  if (sleep) return milliseconds(sleep.seconds ?? 0);
-  if (exec) return 1000 * readCommand([...(exec.command ?? [])]).seconds;
+  if (sleep) return secondsToMs(sleep.seconds ?? 0);
+  if (exec) return 1000 * analyzeCommand([...(exec.command ?? [])]).seconds;
   return 0;
 }
 
@@ -64,7 +65,7 @@ const MIN_GRACE_MS = 2000;
  * Computes how long a container takes to stop, in milliseconds. `shutdownMs` is the usual time from SIGTERM to exit. At
  * pace `real`, a container that ignores SIGTERM uses its entire grace period.
  */
-export function stopMs(
+export function stopDurationMs(
   view: PodView,
   container: ContainerRuntime,
   graceMs: number,
@@ -72,23 +73,25 @@ export function stopMs(
   shutdownMs: number,
 ): number {
   if (container.state.kind !== "running") return 0;
-  const exitCode = view.behaviour.stopCode(view.pod, container);
+  const exitCode = view.behaviour.sigtermExitCode(view.pod, container);
   const stopping = container.program?.stopping;
   // SIGTERM follows the preStop hook. Until a stopping program gets SIGTERM, assume that its hook takes the whole grace
   // period.
-  const untilSigtermMs = stopping ? (stopping.termMs ?? graceMs) : Math.min(graceMs, preStopHookMs(container));
+  const untilSigtermMs = stopping ? (stopping.sigtermAfterMs ?? graceMs) : Math.min(graceMs, preStopHookMs(container));
   const untilSigkillMs = Math.max(graceMs, untilSigtermMs + MIN_GRACE_MS);
 
-  const ignoresSigterm = pace === "real" && container.prediction?.ignoresSigterm && exitCode === KILLED;
+  const ignoresSigterm = pace === "real" && container.prediction?.ignoresSigterm && exitCode === SIGKILL_EXIT_CODE;
   const needsSigkill = exitCode === undefined || stopping?.isBusy || ignoresSigterm;
   return needsSigkill ? untilSigkillMs : Math.min(untilSigkillMs, untilSigtermMs + shutdownMs);
 }
 
 /** The time (ms) at which a container that is being stopped individually will have exited. */
-export function stoppedAt(view: PodView, container: ContainerRuntime): number | undefined {
+export function expectedStopTime(view: PodView, container: ContainerRuntime): number | undefined {
   const stopping = container.state.kind === "running" ? container.program?.stopping : undefined;
   if (!stopping) return undefined;
-  return stopping.since + stopMs(view, container, stopping.graceMs, view.pace, atPace(SHUTDOWN_MS, view.pace));
+  return (
+    stopping.requestedAt + stopDurationMs(view, container, stopping.graceMs, view.pace, atPace(SHUTDOWN_MS, view.pace))
+  );
 }
 
 /**
@@ -101,7 +104,7 @@ const podStopDuration = (view: PodView): PacedDuration => {
   const graceMs = deletionGracePeriodMs(view.pod);
   const slowestStopMs = (pace: Pace, shutdownMs: number): number =>
     allContainers(view.runtime).reduce(
-      (max, container) => Math.max(max, stopMs(view, container, graceMs, pace, shutdownMs)),
+      (max, container) => Math.max(max, stopDurationMs(view, container, graceMs, pace, shutdownMs)),
       0,
     );
   return {
@@ -112,18 +115,18 @@ const podStopDuration = (view: PodView): PacedDuration => {
 };
 
 /** The stages of a pod that is being deleted. */
-export const STOPPING: readonly PodStage[] = [
+export const STOPPING_STAGES: readonly PodStage[] = [
   {
     name: "told to stop",
-    match: ({ runtime }) => !runtime.killed,
+    match: ({ runtime }) => !runtime.isStopRequested,
     duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
-      runtime.killed = true;
+      runtime.isStopRequested = true;
       const running = inStopOrder(runtime);
       runner?.stop(runtime, running, deletionGracePeriodMs(pod));
       return running.map((container) => killingEvent(container));
     },
-    silent: true,
+    keepsStatus: true,
   },
   {
     name: "stopped",
@@ -133,7 +136,9 @@ export const STOPPING: readonly PodStage[] = [
     // a manual clock.
     notBefore: (view) => {
       const duration = view.shortestStopMs > 0 ? atPace(podStopDuration(view), view.pace) : 0;
-      return duration > 0 ? Math.ceil((view.runtime.since + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS : 0;
+      return duration > 0
+        ? Math.ceil((view.runtime.stageStartedAt + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS
+        : 0;
     },
     apply: (view) => {
       endPod(view);

@@ -45,7 +45,7 @@ function parseLogOptions(query: URLSearchParams): PodLogOptions {
 }
 
 /** Opens the requested container log. Throws ContainerLogError for an invalid request. */
-export function containerLog(
+export function openContainerLog(
   host: KubeletHost,
   namespace: string,
   name: string,

@@ -9,14 +9,18 @@ import type { Summary } from "./summary.js";
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);
 
 /** Measures the bytes used by a pod's writable container layers, logs and emptyDirs. */
-function measureDiskUsage(pod: Pod, { disk }: KubeletHost) {
+function measureDiskUsage(pod: Pod, { diskUsage }: KubeletHost) {
   const { uid = "" } = pod.metadata;
   const containers = statusesOf(pod).map(({ name, restartCount }) => {
-    return { name, rootfs: disk.layer(uid, name), logs: disk.log({ uid, container: name, restarts: restartCount }) };
+    return {
+      name,
+      rootfs: diskUsage.writableLayer(uid, name),
+      logs: diskUsage.log({ uid, container: name, restartCount }),
+    };
   });
   const volumes = (pod.spec.volumes ?? [])
     .filter(isOnDisk)
-    .map(({ name }) => ({ name, used: disk.emptyDir(pod, name) }));
+    .map(({ name }) => ({ name, used: diskUsage.emptyDir(pod, name) }));
   return {
     containers,
     volumes,
@@ -28,7 +32,7 @@ function measureDiskUsage(pod: Pod, { disk }: KubeletHost) {
  * Adds filesystem statistics to a summary. A node has a single disk, so every entry reports the same capacity and free
  * space. Images use no space.
  */
-export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
+export function withFilesystemStats({ node, pods }: Summary, host: KubeletHost): object {
   const usages = new Map(host.pods.map((pod) => [pod.metadata.uid, measureDiskUsage(pod, host)]));
   const capacityBytes = quantityValue(host.node.status?.capacity?.["ephemeral-storage"] ?? "0");
   const total = sum([...usages.values()].map((usage) => usage.total));

@@ -22,7 +22,7 @@ function buildLogTree({ pods, logFile }: KubeletHost): Folder {
     const podFolder = new Map<string, Folder>();
     for (const { name: container, containerID = "", restartCount: restarts = 0 } of statusesOf(pod)) {
       if (!containerID) continue;
-      const file = (): LogChunks => logFile({ uid, container, restarts });
+      const file = (): LogChunks => logFile({ uid, container, restartCount: restarts });
       podFolder.set(container, new Map([[`${restarts}.log`, file]]));
       const idWithoutScheme = containerID.replace(/^.*:\/\//, "");
       containers.set(`${name}_${namespace}_${container}-${idWithoutScheme}.log`, file);

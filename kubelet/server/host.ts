@@ -5,7 +5,7 @@ import type { LogChunks } from "../logs/index.js";
 import type { ContainerAttempt } from "../programs/types.js";
 import type { ContainerKey } from "../serving.js";
 import type { TerminationCounts } from "../status-manager/terminations.js";
-import type { Usages } from "../usage.js";
+import type { UsageProvider } from "../usage.js";
 
 /** The node state that a kubelet's HTTP server reads. */
 export interface KubeletHost {
@@ -13,15 +13,15 @@ export interface KubeletHost {
   /** The pods that are bound to the node. */
   readonly pods: readonly Pod[];
   readonly clock: Pick<Clock, "now">;
-  readonly usage: Usages;
+  readonly usage: UsageProvider;
   readonly terminations: Pick<TerminationCounts, "samplesFor">;
   /** The size and the usage of a claim's volume in bytes; undefined if the volume has no size of its own. */
   volumeUsage(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
   /** Measures the pods' usage of the node's disk, in bytes. */
-  readonly disk: {
+  readonly diskUsage: {
     emptyDir(pod: Pod, name: string): number;
     /** Returns the size of a container's writable layer in bytes. */
-    layer(uid: string, container: string): number;
+    writableLayer(uid: string, container: string): number;
     log(attempt: ContainerAttempt): number;
   };
   readonly dns: { readonly address: string; readonly domain: string };

@@ -2,8 +2,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { LogChunks } from "../logs/index.js";
 import { buildKubeletConfig } from "./config.js";
-import { ContainerLogError, containerLog } from "./container-logs.js";
-import { withDisks } from "./disks.js";
+import { ContainerLogError, openContainerLog } from "./container-logs.js";
+import { withFilesystemStats } from "./disks.js";
 import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
 import { encodePods, encodeRunningPods } from "./lists.js";
@@ -60,7 +60,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   runningpods: ({ pods }) => json(encodeRunningPods(pods)),
   stats(host, [endpoint]) {
     if (endpoint !== "summary") return NOT_FOUND;
-    const summary = withDisks(buildSummary(host), host);
+    const summary = withFilesystemStats(buildSummary(host), host);
     // The real kubelet uses go-restful, which indents JSON by one space.
     return json(JSON.stringify(summary, null, 1));
   },
@@ -73,7 +73,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   },
   async containerLogs(host, [namespace = "", pod = "", container = "", ...extraParts], query) {
     if (!container || extraParts.length > 0) return text("404: Page Not Found", 404);
-    return { type: TEXT_TYPE, body: await containerLog(host, namespace, pod, container, query) };
+    return { type: TEXT_TYPE, body: await openContainerLog(host, namespace, pod, container, query) };
   },
 };
 
@@ -134,7 +134,11 @@ async function send(response: ServerResponse, { status = 200, type, body, header
 }
 
 /** Answers a request to the kubelet of a node. */
-export async function answerNode(host: KubeletHost, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function handleKubeletRequest(
+  host: KubeletHost,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const result = await routeRequest(host, request).catch((error: Error) =>
     text(error.message, error instanceof ContainerLogError ? error.status : 500),
   );

@@ -14,7 +14,7 @@ const STALE_MS = 25_000;
  * Nothing expires while this process is disconnected from the API server, and afterwards every Lease gets its full
  * duration again. Otherwise the first process to recover from an outage would take over all nodes.
  */
-export class Expiry {
+export class LeaseExpiryTracker {
   /** For each Lease, its latest renewTime, and the local time at which that renewal was observed. */
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();
   private memberLeaseSeenAt: number;

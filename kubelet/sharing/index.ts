@@ -12,7 +12,7 @@ import { createLimiter } from "../../client/limiter.js";
 import { describeError } from "../../client/user-error.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
-import { Expiry } from "./expiry.js";
+import { LeaseExpiryTracker } from "./expiry.js";
 import { HeldLeases, nodeOwnerMetadata } from "./leases.js";
 import { shareNodes } from "./plan.js";
 import { repeat } from "./repeating.js";
@@ -63,7 +63,7 @@ class SharingMember {
   private readonly nodeLeases: HeldLeases;
   private readonly memberLease: HeldLeases;
   private readonly memberName: string;
-  private readonly expiry: Expiry;
+  private readonly expiry: LeaseExpiryTracker;
   private readonly limitConcurrency = createLimiter(MAX_CONCURRENT_RENEWALS);
   /** The renewals in progress, by node name. */
   readonly renewals = new Map<string, Promise<unknown>>();
@@ -81,7 +81,7 @@ class SharingMember {
     this.nodeLeases = new HeldLeases({ client, informer: this.leases, identity, now });
     this.memberLease = new HeldLeases({ client, informer: this.leases, identity, now });
     this.memberName = `mockube-process-${identity}`;
-    this.expiry = new Expiry(now, this.memberName);
+    this.expiry = new LeaseExpiryTracker(now, this.memberName);
   }
 
   /**
@@ -108,7 +108,7 @@ class SharingMember {
   /** Starts the due renewals without awaiting them, so that a hanging request does not delay other nodes. */
   async startRenewals(): Promise<void> {
     const { nodeLeases, renewals } = this;
-    for (const name of nodeLeases.due()) {
+    for (const name of nodeLeases.dueForRenewal()) {
       if (renewals.has(name)) continue;
       const renewal = this.limitConcurrency(() => this.renewNodeLease(name)).finally(() => renewals.delete(name));
       renewals.set(name, renewal);
@@ -135,7 +135,7 @@ class SharingMember {
     const { leases: client } = this.options;
     const metadata = { labels: { [MEMBER_LABEL]: "member" } };
     if (!memberLease.has(memberName)) await memberLease.acquire(memberName, metadata);
-    else if (memberLease.due().length > 0) await memberLease.renew(memberName, metadata);
+    else if (memberLease.dueForRenewal().length > 0) await memberLease.renew(memberName, metadata);
 
     // Delete expired membership Leases. Otherwise a newly started process would count dead members as alive for a full
     // lease duration.
@@ -162,9 +162,9 @@ class SharingMember {
       await ownNodes.add(name);
     }
 
-    const { take, pass } = shareNodes(holders, this.listLiveMembers(), identity);
-    await forEachConcurrently(take, (name) => this.acquireNode(name));
-    await forEachConcurrently(pass, async ({ node, to }) => {
+    const { nodesToAcquire, handovers } = shareNodes(holders, this.listLiveMembers(), identity);
+    await forEachConcurrently(nodesToAcquire, (name) => this.acquireNode(name));
+    await forEachConcurrently(handovers, async ({ node, to }) => {
       // Stop the node's pods here before the other process starts them.
       ownNodes.delete(node);
       await nodeLeases.handOver(node, to);

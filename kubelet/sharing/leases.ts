@@ -5,7 +5,7 @@
 import type { Node } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
-import { microTimestamp } from "../../client/helpers/time.js";
+import { formatMicroTimestamp } from "../../client/helpers/time.js";
 import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js";
 
 interface LeaseWriterOptions {
@@ -40,7 +40,7 @@ export class HeldLeases {
   has = (name: string): boolean => this.held.has(name);
   names = (): string[] => [...this.held.keys()];
   /** Returns the names of the Leases that are due for renewal. */
-  due(): string[] {
+  dueForRenewal(): string[] {
     const now = this.options.now();
     return [...this.held].flatMap(([name, { due }]) => (due <= now ? [name] : []));
   }
@@ -121,7 +121,11 @@ export class HeldLeases {
 
   private create(name: string, metadata: object): Promise<NodeLease> {
     const { client, identity, now } = this.options;
-    const spec = { holderIdentity: identity, leaseDurationSeconds: LEASE_SECONDS, renewTime: microTimestamp(now()) };
+    const spec = {
+      holderIdentity: identity,
+      leaseDurationSeconds: LEASE_SECONDS,
+      renewTime: formatMicroTimestamp(now()),
+    };
     return client.create(LEASE_NAMESPACE, {
       apiVersion: "coordination.k8s.io/v1",
       kind: "Lease",
@@ -131,7 +135,7 @@ export class HeldLeases {
   }
 
   private write(lease: NodeLease, holderIdentity: string | undefined): Promise<NodeLease> {
-    const renewTime = microTimestamp(this.options.now());
+    const renewTime = formatMicroTimestamp(this.options.now());
     const isNewHolder = lease.spec?.holderIdentity !== holderIdentity;
     const transition = isNewHolder
       ? { acquireTime: renewTime, leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1 }

@@ -9,9 +9,9 @@ export interface SharedNode {
 
 interface SharePlan {
   /** The unassigned nodes that this process should acquire. */
-  readonly take: readonly string[];
+  readonly nodesToAcquire: readonly string[];
   /** The nodes that this process should hand over, and their recipients. */
-  readonly pass: readonly { readonly node: string; readonly to: string }[];
+  readonly handovers: readonly { readonly node: string; readonly to: string }[];
 }
 
 /**
@@ -47,8 +47,8 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
   free.sort();
   const ownNodes = new Set(nodesByMember.get(identity));
   return {
-    take: free.filter((_, i) => vacancies[i] === identity),
-    pass: surplus.flatMap((node, i) => {
+    nodesToAcquire: free.filter((_, i) => vacancies[i] === identity),
+    handovers: surplus.flatMap((node, i) => {
       const to = vacancies[free.length + i];
       return to !== undefined && ownNodes.has(node) ? [{ node, to }] : [];
     }),

@@ -36,7 +36,7 @@ function initializedCondition(runtime: PodRuntime, phase: string): ConditionStat
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   // Initialization is complete once any main container has run.
   const hasMainContainerRun = runtime.containers.some(
-    ({ role, state, last: previousRun }) => role === "main" && (state.kind !== "waiting" || previousRun),
+    ({ role, state, lastExit: previousRun }) => role === "main" && (state.kind !== "waiting" || previousRun),
   );
   if (hasMainContainerRun) return TRUE;
 

@@ -4,7 +4,7 @@ import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
-import { timestamp } from "../../client/helpers/time.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import type { PodRejection } from "../allocation/admission.js";
 import type { Resizing } from "../allocation/resizing.js";
 import { withClaimedDevices } from "../devices/claimed.js";
@@ -52,16 +52,21 @@ export function createStatusManager({
   };
 
   const computeStatus = (current: Pod, runtime: PodRuntime): PodStatus => {
-    const status = podStatus(resizing.podForStatus(current, runtime), runtime, hostIP(runtime.node), timestamp(now()));
+    const status = podStatus(
+      resizing.podForStatus(current, runtime),
+      runtime,
+      hostIP(runtime.node),
+      formatTimestamp(now()),
+    );
     const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
     return withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
   };
 
   return {
     async sync(pod, runtime) {
-      if (!runtime.dirty) return;
+      if (!runtime.needsStatusWrite) return;
       // Clear the flag before writing, so that a change during the write triggers another write.
-      runtime.dirty = false;
+      runtime.needsStatusWrite = false;
       let statusChange: { readonly before: PodStatus | undefined; readonly after: PodStatus } | undefined;
       try {
         await write(pod, runtime, (current) => {
@@ -70,11 +75,11 @@ export function createStatusManager({
         });
         if (statusChange) terminations?.recordStatusChange(runtime.node, statusChange.before, statusChange.after);
       } catch (error) {
-        runtime.dirty = true;
+        runtime.needsStatusWrite = true;
         throw error;
       }
     },
     reject: (pod, runtime, rejection) =>
-      write(pod, runtime, (current) => rejectedStatus(current, rejection, timestamp(now()))),
+      write(pod, runtime, (current) => rejectedStatus(current, rejection, formatTimestamp(now()))),
   };
 }

@@ -2,20 +2,20 @@ import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
-import { RESTARTING_ALL, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
+import { RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
 import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
 import { buildContainerUser } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 
 /** Returns how a container last exited, or undefined if it is running or has never run. */
-function lastExitOf({ state, last }: ContainerRuntime): ContainerExit | undefined {
+function lastExitOf({ state, lastExit }: ContainerRuntime): ContainerExit | undefined {
   if (state.kind === "terminated") return state;
-  return state.kind === "waiting" ? last : undefined;
+  return state.kind === "waiting" ? lastExit : undefined;
 }
 
 function isStoppedPermanently(container: ContainerRuntime, policy: string): boolean {
   const exit = lastExitOf(container);
-  if (!exit || exit.reason === RESTARTING_ALL || container.forceRestart) return false;
+  if (!exit || exit.reason === RESTARTING_ALL_REASON || container.forceRestart) return false;
   return !shouldRestartContainer(container, policy, exit.exitCode);
 }
 
@@ -25,7 +25,7 @@ const hasInitFailed = (container: ContainerRuntime, policy: string): boolean =>
 /** An init container is pending until it has exited. Any other container is pending until it first runs. */
 function isPending(container: ContainerRuntime): boolean {
   if (container.role === "init") return !lastExitOf(container);
-  return container.state.kind === "waiting" && !container.last;
+  return container.state.kind === "waiting" && !container.lastExit;
 }
 
 const isStartingSidecar = ({ role, state, started }: ContainerRuntime): boolean =>
@@ -78,7 +78,11 @@ function withStartError(container: ContainerRuntime): ContainerRuntime {
   )
     return container;
   const { kind: _, ...last } = container.state;
-  return { ...container, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
+  return {
+    ...container,
+    lastExit: last,
+    state: { kind: "waiting", reason: "RunContainerError", message: last.message },
+  };
 }
 
 function toApiState(state: ContainerRuntime["state"]): ContainerStatus["state"] {
@@ -96,11 +100,11 @@ function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
   return {
     name: container.spec.name,
     state,
-    lastState: container.last ? { terminated: toTerminatedState(container.last) } : {},
+    lastState: container.lastExit ? { terminated: toTerminatedState(container.lastExit) } : {},
     ready: container.ready,
-    restartCount: container.restarts,
+    restartCount: container.restartCount,
     // Report the image name from the spec until the container exists, and the fully qualified name afterwards.
-    image: container.image?.full ?? container.spec.image ?? "",
+    image: container.image?.canonicalName ?? container.spec.image ?? "",
     imageID: container.image?.id ?? "",
     ...(exists ? { containerID: container.id } : {}),
     // Ephemeral containers have no probes, so they do not report `started`. Source: prober_manager.go UpdatePodStatus.
@@ -170,7 +174,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
 
   const initContainers = runtime.containers.filter((container) => container.role !== "main");
   const mainContainers = runtime.containers.filter((container) => container.role === "main").sort(byName);
-  const ephemeralContainers = [...runtime.ephemeral].sort(byName);
+  const ephemeralContainers = [...runtime.ephemeralContainers].sort(byName);
   const statusesOf = (containers: readonly ContainerRuntime[]): ContainerStatus[] =>
     containers.map((container) => containerStatus(pod, container));
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);

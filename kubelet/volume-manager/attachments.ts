@@ -6,14 +6,14 @@
 
 import type { Node, Pod } from "../../client/api.js";
 import {
-  CLAIMS,
   CSI_DRIVERS,
   type CSIDriver,
   NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
-  VOLUMES,
 } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
@@ -40,7 +40,7 @@ interface Attachments extends RunningController {
    */
   requestAttachments(pod: Pod): string[];
   /** Call this when the pod has mounted or unmounted its volumes. */
-  changed(pod: Pod): void;
+  onMountsChanged(pod: Pod): void;
 }
 
 const BY_NODE = "kubelet/mounts";
@@ -88,8 +88,8 @@ function withVolumesInUse(node: Node, volumesInUse: string[]): Node {
 export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
   const pods = ctx.informers.informer<Pod>(PODS);
   const nodes = ctx.informers.informer<Node>(NODES);
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
   const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
   const waiters = new AttachmentWaiters((key) => options.wake(key));
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
@@ -164,7 +164,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       for (const [, uniqueName] of unattached) waiters.add(name, uniqueName, pod);
       return unattached.map(([volume]) => volume);
     },
-    changed(pod) {
+    onMountsChanged(pod) {
       if (pod.spec?.nodeName && options.claimsOf(pod).length > 0) queue.add(pod.spec.nodeName);
     },
     stop() {

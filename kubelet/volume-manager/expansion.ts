@@ -5,12 +5,12 @@
 
 import { compareQuantity } from "../../api/machinery/quantity.js";
 import {
-  CLAIMS,
   keyOf,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-  VOLUMES,
 } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../client/component/types.js";
@@ -50,7 +50,7 @@ const mountsWritable = (pod: Pod, name: string): boolean =>
 interface ExpansionOptions {
   readonly pace: Pace;
   /** Returns the pods that have mounted the claim, or are only waiting for its expansion. */
-  users(namespace: string, name: string): readonly Pod[];
+  podsUsingClaim(namespace: string, name: string): readonly Pod[];
   client(node: string): Client;
   recorder(node: string): EventRecorder;
 }
@@ -69,7 +69,7 @@ function updateClaimStatus(
 ): Promise<PersistentVolumeClaim> {
   const { namespace = "", name = "", uid } = claim.metadata;
   return client
-    .resource<PersistentVolumeClaim>(CLAIMS)
+    .resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS)
     .modify(namespace, name, (current) => (current.metadata.uid === uid ? change(current) : undefined), {
       subresource: "status",
     });
@@ -88,8 +88,8 @@ function recordExpansionEvents(events: EventRecorder, pod: Pod, claim: Persisten
 
 /** Grows file systems on all nodes. */
 export function runExpansion(ctx: ControllerContext, options: ExpansionOptions): NodeExpansion {
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
   /** The time at which each claim's expansion started. */
   const startedAt = new Map<string, number>();
 
@@ -106,7 +106,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);
     const size = pendingSizeOf(claim);
-    const pod = claim && size && options.users(namespace, name).find((pod) => mountsWritable(pod, name));
+    const pod = claim && size && options.podsUsingClaim(namespace, name).find((pod) => mountsWritable(pod, name));
     if (!claim || !size || !pod) {
       startedAt.delete(key);
       return undefined;

@@ -4,23 +4,23 @@
  */
 
 import {
-  CLAIMS,
   CSI_DRIVERS,
   type CSIDriver,
   keyOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
-  VOLUMES,
 } from "../../client/api.js";
 import type { Client, Informer, Informers } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import type { CertificateProjections } from "../certificates/index.js";
-import { findVolumeFailures, type Lookup } from "../config.js";
+import { type ConfigLookup, findVolumeFailures } from "../config.js";
 import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
@@ -37,10 +37,10 @@ interface VolumeManagerOptions {
   client(node: string): Client;
   recorder(node: string): EventRecorder;
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
-  lookup(namespace: string): Lookup;
+  configLookup(namespace: string): ConfigLookup;
   readonly certificates?: CertificateProjections | undefined;
   /** Returns the type of the file at a path on a node's disk. */
-  onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
+  fileKindOnNode(node: string, path: string): "directory" | "file" | "link" | undefined;
   /** Creates a path on a node's disk, if that is possible. */
   createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
   /** Whether the volume's path refers to a dynamically provisioned disk. */
@@ -48,9 +48,9 @@ interface VolumeManagerOptions {
   /** Whether the API server is remote, in which case `lookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
   /** Returns the kubelet's in-memory state for a pod, creating it if necessary. */
-  runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
+  runtimeOf(pod: Pod): Pick<PodRuntime, "areVolumesMounted" | "terminated">;
   /** Returns the kubelet's in-memory state for a pod, if it exists. */
-  find(uid: string): Pick<PodRuntime, "mounted" | "terminated"> | undefined;
+  findRuntime(uid: string): Pick<PodRuntime, "areVolumesMounted" | "terminated"> | undefined;
   /** Whether the pod's remote volume files have arrived. If not, the pod is requeued later. */
   isPrepared(pod: Pod): boolean;
   /** Requeues a pod, given as `namespace/name`, that was waiting for its volumes. */
@@ -78,12 +78,12 @@ export interface VolumeManager extends RunningController {
   /** Volumes that are not attached to the node yet. */
   unattached(pod: Pod): readonly string[];
   /** Volumes whose mount fails, for example because their ConfigMap does not exist. */
-  faults(pod: Pod): readonly SetUpFailure[];
+  setUpFailures(pod: Pod): readonly SetUpFailure[];
   /** Creates missing hostPath directories, and returns the Events for block devices. */
   setUp(pod: Pod): PodEvent[];
   blockersOf(pod: Pod): VolumeBlockers;
   /** Call this when the pod has mounted or unmounted its volumes. */
-  changed(pod: Pod): void;
+  onMountsChanged(pod: Pod): void;
   forgetNode(name: string): void;
 }
 
@@ -104,8 +104,8 @@ class PodVolumeInspector {
   ) {
     this.pods = informers.informer<Pod>(PODS);
     this.nodes = informers.informer<Node>(NODES);
-    this.claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
-    this.volumes = informers.informer<PersistentVolume>(VOLUMES);
+    this.claims = informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    this.volumes = informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
     this.drivers = informers.informer<CSIDriver>(CSI_DRIVERS);
     this.pods.addIndex(BY_CLAIM, (pod) =>
       pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
@@ -138,7 +138,7 @@ class PodVolumeInspector {
   }
 
   configFailuresOf(pod: Pod): VolumeFailure[] {
-    return findVolumeFailures(pod, this.options.lookup(pod.metadata.namespace ?? ""), this.options.certificates);
+    return findVolumeFailures(pod, this.options.configLookup(pod.metadata.namespace ?? ""), this.options.certificates);
   }
 
   setUpFailuresOf(pod: Pod): SetUpFailure[] {
@@ -149,7 +149,7 @@ class PodVolumeInspector {
       driver: (name) => drivers.get("", name),
       isSecretMissing(namespace, name) {
         const canLookUp = !options.isRemote || namespace === pod.metadata.namespace;
-        return canLookUp && !options.lookup(namespace)("Secret", name);
+        return canLookUp && !options.configLookup(namespace)("Secret", name);
       },
       isMountedElsewhere: (claim) => this.neighboursOf(pod, claim).some((other) => this.hasMounted(other)),
       isProvisionedPath: (volume) => options.isProvisionedPath?.(volume, pod.spec.nodeName ?? "") ?? false,
@@ -161,7 +161,7 @@ class PodVolumeInspector {
     return this.pods.byIndex(BY_CLAIM, `${namespace}/${claim}`).filter((pod) => {
       if (!this.nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
       const runtime = this.options.runtimeOf(pod);
-      return !runtime.terminated && (runtime.mounted || this.unmountableVolumesOf(pod).length === 0);
+      return !runtime.terminated && (runtime.areVolumesMounted || this.unmountableVolumesOf(pod).length === 0);
     });
   }
 
@@ -182,17 +182,17 @@ class PodVolumeInspector {
 
   private hasMounted(pod: Pod): boolean {
     if (isPodTerminal(pod)) return false;
-    const { mounted, terminated } = this.options.runtimeOf(pod);
-    return Boolean(mounted) && !terminated;
+    const { areVolumesMounted, terminated } = this.options.runtimeOf(pod);
+    return Boolean(areVolumesMounted) && !terminated;
   }
 }
 
 export function createVolumeManager(ctx: ControllerContext, options: VolumeManagerOptions): VolumeManager {
-  const { client, recorder, pace, find, wake } = options;
+  const { client, recorder, pace, findRuntime, wake } = options;
   const disks = new PerNode(
     (node) =>
       new NodeDisk(
-        (path) => options.onDisk(node, path),
+        (path) => options.fileKindOnNode(node, path),
         (path, kind) => options.createOnDisk?.(node, path, kind),
       ),
   );
@@ -202,14 +202,15 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     pace,
     client,
     recorder,
-    users: (namespace, claim) => inspector.usersOf(namespace, claim),
+    podsUsingClaim: (namespace, claim) => inspector.usersOf(namespace, claim),
   });
   const attachments = runAttachments(ctx, {
     client,
     claimsOf,
     // A pod that another client has marked as finished may still have its volumes mounted.
     isUnmounted: (pod) =>
-      find(pod.metadata.uid ?? "")?.terminated ?? (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
+      findRuntime(pod.metadata.uid ?? "")?.terminated ??
+      (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
     wake,
   });
 
@@ -231,7 +232,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
         .filter((volume) => names.includes(inspector.boundVolumeName(pod, claimOf(pod, volume))))
         .map(({ name }) => name);
     },
-    faults: (pod) => [
+    setUpFailures: (pod) => [
       ...inspector
         .configFailuresOf(pod)
         .map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),
@@ -239,19 +240,19 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     ],
     setUp: (pod) => setUp(pod, inspector.storageOf(pod)),
     blockersOf(pod) {
-      const runtime = find(pod.metadata.uid ?? "");
+      const runtime = findRuntime(pod.metadata.uid ?? "");
       const unbound = inspector.unboundClaimsOf(pod);
-      const unattached = runtime?.mounted ? [] : attachments.requestAttachments(pod);
+      const unattached = runtime?.areVolumesMounted ? [] : attachments.requestAttachments(pod);
       const configFailures = inspector.configFailuresOf(pod);
-      const setUpFailures = runtime?.mounted === false ? inspector.setUpFailuresOf(pod) : [];
+      const setUpFailures = runtime?.areVolumesMounted === false ? inspector.setUpFailuresOf(pod) : [];
       const faults = [
         ...configFailures,
         ...setUpFailures.map(({ volume, event }) => ({ volume, message: event.message })),
       ];
       return { unbound, unattached, faults };
     },
-    changed(pod) {
-      attachments.changed(pod);
+    onMountsChanged(pod) {
+      attachments.onMountsChanged(pod);
       // If only one pod may use a volume, another pod on the node may be waiting for this one to unmount it.
       for (const other of inspector.competitorsOf(pod)) wake(keyOf(other));
     },

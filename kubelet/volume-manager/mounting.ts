@@ -12,29 +12,30 @@ const INITIAL_MOUNT_BACKOFF_MS = 500;
 const MAX_MOUNT_BACKOFF_MS = 122_000;
 
 /** The stages between a pod's admission and the creation of its sandbox. */
-export const MOUNTING: readonly PodStage[] = [
+export const MOUNTING_STAGES: readonly PodStage[] = [
   {
     name: "volumes fail",
-    match: ({ runtime, volumes, pod }) => !runtime.mounted && !runtime.terminated && volumes.faults(pod).length > 0,
+    match: ({ runtime, volumes, pod }) =>
+      !runtime.areVolumesMounted && !runtime.terminated && volumes.setUpFailures(pod).length > 0,
     duration: () => NO_DELAY,
-    notBefore: ({ runtime }) => runtime.mounting?.retryAt ?? 0,
+    notBefore: ({ runtime }) => runtime.mountBackoff?.retryAt ?? 0,
     apply: ({ runtime, now, volumes, pod }) => {
-      const failures = runtime.mounting?.failures ?? 0;
+      const failures = runtime.mountBackoff?.failures ?? 0;
       const backoffMs = Math.min(INITIAL_MOUNT_BACKOFF_MS * 2 ** failures, MAX_MOUNT_BACKOFF_MS);
-      runtime.mounting = { failures: failures + 1, retryAt: now + backoffMs };
-      return volumes.faults(pod).map((fault) => fault.event);
+      runtime.mountBackoff = { failures: failures + 1, retryAt: now + backoffMs };
+      return volumes.setUpFailures(pod).map((fault) => fault.event);
     },
-    silent: true,
+    keepsStatus: true,
   },
   {
     name: "volumes mounted",
-    match: ({ runtime, volumes, pod }) => !runtime.mounted && !runtime.terminated && volumes.areReady(pod),
+    match: ({ runtime, volumes, pod }) => !runtime.areVolumesMounted && !runtime.terminated && volumes.areReady(pod),
     duration: () => ({ brisk: 200, real: 1000 }),
     apply: (view) => {
-      view.runtime.mounted = true;
+      view.runtime.areVolumesMounted = true;
       return [...view.volumes.setUp(view.pod), ...view.images.syncWarnings(view.pod)];
     },
-    silent: true,
+    keepsStatus: true,
   },
 ];
 
@@ -54,7 +55,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
   return (view) => {
     const { runtime, now, pod, volumes, images } = view;
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
-    const isMounted = runtime.mounted;
+    const isMounted = runtime.areVolumesMounted;
     const problems = isMounted ? images.syncWarnings(pod) : volumes.unprocessed(pod);
     if (problems.length === 0) return undefined;
 
@@ -67,14 +68,14 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     }
 
     return {
-      at: check.at,
+      dueAt: check.at,
       apply() {
         nextChecks.set(runtime, { isMounted, at: now + period });
-        if (isMounted) return { events: images.syncWarnings(pod), silent: true };
-        const failed = volumes.faults(pod).map((failure) => failure.volume);
+        if (isMounted) return { events: images.syncWarnings(pod), keepsStatus: true };
+        const failed = volumes.setUpFailures(pod).map((failure) => failure.volume);
         return {
           events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))],
-          silent: true,
+          keepsStatus: true,
         };
       },
     };

@@ -32,10 +32,10 @@ const fallibleBySpec = new WeakMap<object, readonly core.Volume[]>();
 const NO_VOLUMES: readonly core.Volume[] = [];
 
 /** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
-export const ROOT_CA = "kube-root-ca.crt";
+export const ROOT_CA_CONFIG_MAP = "kube-root-ca.crt";
 /** Whether a volume or projection reads a Secret, a ConfigMap other than the root CA, or a container's resources. */
 const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
-  (configMap !== undefined && configMap.name !== ROOT_CA) ||
+  (configMap !== undefined && configMap.name !== ROOT_CA_CONFIG_MAP) ||
   secret !== undefined ||
   !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 

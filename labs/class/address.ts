@@ -6,7 +6,7 @@ import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.j
 
 export interface ClassAddress {
   /** An address of this machine, or a wildcard address. */
-  readonly listen: string;
+  readonly bindAddress: string;
   /** The host in links and kubeconfigs. */
   readonly host: string;
 }
@@ -29,7 +29,7 @@ export function resolveClassAddress(host: string, localAddresses = externalAddre
     const suggestion = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
     throw new UserError(`the links need an address at which learners can reach this machine${suggestion}`);
   }
-  if (isLoopback(host) || localAddresses.includes(host)) return { host, listen: host };
+  if (isLoopback(host) || localAddresses.includes(host)) return { host, bindAddress: host };
   // For a host name or a forwarded address, the local interface is unknown, so listen on all of them.
-  return { host, listen: isIP(host) === 6 ? "::" : "0.0.0.0" };
+  return { host, bindAddress: isIP(host) === 6 ? "::" : "0.0.0.0" };
 }

@@ -4,8 +4,8 @@ import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Board, ResultsFile } from "../../ui/class/state.js";
 import { textsFor } from "../../ui/class/texts.js";
-import { visitToken } from "../../ui/class/tokens.js";
-import { builtInLabs, findByReference, inLanguage, type Lab, labReference } from "../engine/format.js";
+import { teacherVisitToken } from "../../ui/class/tokens.js";
+import { builtInLabs, findByReference, type Lab, labReference, textsInLanguage } from "../engine/format.js";
 import type { Classroom } from "./classroom.js";
 import type { Enrollment } from "./enrollment.js";
 import { resultsCsv } from "./results.js";
@@ -16,14 +16,14 @@ interface BoardParts {
   readonly classroom: Classroom;
   readonly learners: readonly Enrollment[];
   /** All learners, including those whose cluster never started, because they may have earlier results. */
-  readonly enrolled: readonly Enrollment[];
+  readonly allLearners: readonly Enrollment[];
   /** The join codes, in the same order as `learners`. */
   readonly codes: readonly string[];
   /** Returns the URL of the join page. */
   url(): string;
 }
 
-export function boardRoutes({ token, classroom, learners, enrolled, codes, url }: BoardParts): ControlRoutes {
+export function boardRoutes({ token, classroom, learners, allLearners, codes, url }: BoardParts): ControlRoutes {
   const { lab: initialLab, language } = classroom.round.lesson;
   let offeredLabs: Promise<readonly Lab[]> | undefined;
 
@@ -38,11 +38,11 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
   async function buildBoard(): Promise<Board> {
     const choices = (await listOfferedLabs()).map((lab) => ({
       id: labReference(lab),
-      title: inLanguage(lab, language).title,
+      title: textsInLanguage(lab, language).title,
     }));
     const { lab } = classroom.round.lesson;
     return {
-      title: inLanguage(lab, language).title,
+      title: textsInLanguage(lab, language).title,
       steps: lab.steps.length,
       minutes: lab.minutes,
       isExam: lab.exam !== undefined,
@@ -53,9 +53,9 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
       language,
       url: url(),
       learners: learners.map((learner, i) => ({
-        ...learner.row(),
+        ...learner.boardRow(),
         code: codes[i],
-        page: `/#${visitToken(token, learner.id)}`,
+        page: `/#${teacherVisitToken(token, learner.id)}`,
       })),
     };
   }
@@ -64,7 +64,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     "GET board": buildBoard,
     "GET board/results": (): ResultsFile => ({
       csv: resultsCsv(
-        enrolled.map(({ name, records }) => ({ name, records: records() })),
+        allLearners.map(({ name, records }) => ({ name, records: records() })),
         textsFor(language),
       ),
     }),

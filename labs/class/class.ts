@@ -11,7 +11,7 @@ import { urlHost } from "../../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { boardToken } from "../../ui/class/tokens.js";
-import { openPages, type PageServer } from "../../ui/server/server.js";
+import { type PageServer, startPageServer } from "../../ui/server/server.js";
 import { builtInLabs, findByReference, findLab, type Lab, labReference } from "../engine/format.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
@@ -39,7 +39,7 @@ interface ClassSettings {
   readonly isLanguageSet?: boolean;
   readonly pace: ClusterOptions["pace"];
   /** Creates the sandboxes for kubectl. Without it, the pages have no terminals. */
-  readonly sandbox?: OpenSandbox;
+  readonly openSandbox?: OpenSandbox;
   /** Called with the number of learners' clusters that are ready. */
   readonly onProgress?: (readyCount: number, total: number) => void;
 }
@@ -56,7 +56,7 @@ export interface LabClass {
   /** The URL of the join page, where learners enter their codes. */
   readonly url: string;
   /** The link to the teacher's board. */
-  readonly link: string;
+  readonly boardLink: string;
   readonly learners: readonly LearnerLinks[];
   /** Learners whose cluster did not start, and why. */
   readonly failed: readonly { readonly name: string; readonly error: Error }[];
@@ -94,14 +94,14 @@ function createRoundFactory({
   folder,
   language,
   isLanguageSet,
-  sandbox,
+  openSandbox,
 }: ClassSettings): (lab: Lab, number: number) => ClassRound {
   const checkLimiter = createCheckLimiter();
   const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
   return (lab, number) => ({
     number,
-    lesson: { lab, language, isLanguageSet, schedule: checkLimiter, preparing: setupLimiter },
-    laptops: sandbox && createLaptops(homesFolderOf(folder), sandbox),
+    lesson: { lab, language, isLanguageSet, checkLimiter, setupLimiter },
+    laptops: openSandbox && createLaptops(homesFolderOf(folder), openSandbox),
   });
 }
 
@@ -141,7 +141,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
     throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
   const learnerNames = assignLearnerIds(names);
   const lab = await chooseLab(settings.lab, roster, again);
-  const ports = await assignPorts(learnerNames, settings.port, roster, address.listen);
+  const ports = await assignPorts(learnerNames, settings.port, roster, address.bindAddress);
 
   const createRound = createRoundFactory(settings);
   const firstRound = createRound(lab, (roster?.round ?? 0) + (again ? 1 : 0));
@@ -151,11 +151,11 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   let pageServer: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
   const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
-  const enrolled = await enrollAll(settings, learnerNames, ports.clusters, firstRound, link);
+  const allLearners = await enrollAll(settings, learnerNames, ports.clusters, firstRound, link);
   // `enrolled` has everyone. `started` and `learners` have only those whose cluster is running.
-  const started = enrolled.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
+  const started = allLearners.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
-  const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
+  const failed = allLearners.flatMap(({ name, error }) => (error ? { name, error } : []));
 
   const teacherToken = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
   // Learners who are not running this time keep their ports in the roster.
@@ -169,7 +169,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
       names,
       ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
-  const classroom = createClassroom({ learners, first: firstRound, createRound, commit: saveRoster });
+  const classroom = createClassroom({ learners, firstRound, createRound, commit: saveRoster });
   const stop = (): Promise<void> => {
     pageServer?.close();
     return classroom.stop();
@@ -178,11 +178,11 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   try {
     if (learners.length === 0) throw failed[0]?.error;
     const codes = deriveJoinCodes(started.map((entry) => entry.token));
-    const routes = boardRoutes({ token: teacherToken, classroom, learners, enrolled, codes, url });
+    const routes = boardRoutes({ token: teacherToken, classroom, learners, allLearners, codes, url });
     const tokensByCode = new Map(codes.map((code, i) => [code, started[i].token]));
     // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
-    pageServer = await openPages(
-      address.listen,
+    pageServer = await startPageServer(
+      address.bindAddress,
       ports.pages,
       createSiteFinder({ token: teacherToken, board: { routes }, learners: started, codes: tokensByCode }),
     );
@@ -190,7 +190,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
     return {
       lab,
       url: url(),
-      link: link(teacherToken) ?? "",
+      boardLink: link(teacherToken) ?? "",
       learners: started.map(({ learner: { id, name }, token, port, kubeconfig }, i) => ({
         id,
         name,

@@ -21,14 +21,14 @@ export interface Classroom {
 
 interface ClassroomParts {
   readonly learners: readonly Enrollment[];
-  readonly first: ClassRound;
+  readonly firstRound: ClassRound;
   createRound(lab: Lab, number: number): ClassRound;
   /** Saves the new lab and round number to disk, so that a restart continues with them. */
   commit(lab: Lab, number: number): Promise<void>;
 }
 
-export function createClassroom({ learners, first, createRound, commit }: ClassroomParts): Classroom {
-  let round = first;
+export function createClassroom({ learners, firstRound, createRound, commit }: ClassroomParts): Classroom {
+  let round = firstRound;
   let isStarting = false;
   const runSerially = createLimiter();
   const forEachLearner = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));

@@ -47,7 +47,7 @@ export interface Enrollment extends LearnerName {
    */
   site(isTeacher: boolean): PageSite;
   /** Returns the learner's row on the teacher's board. */
-  row(): Omit<LearnerRow, "page" | "code">;
+  boardRow(): Omit<LearnerRow, "page" | "code">;
   records(): readonly LabRecord[];
   /** Brings the cluster back to the beginning of the step. */
   reset(): Promise<void>;
@@ -90,13 +90,13 @@ async function startForRound(
 }
 
 /** Builds the board's row for a learner whose cluster is starting or has failed to start. */
-function rowWithoutCluster(learner: LearnerName, error: Error | undefined): ReturnType<Enrollment["row"]> {
+function rowWithoutCluster(learner: LearnerName, error: Error | undefined): ReturnType<Enrollment["boardRow"]> {
   // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
   const noProgress = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
   return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
 }
 
-function rowWithProgress(learner: LearnerName, notebook: Notebook): ReturnType<Enrollment["row"]> {
+function rowWithProgress(learner: LearnerName, notebook: Notebook): ReturnType<Enrollment["boardRow"]> {
   const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.current;
   return {
     ...learner,
@@ -182,7 +182,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       const routes = Object.fromEntries(routeNames.map((name) => [name, routeFor(name, isTeacher)]));
       return { ...runningLearner?.site(isTeacher), routes };
     },
-    row: () => (runningLearner ? rowWithProgress(learner, notebook) : rowWithoutCluster(learner, error)),
+    boardRow: () => (runningLearner ? rowWithProgress(learner, notebook) : rowWithoutCluster(learner, error)),
     records: () => recordsOf(notebook.current),
     reset: () => withLearner(({ reset }) => reset()),
     async stop() {

@@ -1,13 +1,13 @@
 /** Writes learners' links and kubeconfigs to the class folder, and formats the links for the teacher's terminal. */
 import path from "node:path";
-import { oneLine } from "../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerLinks } from "./class.js";
 
 /** Returns a line for each learner: the name, the code and the link. */
-export function table(learners: readonly LearnerLinks[]): readonly string[] {
+export function formatLinksTable(learners: readonly LearnerLinks[]): readonly string[] {
   const width = Math.max(...learners.map(({ name }) => name.length));
-  return learners.map(({ name, code, link }) => oneLine(`${name.padEnd(width)}  ${code}  ${link}`));
+  return learners.map(({ name, code, link }) => escapeControlCharacters(`${name.padEnd(width)}  ${code}  ${link}`));
 }
 
 export interface Handouts {
@@ -20,7 +20,7 @@ export interface Handouts {
 export async function writeHandouts(folder: string, learners: readonly LearnerLinks[]): Promise<Handouts> {
   const links = path.join(folder, "links.txt");
   const kubeconfigs = path.join(folder, "kubeconfigs");
-  await writeFileAtomic(links, `${table(learners).join("\n")}\n`);
+  await writeFileAtomic(links, `${formatLinksTable(learners).join("\n")}\n`);
   await Promise.all(learners.map(({ id, kubeconfig }) => writeFileAtomic(path.join(kubeconfigs, id), kubeconfig)));
   return { links, kubeconfigs };
 }

@@ -64,7 +64,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   let token = "";
   const cluster = await startCluster({
     state: folder,
-    host: address.listen,
+    host: address.bindAddress,
     san: [address.host],
     port,
     pace,
@@ -112,8 +112,8 @@ async function attachLab(
 ): Promise<Learner> {
   // The terminal follows the language that the learner chooses on the page.
   let { language } = lesson;
-  const files = path.join(lesson.lab.folder, "files");
-  const laptop = laptops?.open({ learner, cluster, files, language: () => language, resetStep });
+  const labFilesFolder = path.join(lesson.lab.folder, "files");
+  const laptop = laptops?.open({ learner, cluster, labFilesFolder, language: () => language, resetStep });
   const loadSession = await openLesson(cluster, folder, lesson, {
     home: laptop?.home,
     onPrepare: () => notebook.save((notes) => ({ ...notes, isPreparing: true })),
@@ -152,10 +152,10 @@ async function attachLab(
   });
   const clusterSite = createClusterSite(cluster, {
     ...labRoutes({
-      session: loadSession,
+      loadSession,
       reset: restartSessionStep,
       isLanguageSet: lesson.isLanguageSet,
-      terminal: laptop !== undefined,
+      hasTerminal: laptop !== undefined,
       onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
     }),
     "GET kit": async (): Promise<Kit> => ({

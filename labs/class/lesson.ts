@@ -4,16 +4,16 @@ import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import type { Limiter } from "../../client/limiter.js";
 import { connect } from "../../client/remote/cluster-api.js";
-import { environmentFor } from "../../cluster/identity/environment.js";
+import { childProcessEnv } from "../../cluster/identity/environment.js";
 import type { Cluster } from "../../cluster/index.js";
 import type { Kit } from "../../ui/class/state.js";
 import { copyLabFiles, type Lab } from "../engine/format.js";
 import {
   hasStepSnapshot,
   initialProgress,
-  keepProgress,
   loadProgress,
   type Progress,
+  restoreProgressOnDelete,
   snapshotStep,
 } from "../engine/progress.js";
 import { beginStep, type LabSession } from "../engine/steps.js";
@@ -24,9 +24,9 @@ export interface Lesson {
   /** Whether the teacher chose the language. Otherwise, learners start in their browser's language. */
   readonly isLanguageSet?: boolean;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
-  readonly schedule: Limiter;
+  readonly checkLimiter: Limiter;
   /** Limits how many learners' first steps are prepared at once. */
-  readonly preparing: Limiter;
+  readonly setupLimiter: Limiter;
 }
 
 /** Clamps a number read from the cluster, where learners can edit it. */
@@ -46,7 +46,7 @@ interface LessonHooks extends Pick<LabSession, "home"> {
 export async function openLesson(
   cluster: Cluster,
   folder: string,
-  { lab, language, schedule, preparing }: Lesson,
+  { lab, language, checkLimiter, setupLimiter }: Lesson,
   { home, onPrepare }: LessonHooks,
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
@@ -56,7 +56,7 @@ export async function openLesson(
   const initialSession: LabSession = {
     api,
     lab,
-    desk: { folder: files, env: environmentFor(cluster, kubeconfig), schedule },
+    commandEnvironment: { folder: files, env: childProcessEnv(cluster, kubeconfig), limiter: checkLimiter },
     home,
     progress: initialProgress(lab, files, language),
   };
@@ -66,10 +66,13 @@ export async function openLesson(
     if (lab.steps[0].before) await onPrepare();
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
-    await beginStep({ ...initialSession, desk: { ...initialSession.desk, schedule: preparing } }, 0);
+    await beginStep(
+      { ...initialSession, commandEnvironment: { ...initialSession.commandEnvironment, limiter: setupLimiter } },
+      0,
+    );
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
 
-  const waitUntilProgressSaved = keepProgress(cluster, api);
+  const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
   return async () => {
     await waitUntilProgressSaved();
     const { step, passedSteps, prepared, begun, hints, started, finished, score } = await loadProgress(api);

@@ -4,7 +4,7 @@
  */
 import { requiredParameter } from "../../server/http/control.js";
 import type { JoinResponse } from "../../ui/class/state.js";
-import { visitToken } from "../../ui/class/tokens.js";
+import { teacherVisitToken } from "../../ui/class/tokens.js";
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
 import { normalizeCode } from "./codes.js";
@@ -27,7 +27,7 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
     ...learners.flatMap(({ learner, token: learnerToken }) => [
       // The argument of `site` tells whether the visitor is the teacher.
       [learnerToken, () => learner.site(false)] as const,
-      [visitToken(token, learner.id), () => learner.site(true)] as const,
+      [teacherVisitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);
 

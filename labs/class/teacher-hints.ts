@@ -3,7 +3,7 @@ import type { ControlRoutes } from "../../server/http/control.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import { textsAt } from "../engine/format.js";
 import { requestedLanguage } from "../engine/routes.js";
-import { type LabSession, localized } from "../engine/steps.js";
+import { type LabSession, localizedProgress } from "../engine/steps.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
   // How many hints the teacher has opened, and for which step. The step is identified by its start time, so that the
@@ -17,7 +17,7 @@ export function withTeacherHints(routes: ControlRoutes, session: () => Promise<L
     const isExamRunning = lab.exam !== undefined && progress.finished === 0;
     const teacherCount = openedByTeacher.stepStartedAt === progress.begun ? openedByTeacher.count : 0;
     return {
-      stepHints: isExamRunning ? [] : (textsAt(lab, localized(current))?.hints ?? []),
+      stepHints: isExamRunning ? [] : (textsAt(lab, localizedProgress(current))?.hints ?? []),
       openedCount: Math.max(progress.hints, teacherCount),
       stepStartedAt: progress.begun,
     };

@@ -1,30 +1,30 @@
 /**
  * Evaluates a step's checks. A `get` check fetches objects and tests them with the CEL expression `holds`. A `run`
  * check compares a script's output with `prints`. The CEL variable `before` holds the UIDs that the objects had at the
- * start of the step, when `recordStart` saved them.
+ * start of the step, when `recordInitialUids` saved them.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { celValue } from "../../api/cel/evaluate/json.js";
-import { CALL_LIMIT, type CelProgram, programOf } from "../../api/cel/evaluate/program.js";
+import { jsonToCel } from "../../api/cel/evaluate/json.js";
+import { type CelProgram, compileProgram, PER_CALL_COST_LIMIT } from "../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../api/cel/index.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { type CommandEnvironment, run, type ScriptResult, withLimit } from "./commands.js";
+import { type CommandEnvironment, runHostScript, type ScriptResult, withLimit } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
-import { type GetResult, get } from "./get.js";
+import { type GetResult, runGetCommand } from "./get.js";
 import type { LearnerHome } from "./home.js";
 import { savedUids, saveUids } from "./variables/before.js";
-import { VARIABLES } from "./variables/index.js";
+import { CHECK_VARIABLES } from "./variables/index.js";
 
 const ENVIRONMENT = new CelEnvironment({
-  variables: Object.fromEntries(["object", "before", ...Object.keys(VARIABLES)].map((name) => [name, "dyn"])),
-  bind: true,
+  variables: Object.fromEntries(["object", "before", ...Object.keys(CHECK_VARIABLES)].map((name) => [name, "dyn"])),
+  hasBindMacro: true,
 });
 /**
  * Checks get a higher CEL cost limit than the API server allows, because comparing two roles as large as `edit` is
  * expensive.
  */
-const COST_LIMIT = 5 * CALL_LIMIT;
+const COST_LIMIT = 5 * PER_CALL_COST_LIMIT;
 const MIN_POLL_MS = 50;
 const MAX_POLL_MS = 1000;
 
@@ -45,13 +45,13 @@ export interface CheckFailure {
 function compile(expression: string): CelProgram {
   const compiled = ENVIRONMENT.compile(expression);
   if ("error" in compiled) throw new Error(`${expression}: ${compiled.error}`);
-  const program = programOf(compiled);
+  const program = compileProgram(compiled);
   if ("error" in program) throw new Error(`${expression}: ${program.error}`);
   return program;
 }
 
 function evaluate(program: CelProgram, variables: Readonly<Record<string, unknown>>): boolean | string {
-  const values = Object.entries(variables).map(([name, value]) => [name, celValue(value)]);
+  const values = Object.entries(variables).map(([name, value]) => [name, jsonToCel(value)]);
   const outcome = program.run(Object.fromEntries(values), COST_LIMIT);
   // An evaluation error usually means that a field does not exist yet.
   return "error" in outcome ? outcome.error : outcome.value === true;
@@ -65,7 +65,7 @@ export const holds = (expression: string, object: unknown): boolean | string =>
 export interface LabCheckContext {
   readonly api: ClusterApi;
   /** The working folder and environment of commands that run on the host. */
-  readonly desk: CommandEnvironment;
+  readonly commandEnvironment: CommandEnvironment;
   /**
    * The learner's sandboxed home folder, in a class with terminals. If omitted, the learner's files are in
    * `desk.folder`.
@@ -79,22 +79,22 @@ export interface LabCheckContext {
  * Runs a check's script in the learner's folder. In a class, a script that the sandbox cannot run is run on the host
  * instead, without access to the learner's files.
  */
-async function runCheck(script: string, { desk, home }: LabCheckContext): Promise<ScriptResult> {
-  if (!home) return run(script, desk);
+async function runCheck(script: string, { commandEnvironment, home }: LabCheckContext): Promise<ScriptResult> {
+  if (!home) return runHostScript(script, commandEnvironment);
   const unsupportedReason = await home.findUnsupported(script);
-  return unsupportedReason ? run(script, desk) : home.runCheck(script);
+  return unsupportedReason ? runHostScript(script, commandEnvironment) : home.runCheck(script);
 }
 
-async function getObjects(getArgs: string, { api, desk }: LabCheckContext): Promise<GetResult> {
-  const result = await get(api, getArgs);
+async function getObjects(getArgs: string, { api, commandEnvironment }: LabCheckContext): Promise<GetResult> {
+  const result = await runGetCommand(api, getArgs);
   if (result) return result;
   // The built-in `get` does not support these arguments, so use the real kubectl.
-  const { code, stdout, stderr } = await run(`kubectl get ${getArgs} -o json`, desk);
-  return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
+  const { exitCode, stdout, stderr } = await runHostScript(`kubectl get ${getArgs} -o json`, commandEnvironment);
+  return exitCode === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }
 
 /** Saves the objects' initial UIDs, for checks that read the `before` variable. */
-export async function recordStart({ checks }: StepDefinition, context: LabCheckContext): Promise<void> {
+export async function recordInitialUids({ checks }: StepDefinition, context: LabCheckContext): Promise<void> {
   const results = new Map<string, unknown>();
   for (const { get, holds = "" } of checks) {
     // Search the source instead of compiling it, so that an invalid expression cannot prevent the step from starting.
@@ -117,7 +117,7 @@ export async function replaceMissingRecord(
     const { get, holds = "false" } = check;
     if (!get || ![...compile(holds).variables].includes("before")) continue;
     if (await savedUids(context.api, context.progress.step, get)) continue;
-    await recordStart(step, context);
+    await recordInitialUids(step, context);
     return check;
   }
   return undefined;
@@ -135,8 +135,8 @@ async function expressionHolds(
     if (name === "before") {
       variables.before = await savedUids(context.api, context.progress.step, get);
       if (!variables.before) return false;
-    } else if (Object.hasOwn(VARIABLES, name)) {
-      variables[name] = await VARIABLES[name](object as ApiObject, context.api);
+    } else if (Object.hasOwn(CHECK_VARIABLES, name)) {
+      variables[name] = await CHECK_VARIABLES[name](object as ApiObject, context.api);
     }
   }
   return evaluate(program, variables) === true;
@@ -155,7 +155,7 @@ async function findFailure(check: LabCheck, context: LabCheckContext): Promise<C
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
-export async function isDone({ checks }: StepDefinition, context: LabCheckContext): Promise<boolean> {
+export async function allChecksPass({ checks }: StepDefinition, context: LabCheckContext): Promise<boolean> {
   for (const check of checks) {
     const failure = await findFailure(check, context);
     if (failure) return false;
@@ -176,7 +176,7 @@ async function collectFailures({ checks }: StepDefinition, context: LabCheckCont
 
 /** Returns the cluster's revision, which grows with every write. */
 const fetchRevision = async ({ api }: LabCheckContext): Promise<string> =>
-  (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
+  (await api.request("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
  * Polls the checks with backoff for up to `timeoutMs`, and returns those that still fail. Stops early if the cluster
@@ -188,11 +188,11 @@ export async function pollChecks(
   timeoutMs: number,
   quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
-  const { desk } = context;
+  const { commandEnvironment } = context;
   const deadline = performance.now() + timeoutMs;
   let lastChange = { revision: "", since: 0 };
   for (let pauseMs = MIN_POLL_MS; performance.now() < deadline; pauseMs = Math.min(1.5 * pauseMs, MAX_POLL_MS)) {
-    const hasPassed = await withLimit(desk, () => isDone(step, context));
+    const hasPassed = await withLimit(commandEnvironment, () => allChecksPass(step, context));
     if (hasPassed) return [];
     if (quietMs !== undefined) {
       const revision = await fetchRevision(context);
@@ -201,5 +201,5 @@ export async function pollChecks(
     }
     await sleep(pauseMs);
   }
-  return withLimit(desk, () => collectFailures(step, context));
+  return withLimit(commandEnvironment, () => collectFailures(step, context));
 }

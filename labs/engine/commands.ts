@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Limiter } from "../../client/limiter.js";
 
 export interface ScriptResult {
-  readonly code: number;
+  readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
   /** Whether the script was killed, because it ran too long or printed too much. */
@@ -15,11 +15,11 @@ export interface CommandEnvironment {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
   /** Limits how many checks and setup scripts run at once. Set if many learners share a machine. */
-  readonly schedule?: Limiter;
+  readonly limiter?: Limiter;
 }
 
-export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
-  schedule ? schedule(work) : work();
+export const withLimit = <T>({ limiter }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
+  limiter ? limiter(work) : work();
 
 /** The script timeout, far longer than any lab command needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
@@ -66,7 +66,7 @@ function untrack(child: ChildProcess): void {
 }
 
 /** Runs a script, stopping at the first failed command. */
-export function run(
+export function runHostScript(
   script: string,
   { folder, env }: CommandEnvironment,
   limitMs = SCRIPT_TIMEOUT_MS,
@@ -105,7 +105,7 @@ export function run(
     child.on("close", (code) => {
       cleanUp();
       output.stderr += killReason;
-      resolve({ code: code ?? 1, ...output, timedOut: killReason !== "" });
+      resolve({ exitCode: code ?? 1, ...output, timedOut: killReason !== "" });
     });
   });
 }

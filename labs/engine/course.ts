@@ -3,13 +3,21 @@ import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { completionOf } from "../../ui/lab/completion.js";
 import type { CheckFailure } from "./check.js";
-import { run } from "./commands.js";
-import { isDone, markDone } from "./done.js";
+import { runHostScript } from "./commands.js";
+import { isLabDone, markDone } from "./done.js";
 import { computeExamResult, type ExamResult } from "./exam.js";
 import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { loadProgress, restoreStep, savePassedSteps, saveProgress } from "./progress.js";
-import { beginStep, type LabSession, localized, prepareStep, scoreNow, stepAt, waitForStep } from "./steps.js";
+import {
+  beginStep,
+  currentStep,
+  type LabSession,
+  localizedProgress,
+  prepareStep,
+  scoreExam,
+  waitForStep,
+} from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const CHECK_TIMEOUT_MS = 5000;
@@ -19,13 +27,18 @@ const QUIET_MS = 2000;
 /** Loads the session of the lab that is running in a cluster. `env` must point kubectl at that cluster. */
 export async function loadSession(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
   const progress = await loadProgress(api);
-  return { api, progress, lab: await findByReference(progress.lab), desk: { folder: progress.desk, env } };
+  return {
+    api,
+    progress,
+    lab: await findByReference(progress.lab),
+    commandEnvironment: { folder: progress.desk, env },
+  };
 }
 
 /** Throws while an exam is in progress, because exams offer no help. */
 function assertNotInExam(session: LabSession): void {
   const hasEnded = session.progress.finished !== 0;
-  if (session.lab.exam && !hasEnded) throw new UserError(phrasesFor(localized(session)).inExam);
+  if (session.lab.exam && !hasEnded) throw new UserError(phrasesFor(localizedProgress(session)).inExam);
 }
 
 /** Whether every step of a lab has been passed. Always false for an exam. */
@@ -45,7 +58,7 @@ export async function recordPass({ api, lab, progress }: LabSession): Promise<vo
 /** Checks the current step, and returns the checks that fail. If none does, the step counts as done. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   assertNotInExam(session);
-  if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
+  if (!currentStep(session)) throw new UserError(phrasesFor(localizedProgress(session)).allDone);
   const failures = await waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
   if (failures.length === 0) await recordPass(session);
   return failures;
@@ -55,10 +68,10 @@ export async function checkStep(session: LabSession): Promise<readonly CheckFail
 export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
   assertNotInExam(session);
   const { api, lab, progress } = session;
-  const hints = textsAt(lab, localized(session))?.hints ?? [];
+  const hints = textsAt(lab, localizedProgress(session))?.hints ?? [];
   const index = Math.min(progress.hints, hints.length - 1);
   const text = hints[index];
-  if (text === undefined) throw new UserError(phrasesFor(localized(session)).noHint);
+  if (text === undefined) throw new UserError(phrasesFor(localizedProgress(session)).noHint);
   await saveProgress(api, { ...progress, hints: index + 1 });
   return { text, isLast: index === hints.length - 1 };
 }
@@ -68,11 +81,11 @@ export function solutions(session: LabSession): readonly { readonly title: strin
   assertNotInExam(session);
   const { lab, progress } = session;
   const steps = lab.steps.map(({ solution }, step) => ({
-    title: textsAt(lab, { ...localized(session), step })?.title ?? "",
+    title: textsAt(lab, { ...localizedProgress(session), step })?.title ?? "",
     commands: solution.trim(),
   }));
   if (lab.exam) return steps;
-  if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
+  if (!currentStep(session)) throw new UserError(phrasesFor(localizedProgress(session)).allDone);
   return [steps[progress.step]];
 }
 
@@ -80,18 +93,20 @@ export function solutions(session: LabSession): readonly { readonly title: strin
  * Runs the solution of a step that the learner skips, because later steps build on it. In the result, `ran` holds the
  * commands, and is omitted if the step was already solved.
  */
-export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
-  const step = stepAt(session);
+export async function solveStep(
+  session: LabSession,
+): Promise<{ readonly solved: LabSession; readonly executedCommands?: string }> {
+  const step = currentStep(session);
   if (!step) return { solved: session };
   // With a timeout of 0, the checks run only once.
   const failures = await waitForStep(session, 0);
   if (failures.length === 0) return { solved: session };
 
   const restarted = await restartStep(session);
-  const { code, stderr } = await run(step.solution, restarted.desk);
-  if (code !== 0) throw new UserError(phrasesFor(restarted.progress).cannotSolve(stderr.trim()));
+  const { exitCode, stderr } = await runHostScript(step.solution, restarted.commandEnvironment);
+  if (exitCode !== 0) throw new UserError(phrasesFor(restarted.progress).cannotSolve(stderr.trim()));
   await waitForStep(restarted, CHECK_TIMEOUT_MS);
-  return { solved: restarted, ran: step.solution.trim() };
+  return { solved: restarted, executedCommands: step.solution.trim() };
 }
 
 /** Whether there is no next step. An exam stays at its last task, because only `finish` ends it. */
@@ -102,40 +117,40 @@ export const nextStep = async (session: LabSession): Promise<LabSession> => {
   const { progress } = session;
   if (isAtEnd(session)) return session;
   const next = await beginStep(session, progress.step + 1);
-  if (!stepAt(next)) await markDone(progress);
+  if (!currentStep(next)) await markDone(progress);
   return next;
 };
 
 /** Goes to any task of an exam. `number` counts from 1. */
-export async function goTo(session: LabSession, number: number): Promise<LabSession> {
+export async function goToTask(session: LabSession, number: number): Promise<LabSession> {
   const { exam, steps } = session.lab;
-  const phrases = phrasesFor(localized(session));
+  const phrases = phrasesFor(localizedProgress(session));
   if (!exam) throw new UserError(phrases.noTasks);
   if (!steps[number - 1]) throw new UserError(phrases.tasksAre(steps.length));
   return beginStep(session, number - 1);
 }
 
 /** Finds the next unfinished lab in course order, wrapping around. */
-export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
+export async function nextUnfinishedLab({ name }: Lab): Promise<Lab | undefined> {
   const labs = await builtInLabs();
   const index = labs.findIndex((lab) => lab.name === name);
   // A lab that is not built in has the index -1, so the search starts at the first lab.
   const laterLabs = labs.slice(index + 1);
   const earlierLabs = labs.slice(0, Math.max(index, 0));
-  return [...laterLabs, ...earlierLabs].find((lab) => !isDone(lab));
+  return [...laterLabs, ...earlierLabs].find((lab) => !isLabDone(lab));
 }
 
 /** Ends and scores an exam. If it has already ended, returns the saved result. */
 export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
-  if (!lab.exam) throw new UserError(phrasesFor(localized(session)).noExam);
-  if (session.progress.score) return computeExamResult(lab, localized(session));
+  if (!lab.exam) throw new UserError(phrasesFor(localizedProgress(session)).noExam);
+  if (session.progress.score) return computeExamResult(lab, localizedProgress(session));
   const progress = {
     ...session.progress,
     finished: session.progress.finished || Date.now(),
-    score: await scoreNow(session),
+    score: await scoreExam(session),
   };
-  const result = computeExamResult(lab, localized({ ...session, progress }));
+  const result = computeExamResult(lab, localizedProgress({ ...session, progress }));
   await saveProgress(api, progress);
   if (result.passed) await markDone(progress);
   return result;
@@ -144,7 +159,7 @@ export async function finishExam(session: LabSession): Promise<ExamResult> {
 /** Resets the cluster to the start of the step. For an exam task with its own namespace, other tasks are unaffected. */
 export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
-  if (session.lab.exam && stepAt(session)?.namespace) await prepareStep(session, session.progress.step);
+  if (session.lab.exam && currentStep(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
 
   // Keep the current values of these fields, which may have changed since the snapshot.

@@ -16,4 +16,4 @@ export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir
 export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
   writeFile(path.join(path.dirname(desk), FILE), "");
 
-export const isDone = (lab: Pick<Lab, "name">): boolean => existsSync(path.join(stateFolder(lab), FILE));
+export const isLabDone = (lab: Pick<Lab, "name">): boolean => existsSync(path.join(stateFolder(lab), FILE));

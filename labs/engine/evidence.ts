@@ -6,7 +6,7 @@ import { type Lab, textsAt } from "./format.js";
 import { parseGetArgs } from "./get.js";
 import { type LabPhrases, phrasesFor } from "./phrases.js";
 import type { Progress } from "./progress.js";
-import { type LabSession, localized } from "./steps.js";
+import { type LabSession, localizedProgress } from "./steps.js";
 
 const MAX_LINES = 3;
 const MAX_LINE_LENGTH = 240;
@@ -48,9 +48,9 @@ export async function explainFailure(session: LabSession, { check }: CheckFailur
   const query = new URLSearchParams({
     object: `${request.type}/${request.name}`,
     namespace: request.namespace ?? api.namespace,
-    language: localized(session).language,
+    language: localizedProgress(session).language,
   });
-  const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
+  const { code, body } = await api.request("GET", `/mockube/why?${query}`);
   const reasons: readonly Reason[] = code === 200 ? body.reasons : [];
   // Replicas usually fail for the same reason, so keep one sentence per distinct reason.
   const distinct = new Map(reasons.flatMap(rootCauses).map(({ because, sentence }) => [because, sentence]));
@@ -59,7 +59,7 @@ export async function explainFailure(session: LabSession, { check }: CheckFailur
 
 export function failureMessage(lab: Lab, progress: Progress, { check, wasRecordMissing }: CheckFailure): string {
   if (wasRecordMissing) return phrasesFor(progress).repeatAction;
-  return textsAt(lab, progress)?.missing.get(check.name) ?? check.name;
+  return textsAt(lab, progress)?.failureMessages.get(check.name) ?? check.name;
 }
 
 /**
@@ -72,7 +72,7 @@ async function findEvidence(session: LabSession, failure: CheckFailure): Promise
 
   const reasons = await explainFailure(session, failure);
   if (reasons.length > 0) return { why: reasons.join("\n") };
-  const comparison = compareOutput(failure, phrasesFor(localized(session)));
+  const comparison = compareOutput(failure, phrasesFor(localizedProgress(session)));
   return { found: [...comparison, ...firstError(failure)].join("\n") };
 }
 
@@ -83,7 +83,7 @@ export async function describeFailures(
 ): Promise<CheckMessage[]> {
   const messages: CheckMessage[] = [];
   for (const failure of failures) {
-    const text = failureMessage(session.lab, localized(session), failure);
+    const text = failureMessage(session.lab, localizedProgress(session), failure);
     const evidence = await findEvidence(session, failure);
     const isEmpty = !evidence.found && !evidence.why;
     const isRepeated = messages.some(({ found, why }) => found === evidence.found && why === evidence.why);

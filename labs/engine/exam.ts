@@ -1,6 +1,6 @@
 /** Computes an exam's remaining time and its result. */
 import type { ExamSummary } from "../../ui/lab/state.js";
-import { inLanguage, type Lab } from "./format.js";
+import { type Lab, textsInLanguage } from "./format.js";
 import type { Progress } from "./progress.js";
 
 export interface ExamResult extends ExamSummary {
@@ -18,7 +18,7 @@ export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
 
 /** Returns the result of a finished exam, in the learner's language. */
 export function computeExamResult(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
-  const texts = inLanguage(lab, language).steps;
+  const texts = textsInLanguage(lab, language).steps;
   const steps = lab.steps.map(({ points: taskPoints = 1, checks, lesson }, i) => {
     // The indexes of the task's failed checks, or undefined if the task was never started.
     const failed = score[i];
@@ -28,7 +28,7 @@ export function computeExamResult(lab: Lab, { language, started, finished, score
       title: texts[i]?.title ?? "",
       points: isSolved ? taskPoints : 0,
       of: taskPoints,
-      missing: failedCheckNames.map((name) => texts[i]?.missing.get(name) ?? name),
+      missing: failedCheckNames.map((name) => texts[i]?.failureMessages.get(name) ?? name),
       ...(failed ? {} : { isNotBegun: true as const }),
       ...(!isSolved && lesson ? { lesson } : {}),
     };

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { isClusterFile, isStoreFile, removeStoreFiles } from "../../cluster/state/cleanup.js";
-import { claimStore } from "../../storage/index.js";
+import { lockStore } from "../../storage/index.js";
 
 const STORE = "store.db";
 /** The credentials that links and kubeconfigs depend on. */
@@ -22,7 +22,7 @@ export async function clearClusterState(
   const names = allNames.filter((name) => name !== CREDENTIALS && shouldRemove(name));
   if (names.length === 0) return;
 
-  const release = claimStore(path.join(folder, STORE));
+  const release = lockStore(path.join(folder, STORE));
   try {
     const others = names.filter((name) => !isStoreFile(name));
     await Promise.all(others.map((name) => rm(path.join(folder, name), { recursive: true, force: true })));

@@ -235,7 +235,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
 function* findMissingTexts({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
   if (texts.steps.length !== steps.length) yield `has ${texts.steps.length} steps, but lab.yaml has ${steps.length}`;
   for (const [i, { checks }] of steps.entries()) {
-    const failureMessages = texts.steps[i]?.missing;
+    const failureMessages = texts.steps[i]?.failureMessages;
     if (!failureMessages) continue;
     for (const { name } of checks) {
       if (!failureMessages.has(name)) yield `step ${i + 1} has no "### Missing: ${name}" section`;
@@ -326,7 +326,7 @@ export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<vo
 }
 
 /** Returns the texts in the wanted language, else in English, else in any language. */
-export function inLanguage({ texts }: Lab, language: string): LabTexts {
+export function textsInLanguage({ texts }: Lab, language: string): LabTexts {
   return texts.get(language) ?? texts.get("en") ?? ([...texts.values()][0] as LabTexts);
 }
 
@@ -334,4 +334,4 @@ export function inLanguage({ texts }: Lab, language: string): LabTexts {
 export const textsAt = (
   lab: Lab,
   { language, step }: { readonly language: string; readonly step: number },
-): StepTexts | undefined => inLanguage(lab, language).steps[step];
+): StepTexts | undefined => textsInLanguage(lab, language).steps[step];

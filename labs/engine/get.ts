@@ -2,7 +2,7 @@
  * Implements `kubectl get ARGS -o json` through the API, because starting kubectl takes longer than the rest of a
  * check.
  */
-import { kindNamed, type NamedKind } from "../../api/kinds/resource-name.js";
+import { findKindByResourceName, type NamedKind } from "../../api/kinds/resource-name.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 
 export type GetResult = { readonly object: unknown } | { readonly error: string };
@@ -73,7 +73,7 @@ const DISCOVERY_MEDIA_TYPE = "application/json;g=apidiscovery.k8s.io;v=v2;as=API
 async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   const kinds: ServedKind[] = [];
   for (const root of ["/api", "/apis"]) {
-    const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY_MEDIA_TYPE);
+    const { body } = await api.request("GET", root, undefined, undefined, DISCOVERY_MEDIA_TYPE);
     for (const { metadata, versions } of body.items ?? []) {
       for (const { version, resources = [] } of versions) {
         for (const { resource, singularResource, shortNames, scope, responseKind } of resources)
@@ -93,7 +93,7 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
 }
 
 /** Fetches objects as `kubectl get` would. Returns undefined if the arguments need the real kubectl. */
-export async function get(api: ClusterApi, text: string): Promise<GetResult | undefined> {
+export async function runGetCommand(api: ClusterApi, text: string): Promise<GetResult | undefined> {
   // Match several types followed only by flags, as in `pods,services -n shop`.
   const [, types, flags = ""] = /^([\w.]+(?:,[\w.]+)+)( +-.*)?$/.exec(text.trim()) ?? [];
   if (!types) return getOneType(api, text);
@@ -108,14 +108,14 @@ export async function get(api: ClusterApi, text: string): Promise<GetResult | un
 
 async function getOneType(api: ClusterApi, text: string): Promise<GetResult | undefined> {
   const request = parseGetArgs(text);
-  const kind = request && kindNamed(await discoverKinds(api), request.type);
+  const kind = request && findKindByResourceName(await discoverKinds(api), request.type);
   if (!kind) return undefined;
 
   const apiVersion = kind.group ? `${kind.group}/${kind.version}` : kind.version;
   const namespace = kind.isNamespaced && !request.everywhere ? `/namespaces/${request.namespace ?? api.namespace}` : "";
   const collection = `${kind.group ? "/apis" : "/api"}/${apiVersion}${namespace}/${kind.resource}`;
   const selection = new URLSearchParams({ labelSelector: request.labels ?? "", fieldSelector: request.fields ?? "" });
-  const { code, body } = await api.ask(
+  const { code, body } = await api.request(
     "GET",
     request.name ? `${collection}/${request.name}` : `${collection}?${selection}`,
   );

@@ -65,7 +65,7 @@ const SNAPSHOT = "lab-step";
 const MAX_STEPS = 1000;
 
 export async function loadProgress(api: ClusterApi): Promise<Progress> {
-  const { code, body } = await api.ask("GET", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`);
+  const { code, body } = await api.request("GET", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`);
   if (code === 404)
     throw new UserError(
       "no lab has been started in this cluster: see `mockube lab list`, and start one with `mockube lab start NAME`",
@@ -113,7 +113,7 @@ export async function saveProgress(api: ClusterApi, { score, ...progress }: Prog
   if (score) data.score = formatScore(score);
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   await requireSuccess(
-    api.ask(
+    api.request(
       "PATCH",
       `${COLLECTION_PATH}/${CONFIG_MAP_NAME}?fieldManager=mockube-lab&force=true`,
       object,
@@ -126,7 +126,7 @@ export async function saveProgress(api: ClusterApi, { score, ...progress }: Prog
 export async function savePassedSteps(api: ClusterApi, passedSteps: number): Promise<void> {
   const patch = { data: { passedSteps: String(passedSteps) } };
   await requireSuccess(
-    api.ask("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, patch, "application/merge-patch+json"),
+    api.request("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, patch, "application/merge-patch+json"),
   );
 }
 
@@ -134,7 +134,10 @@ export async function savePassedSteps(api: ClusterApi, passedSteps: number): Pro
  * Saves the progress again when a learner deletes it, as with `kubectl delete configmaps --all -A`. Returns a function
  * that waits until it is saved.
  */
-export function keepProgress({ informers }: Pick<Cluster, "informers">, api: ClusterApi): () => Promise<void> {
+export function restoreProgressOnDelete(
+  { informers }: Pick<Cluster, "informers">,
+  api: ClusterApi,
+): () => Promise<void> {
   let saved = Promise.resolve();
   informers.informer(CONFIG_MAPS).handle({
     delete(object) {
@@ -148,16 +151,16 @@ export function keepProgress({ informers }: Pick<Cluster, "informers">, api: Clu
 
 /** Creates the snapshot to which `reset` returns. */
 export async function snapshotStep(api: ClusterApi): Promise<void> {
-  await api.ask("DELETE", `/mockube/snapshots?name=${SNAPSHOT}`);
-  await requireSuccess(api.ask("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
+  await api.request("DELETE", `/mockube/snapshots?name=${SNAPSHOT}`);
+  await requireSuccess(api.request("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
 }
 
 /** Whether the step's snapshot exists. It can be missing if the process was killed while starting the step. */
 export async function hasStepSnapshot(api: ClusterApi): Promise<boolean> {
-  const { snapshots } = await requireSuccess(api.ask("GET", "/mockube/snapshots"));
+  const { snapshots } = await requireSuccess(api.request("GET", "/mockube/snapshots"));
   return snapshots.some(({ name }: { name: string }) => name === SNAPSHOT);
 }
 
 export async function restoreStep(api: ClusterApi): Promise<void> {
-  await requireSuccess(api.ask("POST", `/mockube/snapshots/restore?name=${SNAPSHOT}`));
+  await requireSuccess(api.request("POST", `/mockube/snapshots/restore?name=${SNAPSHOT}`));
 }

@@ -4,23 +4,23 @@ import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
 import type { CheckFailure } from "./check.js";
-import { checkStep, finishExam, goTo, hasPassedAll, nextHint, nextStep, restartStep, solutions } from "./course.js";
+import { checkStep, finishExam, goToTask, hasPassedAll, nextHint, nextStep, restartStep, solutions } from "./course.js";
 import { describeFailures, failureMessage } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
-import { inLanguage, type Lab, labReference, textsAt } from "./format.js";
+import { type Lab, labReference, textsAt, textsInLanguage } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { type LabSession, localized } from "./steps.js";
+import { type LabSession, localizedProgress } from "./steps.js";
 import { findSubjects } from "./subjects.js";
 
 interface LabRouteOptions {
   /** The lab and its current progress. */
-  readonly session: () => Promise<LabSession>;
+  readonly loadSession: () => Promise<LabSession>;
   /** Whether the lab's language was set with `--language`. Otherwise, a page starts in the browser's language. */
   readonly isLanguageSet?: boolean;
   /** Whether the page offers a shell on this machine. */
-  readonly terminal: boolean;
+  readonly hasTerminal: boolean;
   /** Finds the next lab. Absent in a class, where the teacher starts labs. */
-  readonly after?: () => Promise<Lab | undefined>;
+  readonly findNextLab?: () => Promise<Lab | undefined>;
   /** Called after each check, with the messages of its failures. */
   readonly onChecked?: (missing: readonly string[]) => void;
   /** Resets the step. Defaults to `restartStep`; set it if more than the cluster must be restored. */
@@ -29,14 +29,14 @@ interface LabRouteOptions {
 
 async function describeCourse(
   session: LabSession,
-  { terminal, after, isLanguageSet }: LabRouteOptions,
+  { hasTerminal, findNextLab, isLanguageSet }: LabRouteOptions,
 ): Promise<LabCourse> {
   const { lab } = session;
-  const progress = localized(session);
-  const { title, intro, steps } = inLanguage(lab, progress.language);
+  const progress = localizedProgress(session);
+  const { title, intro, steps } = textsInLanguage(lab, progress.language);
   const texts = textsAt(lab, progress);
   const isFinished = hasPassedAll(session);
-  const next = isFinished ? await after?.() : undefined;
+  const next = isFinished ? await findNextLab?.() : undefined;
   const hints = texts?.hints.slice(0, progress.hints) ?? [];
   const currentStep = texts && {
     title: texts.title,
@@ -60,9 +60,9 @@ async function describeCourse(
     ...(currentStep ? { now: currentStep } : {}),
     ...(isFinished ? { recap: steps.map((step) => ({ title: step.title, why: step.why })) } : {}),
     ...(exam ? { exam } : {}),
-    ...(next ? { next: { name: next.name, title: inLanguage(next, progress.language).title } } : {}),
-    ...(after ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
-    terminal,
+    ...(next ? { next: { name: next.name, title: textsInLanguage(next, progress.language).title } } : {}),
+    ...(findNextLab ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
+    terminal: hasTerminal,
     language: progress.language,
     languages: [...lab.texts.keys()],
     ...(isLanguageSet ? { isLanguageSet } : {}),
@@ -72,7 +72,7 @@ async function describeCourse(
 }
 
 async function describeCheck(session: LabSession, failures: readonly CheckFailure[]): Promise<CheckResult> {
-  const texts = textsAt(session.lab, localized(session));
+  const texts = textsAt(session.lab, localizedProgress(session));
   const missing = await describeFailures(session, failures);
   return { missing, ...(missing.length === 0 && texts?.why ? { why: texts.why } : {}) };
 }
@@ -92,7 +92,7 @@ function createLastCheck() {
     async resultFor(session: LabSession): Promise<CheckResult | undefined> {
       const check = last;
       if (check?.attempt !== attemptOf(session)) return undefined;
-      const { language } = localized(session);
+      const { language } = localizedProgress(session);
       const result = byLanguage.get(language) ?? (await describeCheck(session, check.failures));
       // Do not cache the result if a newer check was recorded during the wait.
       if (check === last) byLanguage.set(language, result);
@@ -117,7 +117,7 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
   const lastCheck = createLastCheck();
 
   const loadSession = async (query: URLSearchParams): Promise<LabSession> => ({
-    ...(await options.session()),
+    ...(await options.loadSession()),
     language: requestedLanguage(query),
   });
 
@@ -149,12 +149,12 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       const failures = needsCheck ? await checkStep(session) : [];
       if (failures.length === 0) return describeCourseWithLastCheck(await nextStep(session));
       recordCheck(session, failures);
-      throw new UserError(phrasesFor(localized(session)).notDone);
+      throw new UserError(phrasesFor(localizedProgress(session)).notDone);
     },
     async "POST lab/step"(query) {
       const session = await loadSession(query);
       const taskNumber = Number(requiredParameter(query, "number"));
-      return describeCourseWithLastCheck(await goTo(session, taskNumber));
+      return describeCourseWithLastCheck(await goToTask(session, taskNumber));
     },
     async "POST lab/reset"(query) {
       const session = await loadSession(query);

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { quote } from "../../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
 async function writeStartupFile(file: string, text: string): Promise<void> {
@@ -13,18 +13,18 @@ async function writeStartupFile(file: string, text: string): Promise<void> {
  * set KUBECONFIG. This happens after the user's own startup file has run, because that file often points KUBECONFIG at
  * a real cluster.
  */
-export async function shellFor(
+export async function prepareShell(
   shell: string,
   env: NodeJS.ProcessEnv,
   bin: string,
   folder: string,
 ): Promise<ShellInvocation> {
-  const exportCommand = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
+  const exportCommand = `export KUBECONFIG=${quoteForHostShell(env.KUBECONFIG ?? "")} PATH=${quoteForHostShell(bin)}:"$PATH"\n`;
   switch (path.basename(shell)) {
     case "bash": {
       const bashrc = path.join(folder, "bashrc");
       await writeStartupFile(bashrc, `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`);
-      return { words: [shell, "--rcfile", bashrc], env };
+      return { argv: [shell, "--rcfile", bashrc], env };
     }
     case "zsh": {
       const zshFolder = path.join(folder, "zsh");
@@ -33,14 +33,14 @@ export async function shellFor(
         path.join(zshFolder, ".zshrc"),
         `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exportCommand}`,
       );
-      return { words: [shell], env: { ...env, ZDOTDIR: zshFolder } };
+      return { argv: [shell], env: { ...env, ZDOTDIR: zshFolder } };
     }
     case "fish":
       return {
-        words: [
+        argv: [
           shell,
           "--init-command",
-          `set -gx KUBECONFIG ${quote(env.KUBECONFIG ?? "")}; set -gx PATH ${quote(bin)} $PATH`,
+          `set -gx KUBECONFIG ${quoteForHostShell(env.KUBECONFIG ?? "")}; set -gx PATH ${quoteForHostShell(bin)} $PATH`,
         ],
         env,
       };
@@ -48,7 +48,7 @@ export async function shellFor(
       const shrc = path.join(folder, "shrc");
       await writeStartupFile(shrc, exportCommand);
       // POSIX shells read the file that ENV names.
-      return { words: [shell], env: { ...env, ENV: shrc } };
+      return { argv: [shell], env: { ...env, ENV: shrc } };
     }
   }
 }

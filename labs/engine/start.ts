@@ -5,18 +5,18 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
-import { environmentFor } from "../../cluster/identity/environment.js";
+import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
-import { quote } from "../../testing/process/shell-quote.js";
-import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
-import { type ShellInvocation, terminalsFor } from "../../ui/server/terminal.js";
-import { labAfter, loadSession } from "./course.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";
+import { createTerminalHandler, type ShellInvocation } from "../../ui/server/terminal.js";
+import { loadSession, nextUnfinishedLab } from "./course.js";
 import { stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
-import { initialProgress, keepProgress, loadProgress, type Progress, saveProgress } from "./progress.js";
+import { initialProgress, loadProgress, type Progress, restoreProgressOnDelete, saveProgress } from "./progress.js";
 import { labRoutes } from "./routes.js";
-import { shellFor } from "./shell.js";
+import { prepareShell } from "./shell.js";
 import { beginStep, type LabSession } from "./steps.js";
 
 export interface LabOptions {
@@ -50,9 +50,13 @@ export interface RunningLab {
 async function createBin(folder: string, executable: string): Promise<string> {
   const bin = path.join(folder, "bin");
   await makeFolder(bin);
-  await writeFile(path.join(bin, "mockube"), `#!/bin/sh\nexec ${quote(process.execPath)} ${quote(executable)} "$@"\n`, {
-    mode: 0o755,
-  });
+  await writeFile(
+    path.join(bin, "mockube"),
+    `#!/bin/sh\nexec ${quoteForHostShell(process.execPath)} ${quoteForHostShell(executable)} "$@"\n`,
+    {
+      mode: 0o755,
+    },
+  );
   return bin;
 }
 
@@ -71,11 +75,16 @@ async function discardProgress(folder: string): Promise<void> {
 
 /** Updates saved progress for this run's lab and working folder, and for the language if the user chose one. */
 async function resumeProgress(
-  { api, desk, progress: initial }: LabSession,
+  { api, commandEnvironment, progress: initial }: LabSession,
   saved: Progress,
   chosenLanguage: string | undefined,
 ): Promise<Progress> {
-  const progress = { ...saved, lab: initial.lab, desk: desk.folder, language: chosenLanguage ?? saved.language };
+  const progress = {
+    ...saved,
+    lab: initial.lab,
+    desk: commandEnvironment.folder,
+    language: chosenLanguage ?? saved.language,
+  };
   if (!isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
   return progress;
 }
@@ -116,13 +125,13 @@ export async function openLab(
     if (isNew) await copyLabFiles(lab, workDir);
     const bin = await createBin(folder, executable);
     const PATH = [bin, process.env.PATH].join(path.delimiter);
-    const env = { ...environmentFor(cluster, kubeconfig), PATH };
+    const env = { ...childProcessEnv(cluster, kubeconfig), PATH };
 
     const api = await connect(kubeconfig, true);
     const initialSession: LabSession = {
       api,
       lab,
-      desk: { folder: workDir, env },
+      commandEnvironment: { folder: workDir, env },
       progress: initialProgress(lab, workDir, language),
     };
     // Progress may be missing if the first start was interrupted.
@@ -131,20 +140,20 @@ export async function openLab(
     const progress = saved
       ? await resumeProgress(initialSession, saved, chosenLanguage)
       : (await beginStep(initialSession, 0)).progress;
-    const waitUntilProgressSaved = keepProgress(cluster, api);
+    const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
 
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
-    const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
-    const terminals = await terminalsFor(shell, workDir);
-    page = await openPage(cluster, {
+    const shell = await prepareShell(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
+    const terminals = await createTerminalHandler(shell, workDir);
+    page = await serveClusterPage(cluster, {
       port: pagePort,
-      more: labRoutes({
-        session: () => waitUntilProgressSaved().then(() => loadSession(api, env)),
+      extraRoutes: labRoutes({
+        loadSession: () => waitUntilProgressSaved().then(() => loadSession(api, env)),
         // A saved language that differs from the default also counts as set, because it may have been chosen in an
         // earlier run.
         isLanguageSet: isLanguageChosen || progress.language !== language,
-        terminal: terminals !== undefined,
-        after: () => labAfter(lab),
+        hasTerminal: terminals !== undefined,
+        findNextLab: () => nextUnfinishedLab(lab),
       }),
       terminals,
     });

@@ -1,7 +1,13 @@
 /** Prepares, starts and checks the steps of a lab, independently of the user interface. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckFailure, type LabCheckContext, pollChecks, recordStart, replaceMissingRecord } from "./check.js";
-import { run, withLimit } from "./commands.js";
+import {
+  type CheckFailure,
+  type LabCheckContext,
+  pollChecks,
+  recordInitialUids,
+  replaceMissingRecord,
+} from "./check.js";
+import { runHostScript, withLimit } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { shareSetupFiles } from "./home.js";
 import { type ExamScore, type Progress, saveProgress, snapshotStep } from "./progress.js";
@@ -15,12 +21,12 @@ export interface LabSession extends LabCheckContext {
 }
 
 /** Returns the progress with the session's language applied, for looking up translations. */
-export const localized = ({ progress, language = progress.language }: LabSession): Progress => ({
+export const localizedProgress = ({ progress, language = progress.language }: LabSession): Progress => ({
   ...progress,
   language,
 });
 
-export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
+export const currentStep = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
 /** Returns the context for checking the given step, which need not be the current one. */
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
@@ -30,7 +36,7 @@ const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...ses
  * step. For an exam task, the task's namespace is deleted and recreated first.
  */
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
-  const { desk, home, lab } = session;
+  const { commandEnvironment, home, lab } = session;
   const definition: StepDefinition | undefined = lab.steps[step];
   if (!definition) return;
 
@@ -40,12 +46,14 @@ export async function prepareStep(session: LabSession, step: number): Promise<vo
     : "";
   const script = recreateCommands + setupCommands;
   if (script !== "") {
-    const setUp = () => run(script, desk);
-    const { code, stderr } = await withLimit(desk, () => (home ? shareSetupFiles(desk.folder, home, setUp) : setUp()));
-    if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
+    const setUp = () => runHostScript(script, commandEnvironment);
+    const { exitCode, stderr } = await withLimit(commandEnvironment, () =>
+      home ? shareSetupFiles(commandEnvironment.folder, home, setUp) : setUp(),
+    );
+    if (exitCode !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
   }
 
-  await recordStart(definition, atStep(session, step));
+  await recordInitialUids(definition, atStep(session, step));
 }
 
 /** Starts a step, and takes the snapshot that `reset` restores. An exam task is prepared only on the first visit. */
@@ -76,7 +84,7 @@ export async function waitForStep(
   timeoutMs: number,
   quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
-  const step = stepAt(session);
+  const step = currentStep(session);
   if (!step) return [];
   const checkWithoutRecord = await replaceMissingRecord(step, session);
   if (checkWithoutRecord) return [{ check: checkWithoutRecord, wasRecordMissing: true }];
@@ -97,7 +105,7 @@ async function scoreTask(step: StepDefinition, context: LabCheckContext): Promis
  * Scores an exam against the cluster's current state. Each task gets the indexes of its failed checks, or undefined if
  * the learner never opened it.
  */
-export async function scoreNow(session: LabSession): Promise<ExamScore> {
+export async function scoreExam(session: LabSession): Promise<ExamScore> {
   const { lab, progress } = session;
   const score: (readonly number[] | undefined)[] = [];
   for (const [i, step] of lab.steps.entries())

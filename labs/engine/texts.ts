@@ -9,7 +9,7 @@ export interface StepTexts {
   /** An explanation of the solution, for a learner who has solved the step. */
   readonly why?: string;
   /** The messages of failing checks, by the name of the check. */
-  readonly missing: ReadonlyMap<string, string>;
+  readonly failureMessages: ReadonlyMap<string, string>;
 }
 
 export interface LabTexts {
@@ -56,7 +56,7 @@ interface StepTextsDraft {
   text: string;
   hints: string[];
   why?: string;
-  missing: Map<string, string>;
+  failureMessages: Map<string, string>;
 }
 
 const formatSubsection = ({ title, text }: Section): string => `\n\n### ${title}\n\n${text}`;
@@ -67,7 +67,7 @@ const formatSubsection = ({ title, text }: Section): string => `\n\n### ${title}
  */
 function addSubsection(step: StepTextsDraft, section: Section): void {
   const checkName = /^Missing: *(.+)$/.exec(section.title)?.[1];
-  if (checkName) step.missing.set(checkName, section.text);
+  if (checkName) step.failureMessages.set(checkName, section.text);
   else if (section.title === "Hint") step.hints.push(section.text);
   else if (section.title === "Why") step.why = section.text;
   else step.text += formatSubsection(section);
@@ -84,7 +84,7 @@ export function parseLabTexts(text: string): LabTexts {
       title = section.title;
       intro = section.text;
     } else if (section.depth === 2) {
-      steps.push({ title: section.title, text: section.text, hints: [], missing: new Map() });
+      steps.push({ title: section.title, text: section.text, hints: [], failureMessages: new Map() });
     } else if (step) {
       addSubsection(step, section);
     } else {

@@ -2,10 +2,10 @@
  * Tests labs by running their solutions and checks, both for a single learner and under the restrictions of a class.
  */
 import { createLimiter } from "../../client/limiter.js";
-import { isDone } from "../engine/check.js";
+import { allChecksPass } from "../engine/check.js";
 import type { Lab } from "../engine/format.js";
 import { beginStep } from "../engine/steps.js";
-import { type ClassConditions, type LabStage, withStage } from "./stage.js";
+import { type ClassConditions, type LabFixture, withLabFixture } from "./stage.js";
 import { testHalfFinished, testOtherAnswers, testSolution } from "./step.js";
 
 /** The time that a step's checks get to pass. It is ample, because the cluster's clock skips idle time. */
@@ -22,7 +22,7 @@ interface PlayOptions {
    * If set, the lab is also tested under the restrictions of `mockube class`. Otherwise it is tested only for a single
    * learner.
    */
-  readonly inClass?: ClassConditions;
+  readonly classConditions?: ClassConditions;
 }
 
 interface LabReport {
@@ -33,23 +33,28 @@ interface LabReport {
 
 function describeConditions(inClass: ClassConditions | undefined): string {
   if (!inClass) return "";
-  return inClass.sandbox ? ", in a class" : ", in a class without terminals, where checks cannot read learners' files";
+  return inClass.openSandbox
+    ? ", in a class"
+    : ", in a class without terminals, where checks cannot read learners' files";
 }
 
 /** Tests all of a lab's steps in a new cluster, either for a single learner or under the restrictions of a class. */
-async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inClass }: PlayOptions): Promise<LabReport> {
+async function playOnce(
+  lab: Lab,
+  { timeoutMs = CHECK_TIMEOUT_MS, isQuick, classConditions }: PlayOptions,
+): Promise<LabReport> {
   const problems: string[] = [];
   const warnings: string[] = [];
-  const conditions = describeConditions(inClass);
+  const conditions = describeConditions(classConditions);
 
-  async function playSteps(stage: LabStage): Promise<void> {
+  async function playSteps(stage: LabFixture): Promise<void> {
     let { session } = stage;
     for (const [i, step] of lab.steps.entries()) {
       session = await beginStep(session, i);
       const trial = { ...stage, session, step, timeoutMs };
       const withLocation = (finding: string): string => `${lab.name}, step ${i + 1}${conditions}: ${finding}`;
 
-      if (await isDone(step, session)) problems.push(withLocation("its checks pass before anything is done"));
+      if (await allChecksPass(step, session)) problems.push(withLocation("its checks pass before anything is done"));
       if (!isQuick) problems.push(...(await testOtherAnswers(trial)).map(withLocation));
       const halfFinishedProblems = isQuick ? [] : await testHalfFinished(trial);
       const solutionProblems = await testSolution(trial);
@@ -60,7 +65,7 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
     }
   }
 
-  await withStage(lab, inClass, playSteps).catch(({ message }: Error) => {
+  await withLabFixture(lab, classConditions, playSteps).catch(({ message }: Error) => {
     problems.push(`${lab.name}${conditions}: ${message}`);
   });
   return { problems, warnings };
@@ -68,15 +73,15 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
 
 /** Tests a lab. Problems under the restrictions of a class are reported only if the lab works for a single learner. */
 export async function playLab(lab: Lab, options: PlayOptions = {}): Promise<LabReport> {
-  const { inClass, isQuick } = options;
-  if (!inClass) return playOnce(lab, options);
+  const { classConditions, isQuick } = options;
+  if (!classConditions) return playOnce(lab, options);
   const classReport = await playOnce(lab, { ...options, isQuick: true });
   // A class is stricter than a single learner's setup, so a quick test can stop once the lab passes in a class.
   if (isQuick && classReport.problems.length === 0) return classReport;
 
-  const { problems, warnings } = await playOnce(lab, { ...options, inClass: undefined });
+  const { problems, warnings } = await playOnce(lab, { ...options, classConditions: undefined });
   if (problems.length > 0) return { problems, warnings };
-  if (inClass.sandbox) return { problems: classReport.problems, warnings };
+  if (classConditions.openSandbox) return { problems: classReport.problems, warnings };
   // This machine has no sandbox, so report the problems in a class only as warnings. The lab may work on a machine that
   // has one.
   return { problems, warnings: [...warnings, ...classReport.problems] };

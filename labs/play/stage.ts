@@ -2,24 +2,24 @@
 import { cp, rm } from "node:fs/promises";
 import path from "node:path";
 import { connect } from "../../client/remote/cluster-api.js";
-import { environmentFor } from "../../cluster/identity/environment.js";
+import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { startCluster } from "../../cluster/index.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../cluster/state/temporary/index.js";
 import { LEARNER_LIMITS } from "../class/limits.js";
 import type { OpenSandbox } from "../class/terminal/laptop.js";
 import { createLaptops } from "../class/terminal/laptops.js";
-import { run, type ScriptResult } from "../engine/commands.js";
+import { runHostScript, type ScriptResult } from "../engine/commands.js";
 import { copyLabFiles, type Lab } from "../engine/format.js";
 import { initialProgress, restoreStep } from "../engine/progress.js";
 import type { LabSession } from "../engine/steps.js";
 
 export interface ClassConditions {
   /** Without a sandbox, a class has no terminals, and learners keep their files on their own machines. */
-  readonly sandbox?: OpenSandbox;
+  readonly openSandbox?: OpenSandbox;
 }
 
-export interface LabStage {
+export interface LabFixture {
   /** The session before its first step. */
   readonly session: LabSession;
   runAsLearner(commands: string): Promise<ScriptResult>;
@@ -34,12 +34,12 @@ export interface LabStage {
  * Creates a temporary cluster and folders, calls `play` with them, and cleans up. They are set up as by `mockube class`
  * if `inClass` is given, and as by `mockube lab start` otherwise.
  */
-export async function withStage(
+export async function withLabFixture(
   lab: Lab,
   inClass: ClassConditions | undefined,
-  play: (stage: LabStage) => Promise<void>,
+  play: (stage: LabFixture) => Promise<void>,
 ): Promise<void> {
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
   const workDir = path.join(folder, "files");
   const kubeconfig = path.join(folder, "kubeconfig");
   const cluster = await startCluster({
@@ -51,17 +51,17 @@ export async function withStage(
     ...(inClass && LEARNER_LIMITS),
   });
   // A "laptop" is a learner's sandboxed terminal and home folder in a class.
-  const laptops = inClass?.sandbox && createLaptops(path.join(folder, "homes"), inClass.sandbox);
+  const laptops = inClass?.openSandbox && createLaptops(path.join(folder, "homes"), inClass.openSandbox);
   try {
     // Use a temporary cache folder, because kubectl leaves a cache behind for every cluster.
-    const env = { ...environmentFor(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
+    const env = { ...childProcessEnv(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
     const isInProcess = true;
     const api = await connect(kubeconfig, isInProcess);
     const learner = { id: "learner", name: "learner" };
     const laptop = laptops?.open({
       learner,
       cluster,
-      files: path.join(lab.folder, "files"),
+      labFilesFolder: path.join(lab.folder, "files"),
       language: () => "en",
       resetStep: () => restoreStep(api),
     });
@@ -74,11 +74,11 @@ export async function withStage(
       session: {
         api,
         lab,
-        desk: { folder: workDir, env },
+        commandEnvironment: { folder: workDir, env },
         home: laptop?.home,
         progress: initialProgress(lab, workDir, "en"),
       },
-      runAsLearner: laptop?.run ?? ((commands) => run(commands, { folder: learnerDir, env })),
+      runAsLearner: laptop?.run ?? ((commands) => runHostScript(commands, { folder: learnerDir, env })),
       async tryAndUndo(attempt) {
         const backup = path.join(folder, "backup");
         await replaceFolder(backup, workDir);
@@ -90,7 +90,7 @@ export async function withStage(
   } finally {
     await laptops?.close();
     await cluster.stop();
-    await removeFolder(folder);
+    await removeTemporaryFolder(folder);
   }
 }
 

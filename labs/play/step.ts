@@ -5,7 +5,7 @@ import { compareOutput, firstError } from "../engine/evidence.js";
 import type { StepDefinition } from "../engine/format.js";
 import { phrasesFor } from "../engine/phrases.js";
 import { waitForStep } from "../engine/steps.js";
-import type { LabStage } from "./stage.js";
+import type { LabFixture } from "./stage.js";
 
 /**
  * The maximum time for which checks are polled after a wrong answer. A single check is not enough, because the answer
@@ -16,7 +16,7 @@ const WRONG_ANSWER_TIMEOUT_MS = 2000;
 const QUIET_MS = 300;
 
 /** A test environment whose session is at the start of `step`. */
-export interface StepTrial extends LabStage {
+export interface StepTrial extends LabFixture {
   readonly step: StepDefinition;
   /** How long checks may take to pass. */
   readonly timeoutMs: number;
@@ -41,9 +41,9 @@ export async function testOtherAnswers({
 
   for (const commands of step.also ?? []) {
     await tryAndUndo(async () => {
-      const { code, stderr } = await runAsLearner(commands);
+      const { exitCode, stderr } = await runAsLearner(commands);
       const [failure] = await waitForStep(session, timeoutMs);
-      if (code === 0 && !failure) return;
+      if (exitCode === 0 && !failure) return;
       const cause = failure?.check.name ?? stderr.trim();
       problems.push(`its checks reject a correct answer (${cause}): ${commands.trim()}`);
     });
@@ -99,8 +99,8 @@ async function describeFailure({ session }: StepTrial, failure: CheckFailure): P
  * Runs the step's solution and returns any problems. Its changes are not undone, so the next step can build on them.
  */
 export async function testSolution(trial: StepTrial): Promise<string[]> {
-  const { code, stderr } = await trial.runAsLearner(trial.step.solution);
-  const problems = code === 0 ? [] : [`the solution fails: ${stderr.trim()}`];
+  const { exitCode, stderr } = await trial.runAsLearner(trial.step.solution);
+  const problems = exitCode === 0 ? [] : [`the solution fails: ${stderr.trim()}`];
   for (const failure of await waitForStep(trial.session, trial.timeoutMs))
     problems.push(await describeFailure(trial, failure));
   return problems;

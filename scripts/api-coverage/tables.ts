@@ -4,7 +4,7 @@
  */
 
 import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
-import { DEFAULT_VERSION, getRelease, NEWEST_VERSION, serves } from "../../api/kinds/releases/index.js";
+import { DEFAULT_VERSION, getRelease, NEWEST_VERSION, servesResource } from "../../api/kinds/releases/index.js";
 import { type UpstreamResource, upstreamResources } from "../../api/kinds/upstream.js";
 import { LEFT_OUT } from "./notes.js";
 
@@ -61,7 +61,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 const summary = (rows: readonly CoverageRow[]): string =>
   [...new Set([DEFAULT_VERSION, NEWEST_VERSION])]
     .map((version) => {
-      const upstream = rows.filter((row) => serves(getRelease(version), { ...row, resource: row.name }));
+      const upstream = rows.filter((row) => servesResource(getRelease(version), { ...row, resource: row.name }));
       return (
         `kube-apiserver ${version} serves ${upstream.length} resources and subresources by default. ` +
         `mockube serves ${upstream.filter((row) => row.served).length} of them.`

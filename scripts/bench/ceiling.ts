@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import Fastify from "fastify";
 import { generateCertificates } from "../../server/auth/ca.js";
-import { driver } from "../../storage/sqlite/driver.js";
+import { defaultSqliteDriver } from "../../storage/sqlite/driver.js";
 
 /**
  * Measures the ceiling, in a process of its own: Fastify over TLS with an SQLite insert, which is the cost of mockube's
@@ -11,7 +11,7 @@ import { driver } from "../../storage/sqlite/driver.js";
  * joins them. Prints one line of JSON, { url, ca }, when it listens; ends on SIGTERM.
  */
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-ceiling-"));
-const db = driver().open(path.join(folder, "ceiling.db"));
+const db = defaultSqliteDriver().open(path.join(folder, "ceiling.db"));
 db.pragma("locking_mode = EXCLUSIVE");
 db.pragma("synchronous = NORMAL");
 db.pragma("page_size = 8192");

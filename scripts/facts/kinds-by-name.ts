@@ -1,6 +1,6 @@
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
-import { kindNamed } from "../../api/kinds/resource-name.js";
+import { findKindByResourceName } from "../../api/kinds/resource-name.js";
 
 /** `io.k8s.api.core.v1.Pod` → file `core.v1`, type `Pod`. */
 function locateType(name: string): { readonly file: string; readonly alias: string; readonly type: string } {
@@ -19,7 +19,7 @@ export function renderKindsByName(): string {
   );
   const imports = new Map<string, string>();
   const lines = [...names].sort().flatMap((name) => {
-    const kind = kindNamed(kinds, name);
+    const kind = findKindByResourceName(kinds, name);
     if (!kind?.schema.builtIn) return [];
     const { file, alias, type } = locateType(kind.schema.name);
     imports.set(alias, file);

@@ -1,7 +1,7 @@
 /** Renders docs/reference/commands.md from the definitions that `--help` shows. */
 import { type Command, Help } from "commander";
-import { createProgram, withSubcommands } from "../../cli/commands.js";
-import { DEFAULT_STATE } from "../../cli/flags.js";
+import { createProgram, flattenCommands } from "../../cli/commands.js";
+import { DEFAULT_STATE_FOLDER } from "../../cli/flags.js";
 import { blocks, code, fence, GENERATED, link, table } from "./markdown.js";
 
 const help = new Help();
@@ -19,7 +19,7 @@ export function helpText(command: Command): string {
 /** Help text as Markdown: without the home folder of this machine, and with flags as code. */
 const prose = (text: string): string =>
   text
-    .replaceAll(JSON.stringify(DEFAULT_STATE).slice(1, -1), "~/.mockube")
+    .replaceAll(JSON.stringify(DEFAULT_STATE_FOLDER).slice(1, -1), "~/.mockube")
     .replace(/`[^`]*`|(?<![\w-])--[a-z-]*|\$[A-Z_]+|~\/[\w./]+|\*/g, (word) => (word[0] === "`" ? word : code(word)))
     .replace(/"(`[^`]*`)"/g, "$1");
 
@@ -80,6 +80,6 @@ export async function renderCommands(): Promise<string> {
     "# Command reference",
     "Every command prints its part of this page with `--help`. `mockube --version` prints the version.",
     ...commandTables(program),
-    ...program.commands.flatMap(withSubcommands).map(section),
+    ...program.commands.flatMap(flattenCommands).map(section),
   )}\n`;
 }

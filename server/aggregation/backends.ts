@@ -7,7 +7,7 @@ import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { StoreView } from "../../storage/store.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
-import { canonicalHeaderName, escapedKey, type ProxyHeaders } from "../proxy/headers.js";
+import { canonicalHeaderName, escapeExtraKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";
 import { createServiceResolver, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { type ClientIdentity, TrustCache } from "../webhooks/trust.js";
@@ -24,7 +24,7 @@ function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, ex
   if (uid) headers.set("X-Remote-Uid", [uid]);
   if (groups.length > 0) headers.set("X-Remote-Group", [...groups]);
   for (const [key, values] of Object.entries(extra))
-    headers.set(canonicalHeaderName(`X-Remote-Extra-${escapedKey(key)}`), [...values]);
+    headers.set(canonicalHeaderName(`X-Remote-Extra-${escapeExtraKey(key)}`), [...values]);
 }
 
 /**

@@ -94,7 +94,7 @@ export async function discover(
   const transport = getTransport();
   const rootResponse = await get(transport, "/apis", ACCEPT);
   const supportsAggregatedDiscovery =
-    rootResponse.status === 200 && rootResponse.type.includes(DISCOVERY_LIST_PARAMETER);
+    rootResponse.status === 200 && rootResponse.contentType.includes(DISCOVERY_LIST_PARAMETER);
   if (supportsAggregatedDiscovery) return extractGroupVersion(rootResponse.body, group, version);
 
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;

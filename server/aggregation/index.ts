@@ -17,7 +17,7 @@ import { decodeEntry } from "../pipeline/objects.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { forward } from "../proxy/forward.js";
-import { upgrade } from "../proxy/upgrade.js";
+import { proxyUpgrade } from "../proxy/upgrade.js";
 import { WebhookConfigError } from "../webhooks/errors.js";
 import { findServiceProgram, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { responseErrorText } from "../webhooks/status.js";
@@ -50,12 +50,16 @@ interface AggregatorOptions {
   /** How to reach the Services that APIServices name. */
   readonly routing?: ServiceRouting;
   /** Returns the front-proxy client certificate, which this server presents to aggregated servers. */
-  readonly identity?: (() => Identity | undefined) | undefined;
+  readonly frontProxyCertificate?: (() => Identity | undefined) | undefined;
   /** The name of an APIService, such as the one for metrics.k8s.io, whose API this server implements itself. */
-  readonly own?: string;
+  readonly localApiServiceName?: string;
 }
 
-const emptyResponse = (status: number): AggregatedResponse => ({ status, type: "text/plain", body: Buffer.alloc(0) });
+const emptyResponse = (status: number): AggregatedResponse => ({
+  status,
+  contentType: "text/plain",
+  body: Buffer.alloc(0),
+});
 
 /** The timeout for proxied discovery requests. Source: apiserver pkg/util/proxy aggregatedDiscoveryTimeout. */
 const DISCOVERY_TIMEOUT_MS = 5000;
@@ -64,7 +68,7 @@ interface AggregatedRequest {
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
   /** For each request that is being proxied, a function that ends it. */
-  readonly open: Set<() => void>;
+  readonly openStreams: Set<() => void>;
   readonly user: UserInfo;
 }
 
@@ -104,7 +108,7 @@ export class Aggregator {
   private readonly openApiCache = new Map<string, Promise<AggregatedOpenApi>>();
 
   constructor(private readonly options: AggregatorOptions) {
-    this.resolveBackend = createBackendResolver(options.store, options.routing, options.identity);
+    this.resolveBackend = createBackendResolver(options.store, options.routing, options.frontProxyCertificate);
   }
 
   /** Looks up the APIService of a group version. Returns undefined if it is missing or names no Service. */
@@ -148,7 +152,7 @@ export class Aggregator {
     if (isDiscovery) transport = { ...transport, timeoutMs: DISCOVERY_TIMEOUT_MS };
 
     try {
-      if (connection) await upgrade(call, transport, connection, path + query);
+      if (connection) await proxyUpgrade(call, transport, connection, path + query);
       else await forward(call, transport, { path, query, prefix: "" });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
@@ -157,13 +161,15 @@ export class Aggregator {
   }
 
   /** Whether the aggregated server is a program outside of the cluster, so that the service needs no pods. */
-  isOutside({ service }: APIServiceSpec): boolean {
+  isExternal({ service }: APIServiceSpec): boolean {
     if (!service) return false;
     const { namespace = "", name = "", port = 443 } = service;
     const { store, routing } = this.options;
     try {
       const { isExternal, annotations } = resolveService(store, namespace, name, port);
-      return isExternal || findServiceProgram(routing?.programs, namespace, name, port, annotations) !== undefined;
+      return (
+        isExternal || findServiceProgram(routing?.externalServices, namespace, name, port, annotations) !== undefined
+      );
     } catch {
       return false;
     }
@@ -172,7 +178,7 @@ export class Aggregator {
   /** Checks whether an aggregated server is available. Returns the error, if there is one. */
   async check({ group = "", version = "", ...rest }: APIServiceSpec): Promise<string | undefined> {
     const name = `${version}.${group}`;
-    if (name === this.options.own && !this.isOutside(rest)) return undefined;
+    if (name === this.options.localApiServiceName && !this.isExternal(rest)) return undefined;
 
     // "v1." is the APIService of the core group.
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
@@ -202,7 +208,7 @@ export class Aggregator {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
       const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
       const { group = "", version = "", ...rest } = spec;
-      return rest.service && metadata.name !== this.options.own && isAvailable(status)
+      return rest.service && metadata.name !== this.options.localApiServiceName && isAvailable(status)
         ? [{ ...rest, group, version }]
         : [];
     });
@@ -224,7 +230,7 @@ export class Aggregator {
   }
 
   /** Deletes a namespace's objects from aggregated APIs, and reports the remaining objects. */
-  async empty(namespace: string): Promise<RemainingAggregatedContent> {
+  async deleteNamespaceContent(namespace: string): Promise<RemainingAggregatedContent> {
     const results = await Promise.all(
       this.availableServices().map(async (spec): Promise<RemainingAggregatedContent> => {
         const discovered = await this.fetchDiscovery(spec.group, spec.version);
@@ -243,12 +249,13 @@ export class Aggregator {
    * Sends a GET request to an aggregated API as the HorizontalPodAutoscaler controller, and returns the JSON text.
    * Errors use client-go's wording, with `about` as the name of the resource.
    */
-  async read({ group, version, path, query, about }: AggregatedApiRequest): Promise<string> {
+  async read({ group, version, path, query, resourceDescription }: AggregatedApiRequest): Promise<string> {
     const escapedPath = escapePath(`/apis/${group}/${version}/${path}`);
     const queryText = encodedQuery(`?${new URLSearchParams(query)}`);
-    const { status, type, body } = await this.getAsAutoscaler(group, version, escapedPath + queryText);
+    const { status, contentType, body } = await this.getAsAutoscaler(group, version, escapedPath + queryText);
     const text = body.toString();
-    if (status < 200 || status > 206) throw new Error(responseErrorText(status, type, text, `get ${about}`));
+    if (status < 200 || status > 206)
+      throw new Error(responseErrorText(status, contentType, text, `get ${resourceDescription}`));
     return text;
   }
 

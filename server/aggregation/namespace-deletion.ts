@@ -22,8 +22,8 @@ interface DeletableResource {
   readonly verbs?: readonly string[];
 }
 
-const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
-  if (status >= 300) throw new Error(responseErrorText(status, type, body.toString()));
+const bodyOrThrow = ({ status, contentType, body }: AggregatedResponse): Buffer => {
+  if (status >= 300) throw new Error(responseErrorText(status, contentType, body.toString()));
   return body;
 };
 

@@ -7,7 +7,7 @@ import type { ProxyHeaders } from "../proxy/headers.js";
 
 export interface AggregatedResponse {
   readonly status: number;
-  readonly type: string;
+  readonly contentType: string;
   readonly body: Buffer;
 }
 
@@ -53,12 +53,12 @@ export async function send(
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
     transport.addHeaders?.(headers);
-    const { request, answer } = sendProxyRequest(connection, { method, target, headers, addsGzip: true });
+    const { request, response: answer } = sendProxyRequest(connection, { method, target, headers, addsGzip: true });
     request.end();
     const response = (await answer) as IncomingMessage;
     return {
       status: response.statusCode ?? 0,
-      type: response.headers["content-type"] ?? "",
+      contentType: response.headers["content-type"] ?? "",
       body: await readBody(response),
     };
   };

@@ -4,14 +4,14 @@ import { AuditRecorder, type AuditRequest, type AuditSink } from "./recorder.js"
 /** The interface through which a request reports to the audit log. */
 export type RequestAudit = Pick<
   AuditRecorder,
-  | "authenticated"
-  | "impersonating"
-  | "authorized"
+  | "logUser"
+  | "logImpersonatedUser"
+  | "logAuthorization"
   | "annotate"
   | "logRequestObject"
   | "logResponseObject"
-  | "started"
-  | "ended"
+  | "onResponseStarted"
+  | "onResponseComplete"
   | "level"
 >;
 
@@ -46,13 +46,13 @@ function combineRecorders(recorders: readonly RequestAudit[]): RequestAudit {
   };
   return {
     level: LEVELS[Math.max(...recorders.map((recorder) => LEVELS.indexOf(recorder.level)))],
-    authenticated: (user) => forAll((recorder) => recorder.authenticated(user)),
-    impersonating: (user, constraint) => forAll((recorder) => recorder.impersonating(user, constraint)),
-    authorized: (allowed, reason) => forAll((recorder) => recorder.authorized(allowed, reason)),
+    logUser: (user) => forAll((recorder) => recorder.logUser(user)),
+    logImpersonatedUser: (user, constraint) => forAll((recorder) => recorder.logImpersonatedUser(user, constraint)),
+    logAuthorization: (allowed, reason) => forAll((recorder) => recorder.logAuthorization(allowed, reason)),
     annotate: (key, value, level) => forAll((recorder) => recorder.annotate(key, value, level)),
     logRequestObject: (metadata, text) => forAll((recorder) => recorder.logRequestObject(metadata, text)),
     logResponseObject: (status, text) => forAll((recorder) => recorder.logResponseObject(status, text)),
-    started: (code) => forAll((recorder) => recorder.started(code)),
-    ended: () => forAll((recorder) => recorder.ended()),
+    onResponseStarted: (code) => forAll((recorder) => recorder.onResponseStarted(code)),
+    onResponseComplete: () => forAll((recorder) => recorder.onResponseComplete()),
   };
 }

@@ -8,8 +8,8 @@ import type { RequestContext, RequestTarget } from "../pipeline/types.js";
  * match kube-apiserver's.
  */
 export const DIAGNOSIS_PREFIX = "diagnosis.mockube.dev/";
-export const PRUNED_FIELDS = `${DIAGNOSIS_PREFIX}pruned-fields`;
-export const IGNORED_STATUS = `${DIAGNOSIS_PREFIX}ignored-status`;
+export const PRUNED_FIELDS_ANNOTATION = `${DIAGNOSIS_PREFIX}pruned-fields`;
+export const IGNORED_STATUS_ANNOTATION = `${DIAGNOSIS_PREFIX}ignored-status`;
 
 const MAX_PATHS = 10;
 const MAX_LENGTH = 500;
@@ -30,7 +30,7 @@ export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], st
   // Metadata fields are not reported, because no schema declares them. That includes the null creationTimestamp that Go
   // clients send in every embedded template.
   const reportedPaths = paths.filter((path) => !/^metadata\.|\.metadata\.creationTimestamp$/.test(path));
-  annotatePaths(ctx, PRUNED_FIELDS, reportedPaths);
+  annotatePaths(ctx, PRUNED_FIELDS_ANNOTATION, reportedPaths);
 }
 
 const fieldOf = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
@@ -63,7 +63,7 @@ export function noteIgnoredStatus(
   const changed = Object.entries(sent).filter(([name, value]) => hasNewValue(value, fieldOf(stored, name)));
   annotatePaths(
     ctx,
-    IGNORED_STATUS,
+    IGNORED_STATUS_ANNOTATION,
     changed.map(([name]) => `status.${name}`),
   );
 }

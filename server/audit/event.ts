@@ -2,7 +2,7 @@ import type { Event } from "../../api/kinds/schema/api/audit.v1.js";
 import type { UserInfo as AuditUser } from "../../api/kinds/schema/api/authentication.v1.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
-import { escaped, goJson } from "../../api/machinery/go-json.js";
+import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
 import { parseExactly } from "../codec/json.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";
@@ -82,7 +82,7 @@ export function toAuditUser(user: UserInfo): AuditUser {
       username: name || undefined,
       uid: uid || undefined,
       groups: groups.length ? [...groups] : undefined,
-      extra: extra && Object.keys(extra).length ? sorted(extra as Record<string, string[]>) : undefined,
+      extra: extra && Object.keys(extra).length ? sortMapKeys(extra as Record<string, string[]>) : undefined,
     };
     auditUserCache.set(user, auditUser);
   }
@@ -90,7 +90,7 @@ export function toAuditUser(user: UserInfo): AuditUser {
 }
 
 /** Sorts a map's keys, as Go's JSON encoder does. */
-export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
+export const sortMapKeys = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
   Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /**
@@ -102,7 +102,7 @@ export function withoutManagedFields(text: string): string {
   const value = parseExactly(text) as ManagedObject;
   const tableObjects = (value.rows ?? []).map(({ object }) => object);
   for (const item of [value, ...(value.items ?? []), ...tableObjects]) delete item?.metadata?.managedFields;
-  return escaped(stringifyLossless(value));
+  return escapeGoJson(stringifyLossless(value));
 }
 
 interface ManagedObject {

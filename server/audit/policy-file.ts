@@ -1,14 +1,14 @@
 import type { GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
-import { builtIn } from "../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../api/kinds/schema/schema.js";
 import { type FieldError, invalid, notSupported, required } from "../../api/machinery/field.js";
 import { nameIsDNSSubdomain } from "../../api/machinery/names.js";
-import { aggregate } from "../auth/authorizer.js";
+import { aggregateMessages } from "../auth/authorizer.js";
 import { createNotRegisteredError, readDocument } from "../codec/document.js";
 import { DecodeError } from "../codec/errors.js";
 import { LEVELS, STAGES } from "./policy.js";
 
 const GROUP = "audit.k8s.io";
-const POLICY = builtIn("io.k8s.apiserver.pkg.apis.audit.v1.Policy");
+const POLICY = builtInSchema("io.k8s.apiserver.pkg.apis.audit.v1.Policy");
 const KINDS = ["Policy", "PolicyList", "Event", "EventList"];
 
 /**
@@ -29,7 +29,7 @@ export function checkPolicy({ rules, omitStages }: Policy): void {
     ...stageErrors(omitStages, "omitStages"),
     ...(rules ?? []).flatMap((rule, i) => ruleErrors(rule, `rules[${i}]`)),
   ];
-  if (errors.length) throw new Error(aggregate(errors.map(({ field, message }) => `${field}: ${message}`)));
+  if (errors.length) throw new Error(aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`)));
   if (!rules?.length) throw new Error("loaded illegal policy with 0 rules");
 }
 

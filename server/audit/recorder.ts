@@ -4,7 +4,7 @@ import type { ResourceAttributes } from "../auth/authorizer.js";
 import type { Status } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { DIAGNOSIS_PREFIX } from "./diagnosis.js";
-import { type AuditRecord, microTime, sorted, toAuditUser, withoutManagedFields } from "./event.js";
+import { type AuditRecord, microTime, sortMapKeys, toAuditUser, withoutManagedFields } from "./event.js";
 import { type AuditAttributes, type AuditLevel, type AuditStage, LEVELS, type RequestAuditConfig } from "./policy.js";
 
 /** Decides which events are recorded, and receives them. */
@@ -66,18 +66,18 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** Records the authenticated user. */
-  authenticated(user: UserInfo): void {
+  logUser(user: UserInfo): void {
     this.initializeConfig(user);
     this.user = user;
     this.emit("RequestReceived", this.receivedAt);
   }
 
   /** Records the impersonated user. */
-  impersonating(user: UserInfo, constraint: string): void {
+  logImpersonatedUser(user: UserInfo, constraint: string): void {
     this.impersonated = { user, constraint };
   }
 
-  authorized(allowed: boolean, reason: string): void {
+  logAuthorization(allowed: boolean, reason: string): void {
     this.annotate("authorization.k8s.io/decision", allowed ? "allow" : "forbid");
     this.annotate("authorization.k8s.io/reason", reason);
   }
@@ -118,7 +118,7 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** Called when the response headers are sent. A request rejected before authentication gets only one event. */
-  started(code: number): void {
+  onResponseStarted(code: number): void {
     if (this.state !== "open") return;
     this.status = { ...(this.status ?? { metadata: {} }), code };
     const isAuthenticated = this.user !== undefined;
@@ -131,15 +131,15 @@ export class AuditRecorder implements AuditRecord {
     this.state = "started";
     // Only a long-running request stays open. An ordinary request is complete once its headers are sent.
     if (this.isLongRunning) this.emit("ResponseStarted");
-    else this.ended();
+    else this.onResponseComplete();
   }
 
   /** Called when the response has ended, or the client has disconnected. */
-  ended(): void {
+  onResponseComplete(): void {
     if (this.state === "open") {
       this.status = { metadata: {}, status: "Success", message: "Connection closed early" };
       // Unless the request is long-running, this call also ends it.
-      this.started(200);
+      this.onResponseStarted(200);
     }
     if (this.state === "ended") return;
     this.state = "ended";
@@ -227,7 +227,7 @@ export class AuditRecorder implements AuditRecord {
     return {
       requestReceivedTimestamp: microTime(this.receivedAt),
       stageTimestamp: microTime(this.stageTime),
-      annotations: Object.keys(annotations).length ? sorted(annotations) : undefined,
+      annotations: Object.keys(annotations).length ? sortMapKeys(annotations) : undefined,
     };
   }
 }

@@ -27,12 +27,12 @@ export function getAuthorizerAttributes(
   query: URLSearchParams,
 ): AuthorizationAttributes {
   if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: unescaped(pathname) };
-  const { group, resource, subresource, watch } = parsed.path;
+  const { group, resource, subresource, isLegacyWatch } = parsed.path;
   let { name, namespace } = parsed.path;
   // A request for a Namespace is scoped to that namespace, so a Role there can authorize it.
   if (resource === "namespaces" && name && !parsed.path.inNamespace) namespace = name;
 
-  let verb = watch ? "watch" : (VERBS[method] ?? "");
+  let verb = isLegacyWatch ? "watch" : (VERBS[method] ?? "");
   if (!name && verb === "get") {
     verb = booleanParameter(query, "watch") === true ? "watch" : "list";
     name = nameFromFieldSelector(query);
@@ -57,7 +57,7 @@ function nameFromFieldSelector(query: URLSearchParams): string {
   const text = query.get("fieldSelector");
   if (!text) return "";
   try {
-    const name = parseFieldSelector(text).exact("metadata.name") ?? "";
+    const name = parseFieldSelector(text).exactValueOf("metadata.name") ?? "";
     return nameIsPathSegment(name, false).length === 0 ? name : "";
   } catch (error) {
     if (error instanceof FieldSelectorError) return "";

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { isWebSocketRequest } from "../http/upgrade.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { aggregate } from "./authorizer.js";
+import { aggregateMessages } from "./authorizer.js";
 import { protocolToken } from "./protocol-token.js";
 import { ANONYMOUS, parseBearerToken } from "./tokens.js";
 
@@ -15,7 +15,7 @@ export interface AuthenticationRequest {
   readonly headers: IncomingHttpHeaders;
   readonly socket: Socket;
   /** Adds an annotation to the request's audit event. */
-  note?(key: string, value: string): void;
+  annotateAudit?(key: string, value: string): void;
 }
 
 /** The user of a token, and the token's audiences. */
@@ -33,19 +33,19 @@ export interface Authenticator {
    * Authenticates a request. Returns the anonymous user if it has no credentials, and undefined (401) if they are
    * invalid.
    */
-  request(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
+  authenticateRequest(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
    * Authenticates a bearer token for one of the audiences, which default to the API server's. Throws
    * InvalidCredentialsError with upstream's message. As in an Authorization header, a token that is empty or starts
    * with a space counts as anonymous.
    */
-  token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
+  authenticateToken(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
 
 /** Invalid credentials. Only the log and a TokenReview contain the reason. */
 export class InvalidCredentialsError extends Error {}
 
-export function reject(reason: string): never {
+export function rejectCredentials(reason: string): never {
   throw new InvalidCredentialsError(reason);
 }
 
@@ -56,7 +56,7 @@ export function reject(reason: string): never {
 export type TokenAuthenticator = (
   token: string,
   audiences: readonly string[],
-  annotate?: AuthenticationRequest["note"],
+  annotate?: AuthenticationRequest["annotateAudit"],
 ) => MaybePromise<TokenAuthResult | undefined>;
 /**
  * Authenticates a whole request, for example by its client certificate. Returns undefined if it recognizes no
@@ -71,9 +71,9 @@ interface AuthenticatorConfig {
   /** The default audiences of tokens: the API server itself. */
   readonly audiences: readonly string[];
   /** Request authenticators, which run before the token authenticators: front proxy first, then client certificates. */
-  readonly requests?: readonly RequestAuthenticator[];
+  readonly requestAuthenticators?: readonly RequestAuthenticator[];
   /** Token authenticators, in order: static tokens, service account tokens, then any others. */
-  readonly tokens: readonly TokenAuthenticator[];
+  readonly tokenAuthenticators: readonly TokenAuthenticator[];
   /** Whether a request without credentials is anonymous instead of refused. Default: true. */
   readonly anonymous?: boolean;
   /** Called with the reason for a failed authentication, which is not sent to the client. */
@@ -81,12 +81,12 @@ interface AuthenticatorConfig {
 }
 
 /** Resolves a bearer token to its user, or throws InvalidCredentialsError. */
-type BearerTokenResolver = (token: string, annotate: AuthenticationRequest["note"]) => MaybePromise<UserInfo>;
+type BearerTokenResolver = (token: string, annotate: AuthenticationRequest["annotateAudit"]) => MaybePromise<UserInfo>;
 
 function authorizationHeaderAuthenticator(authenticateToken: BearerTokenResolver): RequestAuthenticator {
   // Cache the last parsed header, because all requests of a connection repeat it.
   let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
-  return ({ headers: { authorization: header }, note: annotate }) => {
+  return ({ headers: { authorization: header }, annotateAudit: annotate }) => {
     if (!header) return undefined;
     if (lastParsed?.header !== header) lastParsed = { header, token: parseBearerToken(header) };
     return lastParsed.token === undefined ? undefined : authenticateToken(lastParsed.token, annotate);
@@ -95,10 +95,10 @@ function authorizationHeaderAuthenticator(authenticateToken: BearerTokenResolver
 
 /** Reads the token from a WebSocket's list of subprotocols, where browsers put it because they cannot set headers. */
 function subprotocolAuthenticator(authenticateToken: BearerTokenResolver): RequestAuthenticator {
-  return ({ headers, note: annotate }) => {
+  return ({ headers, annotateAudit: annotate }) => {
     const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
     if (!parsed) return undefined;
-    if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
+    if (parsed === "malformed") return rejectCredentials("invalid base64.bearer.authorization token");
     return then(authenticateToken(parsed.token, annotate), (user) => {
       // Remove the token's subprotocol, so that it is never selected and echoed in the response.
       headers["sec-websocket-protocol"] = parsed.protocols;
@@ -113,17 +113,17 @@ function subprotocolAuthenticator(authenticateToken: BearerTokenResolver): Reque
  */
 export function createAuthenticator({
   audiences: apiAudiences,
-  requests = [],
-  tokens,
+  requestAuthenticators = [],
+  tokenAuthenticators,
   anonymous = true,
   onFailure,
 }: AuthenticatorConfig): Authenticator {
   const authenticateToken: BearerTokenResolver = (token, annotate) => {
-    const outcome = firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate));
+    const outcome = firstSuccess(tokenAuthenticators, (authenticate) => authenticate(token, apiAudiences, annotate));
     return then(outcome, (result) => result?.user ?? rejectToken());
   };
   const authenticators = [
-    ...requests,
+    ...requestAuthenticators,
     authorizationHeaderAuthenticator(authenticateToken),
     subprotocolAuthenticator(authenticateToken),
   ];
@@ -137,20 +137,22 @@ export function createAuthenticator({
   };
 
   return {
-    request: (request) => catchInvalidCredentials(() => authenticateRequest(request), onFailure),
-    token(token, requestedAudiences) {
+    authenticateRequest: (request) => catchInvalidCredentials(() => authenticateRequest(request), onFailure),
+    authenticateToken(token, requestedAudiences) {
       const audiences = requestedAudiences.length ? requestedAudiences : apiAudiences;
       const bearerToken = parseBearerToken(`Bearer ${token}`);
       if (bearerToken === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
       return then(
-        firstSuccess([rejectLoopbackToken, ...tokens], (authenticate) => authenticate(bearerToken, audiences)),
+        firstSuccess([rejectLoopbackToken, ...tokenAuthenticators], (authenticate) =>
+          authenticate(bearerToken, audiences),
+        ),
         (result) => (result ? { ...result, user: addAuthenticatedGroup(result.user) } : rejectToken()),
       );
     },
   };
 }
 
-const rejectToken = (): never => reject("invalid bearer token");
+const rejectToken = (): never => rejectCredentials("invalid bearer token");
 /**
  * Mirrors upstream's loopback token authenticator. That token is never shared, so this step fails in every TokenReview.
  * Source: apiserver pkg/server AuthorizeClientBearerToken.
@@ -223,5 +225,5 @@ function firstSuccess<W, T>(
       recordFailure(error);
     }
   }
-  return reasons.length ? reject(aggregate(reasons)) : undefined;
+  return reasons.length ? rejectCredentials(aggregateMessages(reasons)) : undefined;
 }

@@ -1,4 +1,4 @@
-export { aggregate } from "../../api/kinds/go-fmt.js";
+export { aggregateMessages } from "../../api/kinds/go-fmt.js";
 
 import type { ResourceAccess } from "../../api/kinds/rbac/rules.js";
 import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
@@ -42,7 +42,7 @@ export interface Authorizer {
   /** Returns the rules for a user in a namespace, cluster-wide ones included. */
   rulesFor(user: UserInfo, namespace: string): UserRules;
   /** Returns an authorizer that reads roles from `view`. Authorizers that use no roles omit this method. */
-  on?(view: StoreView): Authorizer;
+  withStoreView?(view: StoreView): Authorizer;
 }
 
 /** Members of this group may do everything, whatever roles say, so the administrator cannot be locked out. */
@@ -70,7 +70,7 @@ export const ALWAYS_ALLOW: Authorizer = {
 export const withPrivileged = (inner: Authorizer): Authorizer => ({
   authorize: (attributes) => (isPrivileged(attributes.user) ? ALLOWED : inner.authorize(attributes)),
   rulesFor: (user, namespace) => inner.rulesFor(user, namespace),
-  on: inner.on && ((view) => withPrivileged(inner.on?.(view) ?? inner)),
+  withStoreView: inner.withStoreView && ((view) => withPrivileged(inner.withStoreView?.(view) ?? inner)),
 });
 
 /** Prefixes the reason of a refusal with the authorizer's name. Source: apiserver pkg/authorization/union. */
@@ -80,5 +80,5 @@ export const withNamedReasons = (name: string, inner: Authorizer): Authorizer =>
     return decision.allowed || !decision.reason ? decision : { allowed: false, reason: `${name}: ${decision.reason}` };
   },
   rulesFor: (user, namespace) => inner.rulesFor(user, namespace),
-  on: inner.on && ((view) => withNamedReasons(name, inner.on?.(view) ?? inner)),
+  withStoreView: inner.withStoreView && ((view) => withNamedReasons(name, inner.withStoreView?.(view) ?? inner)),
 });

@@ -2,9 +2,9 @@
 import { timingSafeEqual } from "node:crypto";
 import {
   BOOTSTRAP_NAMESPACE,
-  bootstrapLogin,
   bootstrapSecretName,
   parseBootstrapToken,
+  readBootstrapCredentials,
 } from "../../api/kinds/core/secret/bootstrap-token.js";
 import type { TokenAuthenticator } from "./authenticator.js";
 import type { ObjectFinder } from "./serviceaccounts/claims.js";
@@ -19,7 +19,7 @@ export const bootstrapTokenAuthenticator =
     const token = parseBootstrapToken(text);
     if (!token) return undefined;
     const secret = find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));
-    const login = secret && bootstrapLogin(secret, now());
+    const login = secret && readBootstrapCredentials(secret, now());
     if (!login || login.id !== token.id || !constantTimeEqual(login.secret, token.secret)) return undefined;
 
     const audiences = apiAudiences.filter((audience) => requestedAudiences.includes(audience));

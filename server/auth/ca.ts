@@ -11,8 +11,8 @@ import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { subjectOf, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { element, sequence, TRUE } from "../../api/kinds/certificates/write.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
-import { type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
-import { BASIC_CONSTRAINTS, issueCertificate, usagesExtensions } from "./sign.js";
+import { encodeSignedCertificate, type Issuer, parseIssuer } from "./certificate.js";
+import { BASIC_CONSTRAINTS_OID, issueCertificate, usagesExtensions } from "./sign.js";
 
 /** A private key and its certificate, both as PEM. */
 export interface KeyAndCert {
@@ -80,13 +80,13 @@ export function issueServerCertificate(
   const holder = {
     subject: subjectWithCommonName("kube-apiserver"),
     key: publicKey,
-    names: { dns: names, ip, email: [], uri: [] },
+    alternativeNames: { dns: names, ip, email: [], uri: [] },
   };
   return {
     key,
     cert: issueCertificate(ca, holder, {
       usages: ["digital signature", "server auth"],
-      seconds: TEN_YEARS_SECONDS,
+      durationSeconds: TEN_YEARS_SECONDS,
       now,
       backdateMs: HOUR_MS,
       issuer,
@@ -106,7 +106,7 @@ function createAuthorityCertificate(
   { name, keyId }: Pick<Issuer, "name" | "keyId">,
   now: number,
 ): string {
-  const certificate = writeCertificate(key, name, {
+  const certificate = encodeSignedCertificate(key, name, {
     serial: randomBytes(16),
     notBefore: new Date(now - HOUR_MS),
     notAfter: new Date(now + TEN_YEARS_SECONDS * 1000),
@@ -115,7 +115,7 @@ function createAuthorityCertificate(
     extensions: [
       ...usagesExtensions(["digital signature", "cert sign", "crl sign"]),
       // TRUE marks the certificate as that of a CA.
-      { type: BASIC_CONSTRAINTS, critical: true, value: sequence([TRUE]) },
+      { type: BASIC_CONSTRAINTS_OID, critical: true, value: sequence([TRUE]) },
       { type: SUBJECT_KEY_ID_OID, value: element(TAG.octetString, [keyId]) },
     ],
   });

@@ -56,7 +56,7 @@ const encodeExtension = ({ type, critical, value }: CertificateExtension): Buffe
   sequence([oid(type), ...(critical ? [TRUE] : []), element(TAG.octetString, [value])]);
 
 /** Encodes and signs a certificate. `key` is the CA's private key, and `issuer` is the CA's subject. */
-export function writeCertificate(key: string | KeyObject, issuer: Buffer, contents: CertificateFields): Buffer {
+export function encodeSignedCertificate(key: string | KeyObject, issuer: Buffer, contents: CertificateFields): Buffer {
   const toBeSigned = sequence([
     VERSION_3,
     unsigned(contents.serial),

@@ -90,7 +90,7 @@ function verifyClientCertificate(
     certificate,
     intermediates,
     authorities: authorities.certificates,
-    purpose: CLIENT_AUTH,
+    extendedKeyUsage: CLIENT_AUTH,
     now,
   });
   // Cache a failure only briefly, because the certificate may become valid later.

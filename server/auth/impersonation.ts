@@ -11,7 +11,7 @@ import type { UserInfo } from "../pipeline/types.js";
 import {
   type AuthorizationAttributes,
   type Authorizer,
-  aggregate,
+  aggregateMessages,
   PRIVILEGED_GROUP,
   type ResourceAttributes,
 } from "./authorizer.js";
@@ -271,7 +271,7 @@ function validateExtra(entries: readonly (readonly [string, readonly string[]])[
   for (const [key, values] of entries) {
     if (key === "") return "impersonating the empty string key in extra is not allowed";
     const errors = isDomainPrefixedPath("extra.key", key).map((error) => `${error.field}: ${error.message}`);
-    if (errors.length) return `impersonating an invalid key in extra is not allowed: ${aggregate(errors)}`;
+    if (errors.length) return `impersonating an invalid key in extra is not allowed: ${aggregateMessages(errors)}`;
     if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quote(key)}`;
     if (values.includes("")) return "impersonating the empty string value in extra is not allowed";
   }

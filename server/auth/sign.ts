@@ -1,18 +1,22 @@
 import { type KeyObject, randomBytes } from "node:crypto";
-import { ALTERNATIVE_NAMES, type AlternativeNames, writeNames } from "../../api/kinds/certificates/names.js";
+import {
+  type AlternativeNames,
+  SUBJECT_ALT_NAME_OID,
+  writeAlternativeNames,
+} from "../../api/kinds/certificates/names.js";
 import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { checkSignature, parseCertificateRequest } from "../../api/kinds/certificates/request.js";
 import { type CertificateSubject, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { bitString, context, oid, sequence } from "../../api/kinds/certificates/write.js";
 import type { KeyAndCert } from "./ca.js";
-import { type CertificateExtension, type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
+import { type CertificateExtension, encodeSignedCertificate, type Issuer, parseIssuer } from "./certificate.js";
 
 /** The contents of a new certificate. */
 interface CertificateTemplate {
   /** Usages with the names of certificates.k8s.io, already validated. */
   readonly usages: readonly string[];
   /** The certificate's lifetime. */
-  readonly seconds: number;
+  readonly durationSeconds: number;
   /** Milliseconds since the epoch. */
   readonly now: number;
   /** How long before `now` the certificate's validity begins. Defaults to five minutes. */
@@ -60,7 +64,7 @@ const EXTENDED_USAGES: readonly (readonly [usages: readonly string[], identifier
 
 const KEY_USAGE = "2.5.29.15";
 const EXTENDED_KEY_USAGE = "2.5.29.37";
-export const BASIC_CONSTRAINTS = "2.5.29.19";
+export const BASIC_CONSTRAINTS_OID = "2.5.29.19";
 const AUTHORITY_KEY_ID = "2.5.29.35";
 const NO_SUBJECT = sequence([]);
 
@@ -92,7 +96,7 @@ export function usagesExtensions(usages: readonly string[]): CertificateExtensio
 export interface CertificateHolder {
   readonly subject: CertificateSubject;
   readonly key: KeyObject;
-  readonly names?: AlternativeNames;
+  readonly alternativeNames?: AlternativeNames;
 }
 
 /**
@@ -102,17 +106,17 @@ export interface CertificateHolder {
 export function issueCertificate(
   ca: KeyAndCert,
   holder: CertificateHolder,
-  { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: explicitIssuer }: CertificateTemplate,
+  { usages, durationSeconds, now, backdateMs = BACKDATE_MS, issuer: explicitIssuer }: CertificateTemplate,
 ): string {
   const issuer = explicitIssuer ?? parseIssuer(ca);
   if (issuer.notAfter.getTime() <= now)
     throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
 
-  const end = now + seconds * 1000 - (seconds < SHORT_LIFETIME_SECONDS ? 0 : BACKDATE_MS);
+  const end = now + durationSeconds * 1000 - (durationSeconds < SHORT_LIFETIME_SECONDS ? 0 : BACKDATE_MS);
   const subject = writeSubject(holder.subject);
-  const names = holder.names && writeNames(holder.names);
+  const names = holder.alternativeNames && writeAlternativeNames(holder.alternativeNames);
   const needsAuthorityKeyId = issuer.keyId.length > 0 && !subject.equals(issuer.name);
-  const certificate = writeCertificate(ca.key, issuer.name, {
+  const certificate = encodeSignedCertificate(ca.key, issuer.name, {
     serial: randomBytes(16),
     notBefore: new Date(now - backdateMs),
     notAfter: new Date(Math.min(end, issuer.notAfter.getTime())),
@@ -121,9 +125,9 @@ export function issueCertificate(
     extensions: [
       ...usagesExtensions(usages),
       // The empty sequence means that the holder is not a CA.
-      { type: BASIC_CONSTRAINTS, critical: true, value: sequence([]) },
+      { type: BASIC_CONSTRAINTS_OID, critical: true, value: sequence([]) },
       ...(needsAuthorityKeyId ? [{ type: AUTHORITY_KEY_ID, value: sequence([context(0, issuer.keyId)]) }] : []),
-      ...(names ? [{ type: ALTERNATIVE_NAMES, critical: subject.equals(NO_SUBJECT), value: names }] : []),
+      ...(names ? [{ type: SUBJECT_ALT_NAME_OID, critical: subject.equals(NO_SUBJECT), value: names }] : []),
     ],
   });
   return certificatePem(certificate);

@@ -6,9 +6,9 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { remove } from "../pipeline/delete.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import { put } from "../pipeline/put.js";
-import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
-import { serverContext } from "./context.js";
+import { bootstrapRequestContext } from "./context.js";
 
 /**
  * The label of APIServices that the server maintains. Its value is "onstart" for a built-in API, which is synced at
@@ -62,7 +62,7 @@ export function registerCustomKinds(
   const prefix = storagePrefix(apiService);
   const watcher = store.watch({
     prefix,
-    after: store.revision,
+    afterRevision: store.revision,
     onEvents: (events) => {
       for (const { key } of events) {
         const [version, group] = splitOnce(key.slice(prefix.length), ".");
@@ -104,7 +104,7 @@ async function syncAPIService(services: Services, group: string, version: string
   if (metadata?.labels?.[AUTOMANAGED] !== "true") return;
   await remove(
     services,
-    serverContext("kube-apiserver"),
+    bootstrapRequestContext("kube-apiserver"),
     { kind: apiService, namespace: "", name, subresource: "" },
     { preconditions: { uid: metadata.uid } },
   );
@@ -128,7 +128,7 @@ async function ensureAPIService(
   const key = storageKey(apiService, "", name);
   const entry = services.store.get(key);
   if (entry) await updateAPIService(services, decodeEntry(entry, apiService), spec);
-  else await seed(services, key, buildApiService(services, name, spec, managed));
+  else await seedObject(services, key, buildApiService(services, name, spec, managed));
 }
 
 function buildApiService(services: Services, name: string, spec: APIServiceSpec, managed: string): APIService {
@@ -141,7 +141,7 @@ function buildApiService(services: Services, name: string, spec: APIServiceSpec,
   return {
     metadata: seedMetadata(services, name, {
       labels: { [AUTOMANAGED]: managed },
-      managedFields: [seedManager(services, "kube-apiserver", API_VERSION, fields)],
+      managedFields: [seedManagedFieldsEntry(services, "kube-apiserver", API_VERSION, fields)],
     }),
     spec,
     status: { conditions: [localCondition(services.now())] },
@@ -152,5 +152,5 @@ async function updateAPIService(services: Services, existing: APIService, spec: 
   const isAutomanaged = ["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "");
   if (!isAutomanaged || semanticEqual(existing.spec, spec)) return;
   const target = { kind: apiService, namespace: "", name: existing.metadata.name as string, subresource: "" };
-  await put(services, serverContext("kube-apiserver"), target, { ...existing, spec });
+  await put(services, bootstrapRequestContext("kube-apiserver"), target, { ...existing, spec });
 }

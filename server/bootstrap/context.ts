@@ -2,13 +2,13 @@ import { PRIVILEGED_GROUP } from "../auth/authorizer.js";
 import type { RequestContext } from "../pipeline/types.js";
 
 /** The context for the server's own bootstrap requests. */
-export const serverContext = (fieldManager: string): RequestContext => ({
+export const bootstrapRequestContext = (fieldManager: string): RequestContext => ({
   user: { name: "system:apiserver", groups: ["system:authenticated", PRIVILEGED_GROUP] },
   userAgent: "kube-apiserver",
   fieldManager,
   dryRun: false,
   fieldValidation: "Ignore",
   trusted: true,
-  starting: true,
+  isBootstrap: true,
   warn: () => {},
 });

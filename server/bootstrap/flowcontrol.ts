@@ -1,5 +1,5 @@
 import {
-  AUTOUPDATE,
+  AUTO_UPDATE_SPEC_ANNOTATION,
   MANDATORY_LEVELS,
   MANDATORY_SCHEMAS,
   SUGGESTED_LEVELS,
@@ -15,7 +15,7 @@ import type {
   PriorityLevelConfiguration,
   PriorityLevelConfigurationSpec,
 } from "../../api/kinds/schema/api/flowcontrol.v1.js";
-import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 
 const API_VERSION = "flowcontrol.apiserver.k8s.io/v1";
@@ -31,7 +31,7 @@ const CONDITION_PATH = 'f:status f:conditions k:{"type":"Dangling"}';
 export async function ensureFlowControl(services: Services): Promise<void> {
   const write = (kind: Kind, objects: Readonly<Record<string, FlowControlSpec>>): Promise<unknown>[] =>
     Object.entries(objects).map(([name, spec]) =>
-      seed(services, storageKey(kind, "", name), bootstrapObject(services, name, spec)),
+      seedObject(services, storageKey(kind, "", name), bootstrapObject(services, name, spec)),
     );
   await Promise.all([
     ...write(priorityLevelConfiguration, SUGGESTED_LEVELS),
@@ -64,11 +64,14 @@ function bootstrapObject(
 ): FlowSchema | PriorityLevelConfiguration {
   const ownedPaths = [
     "f:metadata f:annotations .",
-    `f:metadata f:annotations f:${AUTOUPDATE}`,
+    `f:metadata f:annotations f:${AUTO_UPDATE_SPEC_ANNOTATION}`,
     ...managedFieldPaths(spec, "f:spec", OPTIONAL_STRUCTS),
   ];
-  const managedFields = [seedManager(services, PRODUCER, API_VERSION, ownedPaths)];
-  const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
+  const managedFields = [seedManagedFieldsEntry(services, PRODUCER, API_VERSION, ownedPaths)];
+  const metadata = seedMetadata(services, name, {
+    generation: 1,
+    annotations: { [AUTO_UPDATE_SPEC_ANNOTATION]: "true" },
+  });
   const isFlowSchema = "priorityLevelConfiguration" in spec;
   if (!isFlowSchema) return { metadata: { ...metadata, managedFields }, spec, status: {} };
 
@@ -77,7 +80,7 @@ function bootstrapObject(
     `${CONDITION_PATH} .`,
     ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION_PATH} f:${f}`),
   ];
-  managedFields.unshift(seedManager(services, CONSUMER, API_VERSION, fields, "Apply"));
+  managedFields.unshift(seedManagedFieldsEntry(services, CONSUMER, API_VERSION, fields, "Apply"));
   const object: FlowSchema = { metadata: { ...metadata, managedFields }, spec };
   const levelExists = true;
   return { ...object, status: { conditions: [danglingCondition(object, levelExists, services.now())] } };

@@ -1,7 +1,7 @@
 import { configMap } from "../../api/kinds/core/configmap/index.js";
 import { storageKey } from "../../api/kinds/kind.js";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
-import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 
 const NAME = "kube-apiserver-legacy-service-account-token-tracking";
@@ -12,8 +12,8 @@ const NAME = "kube-apiserver-legacy-service-account-token-tracking";
  */
 export async function ensureLegacyTokenTracking(services: Services): Promise<void> {
   const namespace = "kube-system";
-  const managedFields = [seedManager(services, "kube-apiserver", "v1", ["f:data .", "f:data f:since"])];
-  await seed<ConfigMap>(services, storageKey(configMap, namespace, NAME), {
+  const managedFields = [seedManagedFieldsEntry(services, "kube-apiserver", "v1", ["f:data .", "f:data f:since"])];
+  await seedObject<ConfigMap>(services, storageKey(configMap, namespace, NAME), {
     metadata: seedMetadata(services, NAME, { namespace, managedFields }),
     data: { since: new Date(services.now()).toISOString().slice(0, "YYYY-MM-DD".length) },
   });

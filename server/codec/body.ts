@@ -9,7 +9,7 @@ import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js
 import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";
 import { internalPackage, isRetiredVersion } from "../../api/kinds/retired.js";
 import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
-import { gvkType, schemaOfKind } from "../../api/kinds/schema/index.js";
+import { findDefinitionName, schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
 import { decodeValue, JsonText } from "./decode.js";
@@ -49,7 +49,7 @@ interface BodyOptions {
 }
 
 /** The expected type for a kind's own resource. */
-export const expectKind = (kind: Kind): ExpectedType => ({
+export const expectedTypeOf = (kind: Kind): ExpectedType => ({
   group: kind.group,
   version: kind.version,
   kind: kind.kind,
@@ -252,7 +252,7 @@ export function jsonSource(body: Buffer): BodySource {
 
 export async function yamlSource(body: Buffer): Promise<BodySource> {
   const { yamlToJson, duplicatesMessage } = await loadYaml();
-  const { value, duplicates } = await yamlToJson(body);
+  const { value, duplicateKeyErrors } = await yamlToJson(body);
   const isObject =
     typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);
   const text = {
@@ -261,7 +261,7 @@ export async function yamlSource(body: Buffer): Promise<BodySource> {
   };
   return {
     gvk: (expected) => withDefaults(interpretTypeMeta(text), expected),
-    strictErrors: duplicates.length > 0 ? [duplicatesMessage(duplicates)] : [],
+    strictErrors: duplicateKeyErrors.length > 0 ? [duplicatesMessage(duplicateKeyErrors)] : [],
     decode: (schema) => decodeValue(schema, value),
   };
 }
@@ -299,7 +299,7 @@ function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
  * "internal" if the patched document has no apiVersion. Upstream decodes such a document into its internal Go type,
  * whose fields have no JSON names. Source: handlers patcher, runtime.DecodeInto.
  */
-export function checkPatched(value: unknown, expected: ExpectedType): "versioned" | "internal" {
+export function checkPatchedGvk(value: unknown, expected: ExpectedType): "versioned" | "internal" {
   // A custom object is accepted with any type here, because its validation checks the type.
   if (!expected.schema.builtIn) return "versioned";
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
@@ -310,7 +310,7 @@ export function checkPatched(value: unknown, expected: ExpectedType): "versioned
   if (!gvk.version) return "internal";
   const kind = gvk.kind || expected.kind;
   if (gvk.group === expected.group && gvk.version === expected.version && kind === expected.kind) return "versioned";
-  if (!gvkType(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionText(gvk)))
+  if (!findDefinitionName(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionText(gvk)))
     throw new DecodeError(
       `no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
     );

@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
-import { canonicalCustom } from "./custom.js";
+import { canonicalizeCustom } from "./custom.js";
 import { decodeLoosely } from "./decode.js";
 import { fastDecodeState } from "./plan.js";
 
@@ -11,14 +11,14 @@ const NONE: ReadonlySet<unknown> = new Set();
  * the values in `kept`, which are already canonical. Throws DecodeError on a type mismatch.
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
-  if (!schema.builtIn) return canonicalCustom(schema, value as ApiObject, kept);
+  if (!schema.builtIn) return canonicalizeCustom(schema, value as ApiObject, kept);
   // The compiled decoders read their options from shared state, so set them for the duration of this call.
-  fastDecodeState.storing = true;
-  fastDecodeState.kept = kept.size > 0 ? kept : undefined;
+  fastDecodeState.isForStorage = true;
+  fastDecodeState.alreadyCanonical = kept.size > 0 ? kept : undefined;
   try {
     return decodeLoosely(schema, value);
   } finally {
-    fastDecodeState.storing = false;
-    fastDecodeState.kept = undefined;
+    fastDecodeState.isForStorage = false;
+    fastDecodeState.alreadyCanonical = undefined;
   }
 }

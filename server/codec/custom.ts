@@ -10,7 +10,7 @@ import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { CustomSchema } from "../../api/kinds/schema/schema.js";
 import { setOwnProperty } from "../../api/machinery/exact.js";
 import { DecodeError } from "./errors.js";
-import { countKeysDeep, duplicateFields, type ExactJson, NumberText, RawText, toPlainJson } from "./json.js";
+import { countKeysDeep, duplicateFields, type ExactJson, NumberText, RawJson, toPlainJson } from "./json.js";
 import { fastDecodeState, structDecoder } from "./plan.js";
 import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 
@@ -55,7 +55,7 @@ export function decodeCustomText(
 }
 
 /** Canonicalizes a custom object for storage. Values in `kept` are already canonical. */
-export function canonicalCustom(_schema: CustomSchema, object: ApiObject, kept: ReadonlySet<unknown>): ApiObject {
+export function canonicalizeCustom(_schema: CustomSchema, object: ApiObject, kept: ReadonlySet<unknown>): ApiObject {
   const { metadata } = object;
   return metadata === undefined || kept.has(metadata)
     ? object
@@ -68,16 +68,16 @@ function decodeMetadata(
   path = "metadata",
 ): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
   const value = input as ExactJson;
-  const wasStoring = fastDecodeState.storing;
-  fastDecodeState.storing = true;
+  const wasStoring = fastDecodeState.isForStorage;
+  fastDecodeState.isForStorage = true;
   try {
     const metadata = decodeFast(objectMeta, value, false);
-    if (metadata && fastDecodeState.unknown === 0) return { metadata, strictErrors: [] };
+    if (metadata && fastDecodeState.unknownKeyCount === 0) return { metadata, strictErrors: [] };
     // The fast mode met an error or an unknown field, so decode again to collect the messages.
     const { object, strictErrors } = decodeWithErrors(objectMeta, value, path);
     return { metadata: object as ObjectMeta, strictErrors };
   } finally {
-    fastDecodeState.storing = wasStoring;
+    fastDecodeState.isForStorage = wasStoring;
   }
 }
 
@@ -86,7 +86,7 @@ function decodeMetadata(
  * `value` itself if it is already sorted.
  */
 export function withSortedKeys<T>(value: T): T {
-  if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
+  if (typeof value !== "object" || value === null || value instanceof RawJson || value instanceof NumberText)
     return value;
   if (Array.isArray(value)) return withSortedKeysInItems(value) as T;
   if (hasKeysInOrder(value)) return withSortedKeysInValues(value);

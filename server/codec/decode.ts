@@ -5,7 +5,7 @@
  */
 import type { ApiObject } from "../../api/kinds/object.js";
 import { type BuiltInSchema, type KindSchema, memoizePerSchema } from "../../api/kinds/schema/schema.js";
-import { compact, RawText } from "../../api/machinery/exact.js";
+import { compactJson, RawJson } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
 import { countJsonKeys, countKeysDeep, type ExactJson, JsonEntries, parseExactly, toPlainJson } from "./json.js";
 import { fastDecodeState, structDecoder } from "./plan.js";
@@ -26,7 +26,7 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson);
   const decoder = decoderFor(schema);
   const object = decodeFast(decoder, value as ExactJson, /* counting */ false);
-  if (object === undefined || fastDecodeState.unknown > 0) return decodeWithErrors(decoder, value as ExactJson);
+  if (object === undefined || fastDecodeState.unknownKeyCount > 0) return decodeWithErrors(decoder, value as ExactJson);
   return { object: object as ApiObject, strictErrors: [] };
 }
 
@@ -70,7 +70,7 @@ export class JsonText {
     if (isLossless) return decodeWithErrors(decoder, this.value);
 
     const object = decodeFast(decoder, this.value, /* counting */ true);
-    if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
+    if (object !== undefined && fastDecodeState.unknownKeyCount === 0 && fastDecodeState.keyCount === this.keys)
       return { object: object as ApiObject, strictErrors: [] };
 
     // JSON.parse drops duplicate keys. To report them, the text must be parsed again losslessly.
@@ -96,7 +96,7 @@ export class JsonText {
  * Parses the JSON of a free-form field. An object or array that JSON.parse would alter is kept as text. Throws
  * DecodeError.
  */
-export function rawJson(text: string): unknown {
+export function parseRawJson(text: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -106,7 +106,7 @@ export function rawJson(text: string): unknown {
   }
   if (typeof value !== "object" || value === null) return value;
   const isAlteredByParsing = countJsonKeys(text) < 0;
-  return isAlteredByParsing ? new RawText(compact(text)) : value;
+  return isAlteredByParsing ? new RawJson(compactJson(text)) : value;
 }
 
 /** Decodes stored JSON losslessly. */

@@ -1,6 +1,6 @@
 /** Builds the bytes of objects and lists without parsing stored objects. */
-import { jsonText } from "../../api/machinery/exact.js";
-import { escaped, indentJson, goJson as stringify } from "../../api/machinery/go-json.js";
+import { serializeJson } from "../../api/machinery/exact.js";
+import { escapeGoJson, indentJson, goJson as stringify } from "../../api/machinery/go-json.js";
 
 export { indentJson, stringify };
 
@@ -12,15 +12,15 @@ const INEXACT = 0x20;
 
 /** Serializes a value for storage, adding the `INEXACT` marker if needed. */
 export function storedText(value: unknown): string {
-  const { text, lossy } = jsonText(value);
-  return lossy ? `${escaped(text)} ` : escaped(text);
+  const { text, lossy } = serializeJson(value);
+  return lossy ? `${escapeGoJson(text)} ` : escapeGoJson(text);
 }
 
 /**
  * Whether the stored JSON has the INEXACT marker. Such JSON contains integers beyond 2^53, or raw fields that must be
  * kept as text.
  */
-export const isInexact = (stored: Buffer | string): boolean =>
+export const hasInexactMarker = (stored: Buffer | string): boolean =>
   (typeof stored === "string" ? stored.charCodeAt(stored.length - 1) : stored[stored.length - 1]) === INEXACT;
 
 /** Encodes an object for storage. It omits kind and apiVersion, which depend on the request path. */

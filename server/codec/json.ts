@@ -3,17 +3,23 @@
  * syntax errors. `countJsonKeys` cheaply detects input that needs the slower `parseExactly`.
  */
 
-import { ExactEntries as AnyEntries, compact, NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.js";
+import {
+  ExactEntries as AnyEntries,
+  compactJson,
+  NumberText,
+  RawJson,
+  setOwnProperty,
+} from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
-export { NumberText, RawText };
+export { NumberText, RawJson };
 /** An object's entries in source order, used when a JavaScript object would reorder or deduplicate them. */
 export class JsonEntries extends AnyEntries<ExactJson> {}
 
 /**
  * A JSON value that preserves what JSON.parse would lose. `NumberText` keeps a number's spelling, `JsonEntries` keeps
- * key order and duplicates, and `RawText` is unparsed JSON. A bigint is an integer that a double cannot hold.
+ * key order and duplicates, and `RawJson` is unparsed JSON. A bigint is an integer that a double cannot hold.
  */
 export type ExactJson =
   | string
@@ -22,7 +28,7 @@ export type ExactJson =
   | boolean
   | null
   | NumberText
-  | RawText
+  | RawJson
   | JsonEntries
   | ExactJson[]
   | { [key: string]: ExactJson };
@@ -372,7 +378,7 @@ class ExactJsonParser {
       this.addValue(entries ? objectFromEntries(entries) : items);
     } else if (depth === MAX_PARSED_DEPTH + 1) {
       // The outermost container beyond the limit becomes raw text.
-      this.addValue(new RawText(compact(scanner.text.slice(start, scanner.offset))));
+      this.addValue(new RawJson(compactJson(scanner.text.slice(start, scanner.offset))));
     } else {
       // Deeper containers are part of that raw text, so null stands in for them.
       this.addValue(null);
@@ -425,7 +431,7 @@ export function parsePatch(text: string): unknown {
  */
 export function findFloatOverflow(value: unknown): string | undefined {
   if (value instanceof NumberText) return Number.isFinite(value.value) ? undefined : value.text;
-  if (typeof value !== "object" || value === null || value instanceof RawText) return undefined;
+  if (typeof value !== "object" || value === null || value instanceof RawJson) return undefined;
   for (const item of Object.values(value)) {
     const found = findFloatOverflow(item);
     if (found !== undefined) return found;
@@ -478,7 +484,7 @@ function toGoNumber({ value, integer }: NumberText): number | bigint {
  * preserved.
  */
 export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boolean): unknown {
-  if (value === null || typeof value !== "object" || value instanceof RawText) return value;
+  if (value === null || typeof value !== "object" || value instanceof RawJson) return value;
   if (value instanceof NumberText) return keep?.(value) ? value : toGoNumber(value);
   if (Array.isArray(value)) return value.map((item) => toPlainJson(item, keep));
   if (value instanceof JsonEntries)
@@ -513,7 +519,7 @@ export function duplicateFields(text: string, value?: unknown): string[] {
 }
 
 function collectDuplicateFields(value: ExactJson, path: string, found: Set<string>): void {
-  if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText) return;
+  if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawJson) return;
   if (Array.isArray(value)) {
     for (const [i, item] of value.entries()) collectDuplicateFields(item, `${path}[${i}]`, found);
     return;

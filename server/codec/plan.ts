@@ -2,45 +2,45 @@
  * Compiles a decoder for each struct in the generated schema. A decoder takes parsed JSON that preserves number
  * literals and duplicate keys (`ExactJson`), and returns the value as Go would serialize it.
  *
- * Callers first try fast mode, in which a type mismatch throws `RETRY` and unknown fields are only counted. With a
+ * Callers first try fast mode, in which a type mismatch throws `RETRY_WITH_TRACKER` and unknown fields are only counted. With a
  * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
 
 import type { FieldNames } from "../../api/kinds/releases/types.js";
-import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
+import { goType, isStoredAsJson, requireStructFact, unqualifiedTypeName } from "../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { ZERO_TIME } from "../../api/kinds/time.js";
 import { setOwnProperty } from "../../api/machinery/exact.js";
-import { type ExactJson, JsonEntries, NumberText, RawText } from "./json.js";
-import { canonicalBase64, InvalidSpecialValue, jsonTypeName, READERS, SPECIAL_ZERO } from "./specials.js";
+import { type ExactJson, JsonEntries, NumberText, RawJson } from "./json.js";
+import { canonicalBase64, InvalidSpecialValue, jsonTypeName, SPECIAL_DECODERS, SPECIAL_ZERO } from "./specials.js";
 import { DecodeTracker, TypeMismatchError } from "./tracker.js";
 
 /** Thrown in fast mode for a value of the wrong type. */
-export const RETRY = new Error("decode again with a track");
+export const RETRY_WITH_TRACKER = new Error("decode again with a track");
 
 /** The state of the current fast-mode decode. It can be global because decodes are synchronous and never nested. */
 export const fastDecodeState: {
   /** Whether to count the keys. */
-  counting: boolean;
+  countsKeys: boolean;
   /** The number of keys so far, if `counting` is set. */
-  keys: number;
+  keyCount: number;
   /** The number of unknown keys so far. */
-  unknown: number;
+  unknownKeyCount: number;
   /** Whether the result will be persisted. */
-  storing: boolean;
+  isForStorage: boolean;
   /** Objects that are already canonical, and are reused without decoding. */
-  kept: ReadonlySet<unknown> | undefined;
+  alreadyCanonical: ReadonlySet<unknown> | undefined;
   /**
    * The fields that do not exist in the cluster's Kubernetes version. They are treated as unknown fields, both in fast
    * mode and with a tracker.
    */
   unknownFields: FieldNames | undefined;
 } = {
-  counting: false,
-  keys: 0,
-  unknown: 0,
-  storing: false,
-  kept: undefined,
+  countsKeys: false,
+  keyCount: 0,
+  unknownKeyCount: 0,
+  isForStorage: false,
+  alreadyCanonical: undefined,
   unknownFields: undefined,
 };
 
@@ -97,7 +97,7 @@ const plans = new Map<string, StructPlan>();
 function getStructPlan(name: string): StructPlan {
   let plan = plans.get(name);
   if (!plan) {
-    const fact = mustStruct(name);
+    const fact = requireStructFact(name);
     const slots = fact.fields.map((field) => compileSlot(field, name));
     plan = {
       name,
@@ -125,7 +125,7 @@ function presenceOf(field: FieldFact): FieldPresence {
 function compileSlot(field: FieldFact, struct: string): FieldSlot {
   const { type } = field;
   const presence = presenceOf(field);
-  const embedded = field.inlineGo ?? (field.inlineOf ? [bareName(field.inlineOf)] : []);
+  const embedded = field.inlineGo ?? (field.inlineOf ? [unqualifiedTypeName(field.inlineOf)] : []);
   const keepsEmpty = isStoredAsJson(struct) && presence === "always";
   const decode = compileDecoder(type, keepsEmpty);
   return {
@@ -157,7 +157,7 @@ const keepingZeroTime =
   (value, tracker) => {
     const time = value === ZERO_TIME ? undefined : decode(value, tracker);
     if (time !== undefined || value === null) return time;
-    return fastDecodeState.storing ? null : ZERO_TIME;
+    return fastDecodeState.isForStorage ? null : ZERO_TIME;
   };
 
 /** Returns a factory for the zero value that Go serializes for an unset field. */
@@ -222,8 +222,8 @@ function typeMismatch(
   tracker: DecodeTracker | undefined,
   withNumber = false,
 ): undefined {
-  if (!tracker) throw RETRY;
-  tracker.mismatch(jsonTypeName(value, withNumber), type);
+  if (!tracker) throw RETRY_WITH_TRACKER;
+  tracker.recordMismatch(jsonTypeName(value, withNumber), type);
   return undefined;
 }
 
@@ -281,7 +281,7 @@ function bytesDecoder(goTypeName: string): Decoder {
     if (typeof value === "string") {
       const text = canonicalBase64(value);
       if (typeof text === "string") return text;
-      if (!tracker) throw RETRY;
+      if (!tracker) throw RETRY_WITH_TRACKER;
       tracker.recordError(text.reason as string);
       return undefined;
     }
@@ -307,7 +307,7 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty = false): Decoder
   return (value, tracker) => {
     if (value === null) return undefined;
     if (!Array.isArray(value)) return typeMismatch(value, goTypeName, tracker);
-    if (value.length === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
+    if (value.length === 0 && !keepsEmpty && !type.message && fastDecodeState.isForStorage) return undefined;
     return decodeItems(itemPlan, value, tracker);
   };
 }
@@ -337,12 +337,12 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
   return (value, tracker) => {
     if (value === null) return undefined;
     if (isNonObject(value)) return typeMismatch(value, goTypeName, tracker);
-    if (value instanceof JsonEntries && !tracker) throw RETRY;
+    if (value instanceof JsonEntries && !tracker) throw RETRY_WITH_TRACKER;
 
     const keys = distinctKeys(value);
-    if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
-    if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
-    if (!isSorted(keys)) keys.sort(byBytes);
+    if (fastDecodeState.countsKeys) fastDecodeState.keyCount += keys.length;
+    if (keys.length === 0 && !keepsEmpty && fastDecodeState.isForStorage) return undefined;
+    if (!isSorted(keys)) keys.sort(compareMapKeys);
     return tracker ? decodeMapTracked(itemPlan, value, keys, tracker) : decodeMapFast(itemPlan, value, keys);
   };
 }
@@ -400,7 +400,7 @@ function isSorted(keys: readonly string[]): boolean {
  * Compares map keys. Go sorts by bytes, which differs from this UTF-16 order only for surrogates, and real keys have
  * none.
  */
-export function byBytes(a: string, b: string): number {
+export function compareMapKeys(a: string, b: string): number {
   if (a < b) return -1;
   return a > b ? 1 : 0;
 }
@@ -412,7 +412,7 @@ function addToKeyCount(value: unknown): void {
     return;
   }
   for (const key in value) {
-    fastDecodeState.keys++;
+    fastDecodeState.keyCount++;
     addToKeyCount((value as Record<string, unknown>)[key]);
   }
 }
@@ -420,13 +420,13 @@ function addToKeyCount(value: unknown): void {
 /** Creates the decoder for a type with its own JSON unmarshaller in Go, such as Time or Quantity. */
 function specialDecoder(name: GoSpecial): Decoder {
   if (name.startsWith("JSONSchemaProps")) return schemaUnionDecoder(name);
-  const readSpecial = READERS[name as keyof typeof READERS];
+  const readSpecial = SPECIAL_DECODERS[name as keyof typeof SPECIAL_DECODERS];
   return (value, tracker) => {
     if (value === null) return undefined;
-    if (fastDecodeState.counting && typeof value === "object") addToKeyCount(value);
+    if (fastDecodeState.countsKeys && typeof value === "object") addToKeyCount(value);
     const result = readSpecial(value);
     if (!(result instanceof InvalidSpecialValue)) return result;
-    if (!tracker) throw RETRY;
+    if (!tracker) throw RETRY_WITH_TRACKER;
     return tracker.abort(result.reason);
   };
 }
@@ -436,9 +436,9 @@ function specialDecoder(name: GoSpecial): Decoder {
  */
 function decodeNested(decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown {
   if (!tracker) {
-    const { unknown } = fastDecodeState;
+    const { unknownKeyCount } = fastDecodeState;
     const result = decode(value, undefined);
-    fastDecodeState.unknown = unknown;
+    fastDecodeState.unknownKeyCount = unknownKeyCount;
     return result;
   }
 
@@ -468,7 +468,7 @@ function schemaOrBoolDecoder(): Decoder {
   return (value, tracker) => {
     if (typeof value === "boolean") return value;
     if (jsonTypeName(value) === "object" && value !== null) return decodeNested(decodeSchema, value, tracker);
-    if (!tracker) throw RETRY;
+    if (!tracker) throw RETRY_WITH_TRACKER;
     return tracker.abort("boolean or JSON schema expected");
   };
 }
@@ -477,7 +477,7 @@ function schemaOrListDecoder(itemType: TypeRef): Decoder {
   const decodeSchema = structDecoder(JSON_SCHEMA_PROPS);
   const decodeList = listDecoder({ k: "list", of: itemType });
   return (value, tracker) => {
-    if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
+    if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawJson)
       return undefined;
     return decodeNested(Array.isArray(value) ? decodeList : decodeSchema, value, tracker);
   };
@@ -487,7 +487,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   if (value === null) return undefined;
   if (isNonObject(value)) return typeMismatch(value, plan.type, tracker);
   if (tracker) return writeAllSlots(plan.slots, decodeFieldsTracked(plan, value, tracker));
-  if (value instanceof JsonEntries) throw RETRY;
+  if (value instanceof JsonEntries) throw RETRY_WITH_TRACKER;
   return decodeStructFast(plan, value);
 }
 
@@ -500,14 +500,14 @@ function decodeStructFast(plan: StructPlan, value: Readonly<Record<string, Exact
   for (const key in value) {
     const item = value[key];
     if (item === undefined) continue;
-    if (fastDecodeState.counting) fastDecodeState.keys++;
+    if (fastDecodeState.countsKeys) fastDecodeState.keyCount++;
     const i = index.get(key);
     if (i === undefined || unknownNames?.includes(key)) {
-      fastDecodeState.unknown++;
+      fastDecodeState.unknownKeyCount++;
       continue;
     }
     const slot = slots[i];
-    const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.kept?.has(item);
+    const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.alreadyCanonical?.has(item);
     decoded[i] = isCanonical ? item : slot.decode(item, undefined);
     presentMask |= 1 << i;
   }
@@ -582,7 +582,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
 const isNonObject = (
   value: ExactJson,
 ): value is Exclude<ExactJson, { [key: string]: ExactJson } | JsonEntries | null> =>
-  typeof value !== "object" || Array.isArray(value) || value instanceof NumberText || value instanceof RawText;
+  typeof value !== "object" || Array.isArray(value) || value instanceof NumberText || value instanceof RawJson;
 
 const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
   value !== null && !isNonObject(value) && !(value instanceof JsonEntries);

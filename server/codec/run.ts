@@ -3,7 +3,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
-import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
+import { type Decoder, fastDecodeState, RETRY_WITH_TRACKER } from "./plan.js";
 import { DecodeTracker } from "./tracker.js";
 
 /**
@@ -21,7 +21,7 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
   tracker.path = path;
   const object = decoder(value, tracker);
   if (tracker.error) throw new DecodeError(tracker.error.message);
-  return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strict };
+  return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strictErrors };
 }
 
 /**
@@ -29,16 +29,16 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
  * also counts the keys that it sees, in `fastDecodeState`.
  */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {
-  fastDecodeState.counting = counting;
-  fastDecodeState.keys = 0;
-  fastDecodeState.unknown = 0;
+  fastDecodeState.countsKeys = counting;
+  fastDecodeState.keyCount = 0;
+  fastDecodeState.unknownKeyCount = 0;
   try {
     return decoder(value, undefined);
   } catch (error) {
-    if (error === RETRY) return undefined;
+    if (error === RETRY_WITH_TRACKER) return undefined;
     throw error;
   } finally {
-    fastDecodeState.counting = false;
+    fastDecodeState.countsKeys = false;
   }
 }
 

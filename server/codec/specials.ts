@@ -2,10 +2,10 @@
 
 import type { GoSpecial } from "../../api/kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
-import { expectedMessage } from "../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../api/machinery/engine-errors.js";
 import { setOwnProperty, stringifyLossless } from "../../api/machinery/exact.js";
 import { canonicalQuantity } from "../../api/machinery/quantity.js";
-import { type ExactJson, JsonEntries, NumberText, RawText, toPlainJson } from "./json.js";
+import { type ExactJson, JsonEntries, NumberText, RawJson, toPlainJson } from "./json.js";
 import type { TypeMismatch } from "./tracker.js";
 
 /** A decoding failure: a complete message, or a type mismatch to which the caller adds the field path. */
@@ -19,7 +19,7 @@ export function jsonTypeName(value: unknown, withNumber = false): string {
   if (typeof value === "boolean") return "bool";
   if (typeof value === "number" || typeof value === "bigint") return withNumber ? `number ${value}` : "number";
   if (value instanceof NumberText) return withNumber ? `number ${value.text}` : "number";
-  return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "array" : "object";
+  return Array.isArray(value) || (value instanceof RawJson && value.isArray) ? "array" : "object";
 }
 
 const typeMismatch = (value: ExactJson, type: string, withNumber = false): InvalidSpecialValue =>
@@ -29,7 +29,7 @@ function catchAsInvalid<T>(read: () => T): T | InvalidSpecialValue {
   try {
     return read();
   } catch (error) {
-    return new InvalidSpecialValue(expectedMessage(error));
+    return new InvalidSpecialValue(messageOrRethrow(error));
   }
 }
 
@@ -52,13 +52,13 @@ function decodeIntOrString(value: ExactJson): unknown {
 }
 
 /** Sorts map keys at all levels, as Go does for a value in an `interface{}`. */
-export function sortedDeep(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortedDeep);
-  if (value === null || typeof value !== "object" || value instanceof RawText || value instanceof NumberText)
+export function sortKeysDeep(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeysDeep);
+  if (value === null || typeof value !== "object" || value instanceof RawJson || value instanceof NumberText)
     return value;
   const result: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort())
-    setOwnProperty(result, key, sortedDeep((value as Record<string, unknown>)[key]));
+    setOwnProperty(result, key, sortKeysDeep((value as Record<string, unknown>)[key]));
   return result;
 }
 
@@ -71,14 +71,14 @@ export function getOwnValue(object: Readonly<Record<string, unknown>> | undefine
 /** True for values that JSON.parse could have made. */
 function isPlain(value: ExactJson): boolean {
   if (value === null || typeof value !== "object") return typeof value !== "bigint";
-  if (value instanceof NumberText || value instanceof JsonEntries || value instanceof RawText) return false;
+  if (value instanceof NumberText || value instanceof JsonEntries || value instanceof RawJson) return false;
   return Array.isArray(value) ? value.every(isPlain) : Object.values(value).every(isPlain);
 }
 
 /** Decodes a free-form field losslessly. */
 const decodeRaw = (value: ExactJson): unknown => {
   if (isPlain(value)) return value;
-  return value instanceof RawText ? value : new RawText(stringifyLossless(value));
+  return value instanceof RawJson ? value : new RawJson(stringifyLossless(value));
 };
 
 /** Caches the FieldsV1 values that are known to be plain JSON. */
@@ -98,7 +98,7 @@ type SpecialDecoder = (value: ExactJson) => unknown;
  * Decoders for the special types, except the JSONSchemaProps unions that plan.ts handles. They are never called with
  * null, and return undefined for the zero value.
  */
-export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
+export const SPECIAL_DECODERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
   Time: (value) =>
     typeof value === "string" ? catchAsInvalid(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string"),
   MicroTime: (value) =>
@@ -115,7 +115,7 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
   FieldsV1: decodeFieldsV1,
   // A `JSON` value is stored parsed, and not as raw text. Source: apiextensions conversion.go
   // Convert_v1_JSON_To_apiextensions_JSON.
-  JSON: (value) => sortedDeep(toPlainJson(value)),
+  JSON: (value) => sortKeysDeep(toPlainJson(value)),
 };
 
 /** The serialized zero value of each special type. */

@@ -32,7 +32,7 @@ const MAX_STRICT = 100;
  */
 export class DecodeTracker {
   /** The errors about unknown and duplicate fields. */
-  readonly strict: string[] = [];
+  readonly strictErrors: string[] = [];
   readonly #seen = new Set<string>();
   /** The path of the current value for strict errors, such as `spec.containers[0]`. */
   path = "";
@@ -52,11 +52,11 @@ export class DecodeTracker {
   }
 
   addStrictError(problem: "unknown field" | "duplicate field", name: string): void {
-    if (this.strict.length >= MAX_STRICT) return;
+    if (this.strictErrors.length >= MAX_STRICT) return;
     const text = `${problem} ${quote(this.key(name))}`;
     if (this.#seen.has(text)) return;
     this.#seen.add(text);
-    this.strict.push(text);
+    this.strictErrors.push(text);
   }
 
   #text(mismatch: TypeMismatch): string {
@@ -66,7 +66,7 @@ export class DecodeTracker {
   }
 
   /** Records a type mismatch, unless an error was already recorded. */
-  mismatch(value: string, type: string): void {
+  recordMismatch(value: string, type: string): void {
     const mismatch = { value, type, field: this.fields };
     this.error ??= { message: this.#text({ value, type, field: [] }), mismatch };
   }

@@ -5,16 +5,16 @@
  */
 
 import { dropUnknown } from "../../api/kinds/apiextensions/objects/prune.js";
-import { fieldsOf, goType, mustStruct } from "../../api/kinds/schema/index.js";
+import { fieldsOf, goType, requireStructFact } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import type { GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
-import { NumberText, RawText } from "../../api/machinery/exact.js";
+import { NumberText, RawJson } from "../../api/machinery/exact.js";
 import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
 import { fastDecodeState } from "./plan.js";
-import { canonicalBase64, getOwnValue, InvalidSpecialValue, READERS } from "./specials.js";
+import { canonicalBase64, getOwnValue, InvalidSpecialValue, SPECIAL_DECODERS } from "./specials.js";
 
 /** Like `decodeValue`, but reports errors as the unstructured converter does. `value` must be parsed JSON. */
 export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
@@ -46,7 +46,7 @@ function goKindName(value: unknown): string {
   if (typeof value === "bigint") return "int64";
   if (typeof value === "number") return Number.isSafeInteger(value) ? "int64" : "float64";
   if (value instanceof NumberText) return typeof toInt64OrFloat(value) === "bigint" ? "int64" : "float64";
-  return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "slice" : "map";
+  return Array.isArray(value) || (value instanceof RawJson && value.isArray) ? "slice" : "map";
 }
 
 /** Converts a number to a bigint if it is an int64, otherwise to a float. */
@@ -56,13 +56,13 @@ const toInt64OrFloat = ({ integer: exact, value }: NumberText): bigint | number 
 /** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */
 function convertStruct(name: string, value: unknown, path: string, unknownFieldErrors: string[]): unknown {
   if (goKindName(value) !== "map") throw new DecodeError(`cannot restore struct from: ${goKindName(value)}`);
-  if (value instanceof RawText) return value;
+  if (value instanceof RawJson) return value;
 
   const object = value as Record<string, unknown>;
   let result: Record<string, unknown> | undefined;
   const childPath = (key: string): string => (path ? `${path}.${key}` : key);
   const unknownNames = fastDecodeState.unknownFields?.[name];
-  for (const field of mustStruct(name).fields) {
+  for (const field of requireStructFact(name).fields) {
     if (unknownNames?.includes(field.name)) continue;
     const input = getOwnValue(object, field.name);
     const converted = convertValue(field.type, input, childPath(field.name), unknownFieldErrors);
@@ -81,7 +81,7 @@ function convertStruct(name: string, value: unknown, path: string, unknownFieldE
 /** Throws if a value is invalid for a type with custom JSON marshalling. The JSONSchemaProps unions are not checked. */
 function checkSpecialValue(name: GoSpecial, value: unknown): void {
   if (name.startsWith("JSONSchemaProps")) return;
-  const decoded = READERS[name as keyof typeof READERS](value as never);
+  const decoded = SPECIAL_DECODERS[name as keyof typeof SPECIAL_DECODERS](value as never);
   if (!(decoded instanceof InvalidSpecialValue)) return;
   if (typeof decoded.reason === "string") throw new DecodeError(decoded.reason);
   throw new DecodeError(`json: cannot unmarshal ${decoded.reason.value} into Go value of type ${decoded.reason.type}`);
@@ -100,12 +100,12 @@ function convertValue(type: TypeRef, value: unknown, path: string, unknownFieldE
       return convertStruct(type.name, value, path, unknownFieldErrors);
     case "list":
       if (kind !== "slice") throw new DecodeError(`cannot restore slice from ${kind}`);
-      return value instanceof RawText
+      return value instanceof RawJson
         ? value
         : (value as unknown[]).map((item, i) => convertValue(type.of, item, `${path}[${i}]`, unknownFieldErrors));
     case "map":
       if (kind !== "map") throw new DecodeError(`cannot restore map from ${kind}`);
-      if (value instanceof RawText) return value;
+      if (value instanceof RawJson) return value;
       return Object.fromEntries(
         Object.entries(value).map(([key, item]) => [key, convertValue(type.of, item, path, unknownFieldErrors)]),
       );

@@ -3,7 +3,7 @@
  * indentation, lines folded after column 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
  */
 import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
-import { goFloat, needsQuoting, parseYamlInteger } from "./yaml-scalar.js";
+import { formatGoFloat, needsQuoting, parseYamlInteger } from "./yaml-scalar.js";
 
 const WIDTH = 80;
 /** Longer keys are written in YAML's explicit `? key` syntax. */
@@ -319,7 +319,9 @@ function plainText(value: unknown): string {
   if (typeof value !== "number" && !(value instanceof NumberText)) return String(value);
   // Upstream converts JSON by first parsing it as YAML. So a number is an integer only if it is written as one.
   const integer = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
-  return integer === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(integer);
+  return integer === undefined
+    ? formatGoFloat(Number(value instanceof NumberText ? value.text : value))
+    : String(integer);
 }
 
 const isLetter = (char: string): boolean => /\p{L}/u.test(char);

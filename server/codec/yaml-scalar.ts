@@ -33,9 +33,9 @@ export function parseYamlInteger(text: string): bigint | undefined {
   return value >= -INT64_LIMIT && value < upperLimit ? value : undefined;
 }
 
-export const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
+export const FLOAT_PATTERN = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
 /** Matches infinity and NaN. */
-export const INFINITE = /^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/;
+export const NON_FINITE_PATTERN = /^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/;
 
 /** Matches a date, optionally followed by `T`, a time and a zone, or by a space and a time without a zone. */
 const DATE =
@@ -75,18 +75,19 @@ export function needsQuoting(text: string): boolean {
   const first = text[0];
   // Only these characters can start a number or a keyword.
   if (first !== undefined && !/[-+0-9yYnNtTfFoO~.]/.test(first)) return false;
-  if (KEYWORDS.has(text) || INFINITE.test(text)) return true;
+  if (KEYWORDS.has(text) || NON_FINITE_PATTERN.test(text)) return true;
   if (first === ".") return /^\.\d+([eE][-+]?\d+)?$/.test(text) && Number.isFinite(Number(text));
   if (!/[-+0-9]/.test(first ?? "")) return false;
   if (isTimestamp(text)) return true;
   const digits = text.replaceAll("_", "");
-  if (parseYamlInteger(digits) !== undefined || (FLOAT.test(digits) && Number.isFinite(Number(digits)))) return true;
+  if (parseYamlInteger(digits) !== undefined || (FLOAT_PATTERN.test(digits) && Number.isFinite(Number(digits))))
+    return true;
   // Base-60 numbers of YAML 1.1, such as 1:30, are quoted for older parsers that still read them as numbers
   return text.includes(":") && /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/.test(text);
 }
 
 /** Formats a float like strconv.FormatFloat(f, 'g', -1, 64). */
-export function goFloat(value: number): string {
+export function formatGoFloat(value: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [mantissa = "", exponent = "0"] = value.toExponential().split("e");
   const power = Number(exponent);

@@ -6,10 +6,10 @@ import {
   JsonEntries,
   NumberText,
   parseExactly,
-  RawText,
+  RawJson,
   toPlainJson,
 } from "./json.js";
-import { sortedDeep } from "./specials.js";
+import { sortKeysDeep } from "./specials.js";
 import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yaml-out.js";
@@ -29,10 +29,10 @@ function jsonInYaml(text: string): YamlJson | undefined {
     const needsLosslessParser = keys < 0;
     if (needsLosslessParser) {
       const exact = parseExactly(text);
-      return needsYaml(exact) ? undefined : { value: sortedDeep(toPlainJson(exact)), duplicates: [] };
+      return needsYaml(exact) ? undefined : { value: sortKeysDeep(toPlainJson(exact)), duplicateKeyErrors: [] };
     }
     // If the parsed value has fewer keys than the text, there are duplicate keys, which the YAML parser must report.
-    return keys === countKeysDeep(value) ? { value: sortedDeep(value), duplicates: [] } : undefined;
+    return keys === countKeysDeep(value) ? { value: sortKeysDeep(value), duplicateKeyErrors: [] } : undefined;
   } catch {
     return undefined;
   }
@@ -44,7 +44,7 @@ function jsonInYaml(text: string): YamlJson | undefined {
  */
 function needsYaml(value: ExactJson): boolean {
   if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.integer ?? 0n) >= 2n ** 63n;
-  if (value === null || typeof value !== "object" || value instanceof RawText) return false;
+  if (value === null || typeof value !== "object" || value instanceof RawJson) return false;
   if (Array.isArray(value)) return value.some(needsYaml);
   const entries = value instanceof JsonEntries ? value.list : Object.entries(value);
   const hasDuplicateKeys = new Set(entries.map(([key]) => key)).size < entries.length;
@@ -54,7 +54,7 @@ function needsYaml(value: ExactJson): boolean {
 /** Reads the first document. Throws DecodeError: `yaml: line 3: …`. */
 export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> {
   const source = decodeSource(input);
-  const isJson = source.error === undefined && source.text.startsWith("{");
+  const isJson = source.encodingError === undefined && source.text.startsWith("{");
   if (!isJson) return readYaml(source);
   // Remove the four NULs with which `decodeSource` pads the text.
   return jsonInYaml(source.text.slice(0, -4)) ?? readYaml(source);
@@ -63,7 +63,7 @@ export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> 
 /** Whether a value contains raw JSON that was too deeply nested to parse. */
 function hasRaw(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  if (value instanceof RawText) return true;
+  if (value instanceof RawJson) return true;
   const items = value instanceof JsonEntries ? value.list.map(([, item]) => item) : Object.values(value);
   return items.some(hasRaw);
 }

@@ -59,10 +59,10 @@ function parseNoProxy(list: string): readonly NoProxyMatcher[] {
 
 function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   const network = parseCIDRSloppy(entry);
-  if (network && !network.ip.leadingZeros) {
+  if (network && !network.ip.hasLeadingZeros) {
     // An IPv4-mapped IPv6 network, such as ::ffff:10.0.0.0/104, counts as IPv4. A network matches only addresses of its
     // own family.
-    const is4 = network.bits === 32 || (network.ip.is4 && network.prefix >= 96);
+    const is4 = network.addressBits === 32 || (network.ip.is4 && network.prefixLength >= 96);
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }
 
@@ -92,7 +92,7 @@ function domainMatcher(host: string): NoProxyHostMatcher {
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {
   const ip = parseIPSloppy(host);
-  return ip?.leadingZeros ? undefined : ip;
+  return ip?.hasLeadingZeros ? undefined : ip;
 };
 
 /** Whether an address is in 127.0.0.0/8, or is ::1. An IPv4 address occupies the last 4 of the 16 bytes. */

@@ -15,12 +15,12 @@ export interface HowOften {
   readonly chance?: number;
 }
 
-export const HOW_OFTEN = ["times", "skip", "chance"] as const;
+export const FREQUENCY_OPTIONS = ["times", "skip", "chance"] as const;
 
 export const invalidFault = (message: string): Error => badRequest(message);
 
 /** Formats alternatives as `a, b or c`. */
-export const oneOf = (list: readonly string[]): string =>
+export const formatAlternatives = (list: readonly string[]): string =>
   list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? "");
 
 /** Throws for an unknown option name. Returns the options without undefined values. */
@@ -30,7 +30,7 @@ export function checkOptionNames(options: object, allowed: readonly string[]): R
   if (unknownName === undefined) return input;
   // The suggestion is empty or starts with a space. Put a full stop before it.
   const suggestion = didYouMean(unknownName, allowed).replace(/^ /, ". ");
-  throw invalidFault(`there is no option ${unknownName}, only ${oneOf(allowed)}${suggestion}`);
+  throw invalidFault(`there is no option ${unknownName}, only ${formatAlternatives(allowed)}${suggestion}`);
 }
 
 export function checkInteger(name: string, value: unknown, min: number, max?: number): void {

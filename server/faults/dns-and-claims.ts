@@ -3,10 +3,10 @@ import {
   checkFrequency,
   checkOptionNames,
   checkStrings,
-  HOW_OFTEN,
+  FREQUENCY_OPTIONS,
+  formatAlternatives,
   type HowOften,
   invalidFault,
-  oneOf,
 } from "./check.js";
 import type { FaultRule } from "./faults.js";
 import type { OnlyFault } from "./options.js";
@@ -65,12 +65,12 @@ function compileDnsPattern(text: string): (name: string) => boolean {
 }
 
 /** Compiles a DNS fault. Throws a 400 if the fault is invalid. */
-export function nameRule<How extends string>(
+export function compileDnsFault<How extends string>(
   fault: NameFaultOptions<How>,
   allowedModes: readonly How[],
 ): FaultRule<string, How> {
-  const input = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
-  if (!allowedModes.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(allowedModes)}`);
+  const input = checkOptionNames(fault, ["dns", "name", ...FREQUENCY_OPTIONS]);
+  if (!allowedModes.includes(fault.dns)) throw invalidFault(`dns must be ${formatAlternatives(allowedModes)}`);
   checkStrings(input, ["name"]);
   checkFrequency(fault);
   return { ...fault, effect: fault.dns, matches: compileAlternatives(fault.name, compileDnsPattern) };
@@ -83,12 +83,12 @@ export interface ClaimReference {
 }
 
 /** Compiles a claim fault, whose effect is the driver's error message. Throws a 400 if it is invalid. */
-export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
-  const input = checkOptionNames(fault, ["claim", "namespace", "operation", "message", ...HOW_OFTEN]);
+export function compileClaimFault(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
+  const input = checkOptionNames(fault, ["claim", "namespace", "operation", "message", ...FREQUENCY_OPTIONS]);
   checkStrings(input, ["claim", "namespace"]);
   const { operation = "provision" } = fault;
   const operations = Object.keys(CLAIM_ERRORS);
-  if (!operations.includes(operation)) throw invalidFault(`operation must be ${oneOf(operations)}`);
+  if (!operations.includes(operation)) throw invalidFault(`operation must be ${formatAlternatives(operations)}`);
   if ("message" in input && typeof input.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
   const matchesName = compileAlternatives(fault.claim, compilePattern);

@@ -1,12 +1,12 @@
 import {
   ApiError,
   alreadyExists,
-  bareError,
+  bareInternalError,
   conflict,
   customError,
   expired,
   notFound,
-  OPTIMISTIC_LOCK,
+  OPTIMISTIC_LOCK_MESSAGE,
   type StatusDetails,
   timeout,
   unauthorized,
@@ -77,12 +77,14 @@ function defaultError(code: number, { verb, group, resource, name }: Selectable)
     case 404:
       return notFound(groupResource, name);
     case 409:
-      return verb === "create" ? alreadyExists(groupResource, name) : conflict(groupResource, name, OPTIMISTIC_LOCK);
+      return verb === "create"
+        ? alreadyExists(groupResource, name)
+        : conflict(groupResource, name, OPTIMISTIC_LOCK_MESSAGE);
     case 410:
       return expired("The resourceVersion for the provided list is too old.");
     case 500:
       // etcd's error when it has no leader, which the API server passes on
-      return bareError("etcdserver: request timed out");
+      return bareInternalError("etcdserver: request timed out");
     case 503:
       // Source: apiserver pkg/server/filters waitgroup.go
       return new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, {

@@ -70,7 +70,7 @@ export class Faults<Target, Effect> {
    * Finds the first fault that the target triggers, and counts the hit. With `onlyId`, considers just the fault with
    * that ID.
    */
-  choose(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
+  tryTrigger(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
       if (onlyId !== undefined && onlyId !== entry.id) continue;
       if (!this.shouldTrigger(entry, target)) continue;

@@ -4,13 +4,13 @@ import {
   checkFrequency,
   checkInteger,
   checkOptionNames,
-  HOW_OFTEN,
+  FREQUENCY_OPTIONS,
+  formatAlternatives,
   type HowOften,
   invalidFault,
-  oneOf,
 } from "./check.js";
 import type { ServedKinds } from "./resources.js";
-import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VERBS } from "./selection.js";
+import { checkSelection, type RequestSelection, type RequestVerb, SELECTION_OPTIONS, VERBS } from "./selection.js";
 
 type OptionType = "text" | "list" | "number" | "boolean" | "duration";
 
@@ -65,8 +65,8 @@ const DEFERRABLE = REQUEST_FAULT_TYPES.filter((name) => FAULT_TYPES[name].reques
 /** The types of all options of a fault. */
 export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<string, OptionType>([
   ...TYPE_NAMES.map((name) => [name, FAULT_TYPES[name].type] as const),
-  ...SELECTION.map((name) => [name, "list"] as const),
-  ...[...HOW_OFTEN, "retryAfter", "retryAfterSeconds", "delayMs"].map((name) => [name, "number"] as const),
+  ...SELECTION_OPTIONS.map((name) => [name, "list"] as const),
+  ...[...FREQUENCY_OPTIONS, "retryAfter", "retryAfterSeconds", "delayMs"].map((name) => [name, "number"] as const),
   ["operation", "text"],
   ["reason", "text"],
   ["message", "text"],
@@ -151,8 +151,8 @@ export type RequestFault = RequestSelection &
 
 const ERROR_OPTIONS = ["reason", "message", "retryAfter"] as const;
 const ALL_OPTIONS = [
-  ...SELECTION,
-  ...HOW_OFTEN,
+  ...SELECTION_OPTIONS,
+  ...FREQUENCY_OPTIONS,
   ...REQUEST_FAULT_TYPES,
   ...ERROR_OPTIONS,
   "committed",
@@ -165,7 +165,7 @@ const MAX_DELAY_MS = 24 * 3_600_000;
 const UNIT_ALIASES = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
 
 /** Replaces the aliases in `UNIT_ALIASES` with the plain option names. Throws a 400 if both are set. */
-export function withoutUnits<F extends object>(fault: F): F {
+export function resolveUnitAliases<F extends object>(fault: F): F {
   const options = { ...fault } as Record<string, unknown>;
   for (const [name, canonicalName] of Object.entries(UNIT_ALIASES)) {
     if (options[name] === undefined) continue;
@@ -183,7 +183,7 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   const options = checkOptionNames(fault, ALL_OPTIONS);
   const faultTypes = typesOf(fault);
   if (faultTypes.length === 0)
-    throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
+    throw invalidFault(`a fault needs one of ${formatAlternatives([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = faultTypes.every((name) => DEFERRABLE.includes(name));
   // A fault may have only one effect, not counting a delay that can be combined with it.
   const [first, other] = faultTypes.filter((name) => name !== "delay" || !isDeferrable);
@@ -199,7 +199,8 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   if ("committed" in options && typeof options.committed !== "boolean")
     throw invalidFault("committed must be true or false");
   checkErrorOptions(options);
-  if ("committed" in options && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
+  if ("committed" in options && !isDeferrable)
+    throw invalidFault(`committed applies only to ${formatAlternatives(DEFERRABLE)}`);
   checkVerbs(fault);
 }
 
@@ -208,7 +209,7 @@ function checkTypeOption(name: FaultTypeName, value: unknown): void {
   const { type, request } = FAULT_TYPES[name];
   if (type === "boolean" && value !== true) throw invalidFault(`${name} must be true`);
   const values = request?.values;
-  if (values && !values.includes(value as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
+  if (values && !values.includes(value as string)) throw invalidFault(`${name} must be ${formatAlternatives(values)}`);
 }
 
 function checkErrorOptions(options: Readonly<Record<string, unknown>>): void {
@@ -223,7 +224,8 @@ function checkErrorOptions(options: Readonly<Record<string, unknown>>): void {
 function checkVerbs(fault: RequestFault): void {
   const allowedVerbs = possibleVerbs(fault);
   for (const verb of [fault.verb ?? []].flat()) {
-    if (!allowedVerbs.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(allowedVerbs)}, and not ${verb}`);
+    if (!allowedVerbs.includes(verb))
+      throw invalidFault(`this fault can hit ${formatAlternatives(allowedVerbs)}, and not ${verb}`);
   }
 }
 

@@ -6,9 +6,9 @@ import { compileRequestSelection, type Selectable } from "./selection.js";
 /** A request that a fault may hit. */
 export interface FaultTarget extends Selectable {
   /** Whether the request may be served from cached data, because it has a resourceVersion. */
-  readonly cached?: boolean;
+  readonly allowsCachedRead?: boolean;
   /** Whether the request comes from an in-process component. Only faults that name a user apply to such requests. */
-  readonly own?: boolean;
+  readonly isInProcess?: boolean;
 }
 
 /** A fault's definition, and the revision at which it was added. */
@@ -26,7 +26,7 @@ export interface OpenWatch {
   readonly target: FaultTarget;
   applyFault(triggered: TriggeredRequestFault): void;
   /** Called when the fault that hit the watch has ended. */
-  release(id: string): void;
+  onFaultEnded(id: string): void;
 }
 
 /** Faults for requests. They can also hit open watches, which are registered here. */
@@ -53,7 +53,7 @@ export class RequestFaults {
 
     // A watch fault also applies to the watches that are already open.
     for (const watch of [...this.watches]) {
-      const triggered = this.faults.choose(watch.target, id);
+      const triggered = this.faults.tryTrigger(watch.target, id);
       if (triggered) watch.applyFault(triggered);
     }
     return count;
@@ -62,12 +62,12 @@ export class RequestFaults {
   remove(id: string): void {
     const wasRemoved = this.faults.remove(id);
     if (!wasRemoved) return;
-    for (const watch of [...this.watches]) watch.release(id);
+    for (const watch of [...this.watches]) watch.onFaultEnded(id);
   }
 
   /** Returns the fault that a request triggers, if any. */
-  choose(target: FaultTarget): TriggeredRequestFault | undefined {
-    return this.faults.choose(target);
+  tryTrigger(target: FaultTarget): TriggeredRequestFault | undefined {
+    return this.faults.tryTrigger(target);
   }
 
   /**
@@ -79,7 +79,7 @@ export class RequestFaults {
     if (triggered) {
       watch.applyFault(triggered);
       // The fault may have been removed while the watch was starting.
-      if (!this.faults.has(triggered.id)) watch.release(triggered.id);
+      if (!this.faults.has(triggered.id)) watch.onFaultEnded(triggered.id);
     }
     return () => void this.watches.delete(watch);
   }
@@ -99,8 +99,8 @@ function compileFaultRule(
     chance,
     effect: { fault, revision },
     matches: (target) => {
-      if (target.own && !affectsInProcessRequests) return false;
-      if (stale === "cached" && !target.cached) return false;
+      if (target.isInProcess && !affectsInProcessRequests) return false;
+      if (stale === "cached" && !target.allowsCachedRead) return false;
       return matches(target);
     },
   };

@@ -1,8 +1,8 @@
 /** Matches requests against resource names as kubectl accepts them, using the kinds served at request time. */
 import type { Kind } from "../../api/kinds/kind.js";
-import { correctTypo, didYouMean, nearest } from "../../api/kinds/nearest.js";
-import { kindNamed } from "../../api/kinds/resource-name.js";
-import { invalidFault, oneOf } from "./check.js";
+import { correctTypo, didYouMean, findClosestWord } from "../../api/kinds/nearest.js";
+import { findKindByResourceName } from "../../api/kinds/resource-name.js";
+import { formatAlternatives, invalidFault } from "./check.js";
 import { compilePattern } from "./pattern.js";
 
 /** The kinds that a cluster serves. Each change replaces the `all` array, so callers can detect a change with `!==`. */
@@ -49,7 +49,7 @@ function matchKubectlName(resourceName: string, servedKinds: ServedKinds): Resou
     // Resolve the name again whenever the served kinds change, which replaces the array.
     if (resolvedAgainst !== servedKinds.all) {
       resolvedAgainst = servedKinds.all;
-      kind = kindNamed(resolvedAgainst, resourceName);
+      kind = findKindByResourceName(resolvedAgainst, resourceName);
     }
     if (kind?.resource !== resource) return false;
     if (qualifier === undefined) return true;
@@ -91,7 +91,7 @@ function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | 
   // Only a group with a dot can belong to a CRD. In any other group the user must mean a built-in kind, so even a less
   // similar name is worth suggesting.
   const mayBeCustomGroup = group.includes(".");
-  const found = mayBeCustomGroup ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
+  const found = mayBeCustomGroup ? correctTypo(name, namesOf(inGroup)) : findClosestWord(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
 
   // The name may be right and the group wrong, so look for the name in other groups.
@@ -104,7 +104,7 @@ function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | 
 
 function checkResourceName(resourceName: string, kinds: readonly Kind[]): void {
   if (resourceName === "") throw invalidFault("resource must name a resource, such as pods");
-  if (resourceName.endsWith("*") || kindNamed(kinds, resourceName)) return;
+  if (resourceName.endsWith("*") || findKindByResourceName(kinds, resourceName)) return;
   const suggestion = suggestBuiltIn(kinds, resourceName);
   if (suggestion === undefined) return;
   const customKindHint = resourceName.includes(".")
@@ -123,7 +123,7 @@ export function checkResource(text: string, { all }: ServedKinds): void {
   const [resourceName, subresourceName] = splitSubresource(text);
   checkResourceName(resourceName, all);
   if (subresourceName === undefined) return;
-  const kind = resourceName.endsWith("*") ? undefined : kindNamed(all, resourceName);
+  const kind = resourceName.endsWith("*") ? undefined : findKindByResourceName(all, resourceName);
   if (!kind?.schema.builtIn) {
     checkSubresource(subresourceName, { all });
     return;
@@ -133,7 +133,7 @@ export function checkResource(text: string, { all }: ServedKinds): void {
   // `pods`.
   const subresources = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
   if (subresourceName === "" || subresources.some(compilePattern(subresourceName))) return;
-  const available = subresources.length > 0 ? `, only ${oneOf([...new Set(subresources)])}.` : ".";
+  const available = subresources.length > 0 ? `, only ${formatAlternatives([...new Set(subresources)])}.` : ".";
   throw invalidFault(
     `${kind.resource} have no subresource ${JSON.stringify(subresourceName)}${available}${didYouMean(subresourceName, subresources)}`,
   );

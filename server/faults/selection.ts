@@ -1,5 +1,5 @@
 import type { ResourceAttributes } from "../auth/authorizer.js";
-import { checkStrings, invalidFault, oneOf } from "./check.js";
+import { checkStrings, formatAlternatives, invalidFault } from "./check.js";
 import { compilePattern } from "./pattern.js";
 import {
   checkResource,
@@ -40,13 +40,13 @@ export interface RequestSelection {
   readonly user?: OneOrMore<string>;
 }
 
-export const SELECTION = ["verb", "resource", "subresource", "namespace", "name", "user"] as const;
+export const SELECTION_OPTIONS = ["verb", "resource", "subresource", "namespace", "name", "user"] as const;
 
 /** Validates the request selection options. Throws a 400 that lists the allowed values. */
 export function checkSelection(selection: RequestSelection, kinds: ServedKinds): void {
-  checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION);
+  checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION_OPTIONS);
   for (const verb of [selection.verb ?? []].flat())
-    if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
+    if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${formatAlternatives(VERBS)}`);
   for (const resource of [selection.resource ?? []].flat()) checkResource(resource, kinds);
   for (const subresource of [selection.subresource ?? []].flat()) checkSubresource(subresource, kinds);
 }

@@ -11,7 +11,7 @@ import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/k
 import type { KeyValue } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import { compileFlowRules, type FlowRule } from "./rules.js";
-import { allocate, computeSeatBounds, type SeatBounds, type SeatDemand } from "./shares.js";
+import { allocateSeats, computeSeatBounds, type SeatBounds, type SeatDemand } from "./shares.js";
 
 export interface FlowSchemaConfig {
   readonly name: string;
@@ -19,7 +19,7 @@ export interface FlowSchemaConfig {
   readonly precedence: number;
   readonly rules: readonly FlowRule[];
   /** How requests are divided into flows: `ByUser` or `ByNamespace`. */
-  readonly method: string | undefined;
+  readonly distinguisherMethod: string | undefined;
   readonly level: LevelConfig;
 }
 
@@ -35,7 +35,7 @@ export interface FlowConfig {
   readonly schemas: readonly FlowSchemaConfig[];
   readonly levels: ReadonlyMap<string, LevelConfig>;
   /** Each level's seat allocation when there is no demand. */
-  readonly idle: ReadonlyMap<string, number>;
+  readonly idleSeatsByLevel: ReadonlyMap<string, number>;
 }
 
 interface FlowObject<S> {
@@ -72,7 +72,7 @@ export function computeSeats(
   const allLevels = [...levels.values()];
   const limitedLevels = allLevels.filter(({ spec }) => spec.type !== "Exempt");
   const exemptBounds = allLevels.find(({ spec }) => spec.type === "Exempt")?.bounds ?? NO_SEATS;
-  const seats = allocate(
+  const seats = allocateSeats(
     limitedLevels.map(({ name, bounds }) => {
       const { peak, smoothed } = demands.get(name) ?? NO_DEMAND;
       return { ...bounds, peak, smoothed };
@@ -98,10 +98,12 @@ function compileFlowConfig(schemas: readonly KeyValue[], levelEntries: readonly 
       const level = levels.get(spec.priorityLevelConfiguration.name);
       if (!level) return [];
       const { matchingPrecedence: precedence = 0, distinguisherMethod } = spec;
-      return [{ name, uid, precedence, rules: compileFlowRules(spec), method: distinguisherMethod?.type, level }];
+      return [
+        { name, uid, precedence, rules: compileFlowRules(spec), distinguisherMethod: distinguisherMethod?.type, level },
+      ];
     })
     .sort((a, b) => a.precedence - b.precedence || (a.name < b.name ? -1 : 1));
-  return { schemas: sorted, levels, idle: computeSeats(levels, new Map()) };
+  return { schemas: sorted, levels, idleSeatsByLevel: computeSeats(levels, new Map()) };
 }
 
 /**

@@ -11,7 +11,7 @@ import type { StreamClock } from "../http/watch-stream.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { computeSeats, type FlowConfig, type FlowSchemaConfig, getFlowConfig, type LevelConfig } from "./config.js";
 import { PriorityLevel } from "./level.js";
-import { type FlowRule, isCovered, matchesSubject } from "./rules.js";
+import { type FlowRule, matchesSubject, ruleMatchesRequest } from "./rules.js";
 
 export type { FlowSchemaConfig as Schema } from "./config.js";
 
@@ -49,7 +49,7 @@ export class FlowControl {
   classify(user: UserInfo, getAttributes: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
     for (const { schema, rule } of this.rulesFor(user, schemas)) {
-      if (rule.matchesAllRequests || isCovered(rule, getAttributes())) return schema;
+      if (rule.matchesAllRequests || ruleMatchesRequest(rule, getAttributes())) return schema;
     }
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
@@ -58,7 +58,7 @@ export class FlowControl {
     let level = this.levels.get(name);
     if (!level) {
       level = new PriorityLevel(name, this.clock, () => this.scheduleRebalancing());
-      const seatsWithoutDemand = this.config.idle.get(name) ?? 0;
+      const seatsWithoutDemand = this.config.idleSeatsByLevel.get(name) ?? 0;
       level.configure(spec, seatsWithoutDemand);
       this.levels.set(name, level);
     }
@@ -66,7 +66,7 @@ export class FlowControl {
   }
 
   /** Returns all priority levels, sorted by name. This includes deleted levels that still have requests. */
-  get all(): readonly PriorityLevel[] {
+  get allLevels(): readonly PriorityLevel[] {
     // Create the configured levels that have not been used yet.
     for (const level of this.config.levels.values()) this.getLevel(level);
     return [...this.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -78,7 +78,7 @@ export class FlowControl {
   }
 
   /** Whether the level is still configured. A deleted level remains until its requests have ended. */
-  isKnown({ name }: PriorityLevel): boolean {
+  isConfigured({ name }: PriorityLevel): boolean {
     return this.config.levels.has(name);
   }
 
@@ -114,7 +114,7 @@ export class FlowControl {
       this.candidatesByUser.clear();
     };
     for (const kind of [flowSchema, priorityLevelConfiguration]) {
-      this.store.watch({ prefix: storagePrefix(kind), after: this.store.revision, onEvents });
+      this.store.watch({ prefix: storagePrefix(kind), afterRevision: this.store.revision, onEvents });
     }
   }
 

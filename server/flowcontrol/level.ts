@@ -30,7 +30,7 @@ export interface RequestFlow {
 export interface FlowRequest {
   readonly flow: RequestFlow;
   /** The time at which the request arrived. */
-  readonly since: number;
+  readonly arrivedAt: number;
 }
 
 interface QueuedRequest extends FlowRequest {
@@ -50,7 +50,7 @@ interface FlowQueue {
 export interface FlowSeat extends FlowRequest {
   readonly queue: FlowQueue | undefined;
   /** The time at which the request got the seat. */
-  readonly began: number;
+  readonly dispatchedAt: number;
 }
 
 /**
@@ -86,9 +86,9 @@ export class PriorityLevel {
    */
   readonly counts = { held: 0, waiting: 0, passed: 0, refused: 0, cancelled: 0 };
   /** The number of requests that passed, by flow schema. */
-  readonly passed = new Map<string, number>();
+  readonly dispatchedBySchema = new Map<string, number>();
   /** The number of rejected requests, by flow schema. */
-  readonly refused = new Map<string, number>();
+  readonly rejectedBySchema = new Map<string, number>();
   private readonly retryAfter = new RetryAfter();
   private spec: PriorityLevelConfigurationSpec = { type: "Limited" };
   private virtualTime = 0;
@@ -117,19 +117,19 @@ export class PriorityLevel {
   }
 
   /** The number of queued requests per flow schema. */
-  get inQueue(): ReadonlyMap<string, number> {
+  get queuedBySchema(): ReadonlyMap<string, number> {
     return countBySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
   }
 
   /** The number of requests that hold a seat, per flow schema. */
-  get executing(): ReadonlyMap<string, number> {
+  get executingBySchema(): ReadonlyMap<string, number> {
     return countBySchema([...this.seated, ...this.allocatedQueues.flatMap(({ seated }) => [...seated])]);
   }
 
   /** Counts a request. */
   countRequest(schema: string): void {
     this.counts.passed++;
-    incrementCount(this.passed, schema);
+    incrementCount(this.dispatchedBySchema, schema);
   }
 
   get isIdle(): boolean {
@@ -185,13 +185,13 @@ export class PriorityLevel {
     if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
       throw this.recordRejection(flow);
     if (countRequestsIn(queue) === 0) queue.nextVirtualStart = this.virtualTime;
-    return this.waitInQueue(queue, { flow, since: now }, maxWaitMs, onWait);
+    return this.waitInQueue(queue, { flow, arrivedAt: now }, maxWaitMs, onWait);
   }
 
   /** Queues a request, and resolves when it gets a seat. Rejects if the wait times out or is cancelled. */
   private waitInQueue(
     queue: FlowQueue,
-    { flow, since }: FlowRequest,
+    { flow, arrivedAt }: FlowRequest,
     maxWaitMs: number,
     onWait: ((cancel: () => void) => void) | undefined,
   ): Promise<FlowSeat> {
@@ -199,7 +199,7 @@ export class PriorityLevel {
       let timer: unknown;
       const waiter: QueuedRequest = {
         flow,
-        since,
+        arrivedAt,
         virtualArrival: this.virtualTime,
         admit: (seat) => {
           this.clock.clearTimeout(timer);
@@ -234,7 +234,7 @@ export class PriorityLevel {
     const seated = queue ? queue.seated : this.seated;
     seated.delete(seat);
     // The queue was charged an estimated duration when the request started. Replace that with the actual duration.
-    if (queue) queue.nextVirtualStart += now - seat.began - ESTIMATED_DURATION_MS;
+    if (queue) queue.nextVirtualStart += now - seat.dispatchedAt - ESTIMATED_DURATION_MS;
     this.reportDemand();
     this.dispatch();
   }
@@ -248,7 +248,7 @@ export class PriorityLevel {
       const waiter = queue.waiting.shift() as QueuedRequest;
       queue.nextVirtualStart = Math.max(queue.nextVirtualStart, waiter.virtualArrival) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;
-      waiter.admit(this.occupySeat(waiter.flow, queue, waiter.since));
+      waiter.admit(this.occupySeat(waiter.flow, queue, waiter.arrivedAt));
     }
   }
 
@@ -260,8 +260,8 @@ export class PriorityLevel {
     return Math.max(nextVirtualStart, waiting[0]?.virtualArrival ?? 0);
   }
 
-  private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {
-    const seat: FlowSeat = { flow, queue, since, began: this.clock.now() };
+  private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, arrivedAt: number): FlowSeat {
+    const seat: FlowSeat = { flow, queue, arrivedAt, dispatchedAt: this.clock.now() };
     const seated = queue ? queue.seated : this.seated;
     seated.add(seat);
     this.counts.held++;
@@ -272,7 +272,7 @@ export class PriorityLevel {
   /** Counts a rejected request, and returns the error to throw for it. */
   private recordRejection({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
-    incrementCount(this.refused, schema);
+    incrementCount(this.rejectedBySchema, schema);
     this.retryAfter.recordRejection(this.clock.now());
     return new TooManyRequests(this.retryAfter.seconds);
   }

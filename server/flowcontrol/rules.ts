@@ -57,7 +57,7 @@ function isSubject({ kind, user, group, serviceAccount }: Subject, { name, group
 }
 
 /** Whether the rule covers the request's attributes. */
-export const isCovered = (
+export const ruleMatchesRequest = (
   { resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
   attributes: AuthorizationAttributes,
 ): boolean =>

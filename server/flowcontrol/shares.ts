@@ -49,7 +49,7 @@ export function computeSeatBounds(
 }
 
 /** Allocates seats to the Limited levels, after satisfying the exempt level's demand. */
-export function allocate(
+export function allocateSeats(
   levels: readonly (SeatBounds & SeatDemand)[],
   exempt: SeatBounds & Pick<SeatDemand, "peak">,
 ): number[] {

@@ -7,10 +7,10 @@ import Fastify, {
 } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storageKey } from "../../api/kinds/kind.js";
-import { serves } from "../../api/kinds/releases/index.js";
+import { servesResource } from "../../api/kinds/releases/index.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { isUpstreamResource } from "../../api/kinds/upstream.js";
-import { expectedMessage, publicMessage } from "../../api/machinery/engine-errors.js";
+import { messageOrRethrow, publicMessage } from "../../api/machinery/engine-errors.js";
 import { StorageError } from "../../storage/errors.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
@@ -20,12 +20,12 @@ import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
-import { ApiError, badRequest, bareError, internalError, methodNotSupported, unauthorized } from "../errors.js";
+import { ApiError, badRequest, bareInternalError, internalError, methodNotSupported, unauthorized } from "../errors.js";
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
 import type { ServerMetrics } from "../metrics/index.js";
-import { loadSizeMeasurer, needsMeasuring } from "../pipeline/size-limit.js";
+import { loadSizeMeasurer, needsSizeCheck } from "../pipeline/size-limit.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import { isExpensiveWrite } from "../replica/cost.js";
 import type { ReplicaPool } from "../replica/index.js";
@@ -35,7 +35,7 @@ import { configureConnections, handleClientError, MAX_REQUEST_HEADER_BYTES } fro
 import { dispatch } from "./dispatch.js";
 import { serveWithFaults } from "./fault-injection.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
-import { resourceError } from "./handlers/routing.js";
+import { unknownResourceError } from "./handlers/routing.js";
 import { type NegotiatedMediaType, negotiate } from "./negotiate.js";
 import type { NonResourceHandler } from "./non-resource.js";
 import { plainNotFound } from "./plain-text.js";
@@ -55,7 +55,7 @@ export interface AppOptions {
   /** Proxies requests to aggregated API servers. */
   readonly aggregator: Aggregator;
   /** API Priority and Fairness. Without it, requests are never queued. */
-  readonly flows?: FlowControl;
+  readonly flowControl?: FlowControl;
   /** Records requests, if audit logging is enabled. */
   readonly audit?: Pick<AuditBroadcaster, "isEmpty" | "record">;
   /** Counts requests, for /metrics. */
@@ -63,7 +63,7 @@ export interface AppOptions {
   /** Serves the non-resource paths: version, health, discovery and OpenAPI. */
   readonly nonResource: NonResourceHandler;
   /** Serves logs, exec, attach and port-forward. Without it, these requests are rejected. */
-  readonly pods?: StreamingRuntime;
+  readonly streamingRuntime?: StreamingRuntime;
   /** The worker threads for expensive writes. If absent, the main thread handles those writes too. */
   readonly replicas?: ReplicaPool;
   /** Injected faults. */
@@ -94,21 +94,21 @@ export interface ServerContext {
 }
 
 export function createServerContext(options: AppOptions): ServerContext {
-  const streams = new Set<() => void>();
+  const openStreams = new Set<() => void>();
   const authorizeRequest = createRequestAuthorizer(options);
   return {
     options,
     server: {
       services: options.services,
       clock: options.clock,
-      streams,
-      pods: options.pods,
+      openStreams,
+      streamingRuntime: options.streamingRuntime,
       faults: options.faults,
       metrics: options.serverMetrics?.requests,
     },
     authorizeRequest: options.serverMetrics?.instrumentAuthorizer(authorizeRequest) ?? authorizeRequest,
     closeStreams: () => {
-      for (const stop of streams) stop();
+      for (const stop of openStreams) stop();
     },
   };
 }
@@ -199,7 +199,7 @@ async function handleRequest(
   // instead.
   if (hasBody(request) && !isProxied(authorizedRequest.parsed)) {
     const body = await receiveBody(request.raw, reply);
-    if (needsMeasuring(body.length)) await loadSizeMeasurer();
+    if (needsSizeCheck(body.length)) await loadSizeMeasurer();
     request.body = body;
   }
 
@@ -213,7 +213,7 @@ const isProxied = (parsed: ParsedPath): boolean => parsed.type === "resource" &&
 /** Applies impersonation, flow control and authorization, and returns the effective user. Throws 403 or 429. */
 export type RequestAuthorizer = (requestor: UserInfo, apiRequest: ApiRequest) => MaybePromise<UserInfo>;
 
-function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions): RequestAuthorizer {
+function createRequestAuthorizer({ services: { authorizer }, flowControl }: AppOptions): RequestAuthorizer {
   const impersonate = createImpersonation(authorizer);
   return (requestor, apiRequest) => {
     const { request, pathname, parsed, query } = apiRequest;
@@ -229,21 +229,21 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
     const { user, constraint } = impersonated
       ? impersonate(getAttributes(), impersonated)
       : { user: requestor, constraint: undefined };
-    if (constraint !== undefined) request.audit?.impersonating(user, constraint);
+    if (constraint !== undefined) request.audit?.logImpersonatedUser(user, constraint);
 
     const authorize = (): UserInfo => {
       // Most requests come from privileged users, who are allowed without computing the authorization attributes.
       if (isPrivileged(user)) {
-        request.audit?.authorized(true, "");
+        request.audit?.logAuthorization(true, "");
         return user;
       }
       const attributes = { ...getAttributes(), user };
       const { allowed, reason } = authorizer.authorize(attributes);
-      request.audit?.authorized(allowed, reason);
+      request.audit?.logAuthorization(allowed, reason);
       if (!allowed) throw forbiddenStatusError(attributes, reason);
       return user;
     };
-    const seatAcquired = flows && applyFlowControl(flows, user, getAttributes, apiRequest);
+    const seatAcquired = flowControl && applyFlowControl(flowControl, user, getAttributes, apiRequest);
     return seatAcquired ? seatAcquired.then(authorize) : authorize();
   };
 }
@@ -255,12 +255,13 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
 function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   const timeout = query.get("timeout");
   if (!timeout) return;
-  const isWatch = parsed.type === "resource" && (parsed.path.watch || booleanParameter(query, "watch") === true);
+  const isWatch =
+    parsed.type === "resource" && (parsed.path.isLegacyWatch || booleanParameter(query, "watch") === true);
   if (isWatch || isProxied(parsed)) return;
   try {
     parseDuration(timeout);
   } catch (error) {
-    throw badRequest(`invalid timeout specified in the request URL - ${expectedMessage(error)}`);
+    throw badRequest(`invalid timeout specified in the request URL - ${messageOrRethrow(error)}`);
   }
 }
 
@@ -284,12 +285,14 @@ async function authenticateAndAuthorize(
   checkTimeout(query, parsed);
 
   const { audit, raw } = request;
-  const authenticated = authenticator.request(
-    audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw,
+  const authenticated = authenticator.authenticateRequest(
+    audit
+      ? { headers: raw.headers, socket: raw.socket, annotateAudit: (key, value) => audit.annotate(key, value) }
+      : raw,
   );
   const requestor = authenticated instanceof Promise ? await authenticated : authenticated;
   if (!requestor) throw unauthorized();
-  request.audit?.authenticated(requestor);
+  request.audit?.logUser(requestor);
 
   const authorizedUser = authorizeRequest(requestor, { request, reply, pathname, parsed, query });
   return { user: authorizedUser instanceof Promise ? await authorizedUser : authorizedUser, pathname, query, parsed };
@@ -315,11 +318,19 @@ async function routeRequest(
   const namesGroupVersion = root === "apis" && groupAndVersion.length === 2;
   if (namesGroupVersion && !kinds.hasVersion(group, version) && options.aggregator.has(group, version))
     return runExternal(request, () =>
-      options.aggregator.serve(group, version, { request, reply, user, open: server.streams }),
+      options.aggregator.serve(group, version, { request, reply, user, openStreams: server.openStreams }),
     );
 
   if (parsed.type === "other")
-    return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
+    return options.nonResource({
+      pathname,
+      parts: parsed.parts,
+      query,
+      request,
+      reply,
+      user,
+      openStreams: server.openStreams,
+    });
 
   if (!checkResourceRoute(kinds, parsed.path, request.method)) return plainNotFound(reply);
   return serveResource(options, server, { user, path: parsed.path, query, request, reply });
@@ -336,8 +347,8 @@ const runExternal = ({ flowControl }: FastifyRequest, work: () => Promise<void>)
 function checkResourceRoute(kinds: KindCatalogue, path: ResourcePath, method: string): boolean {
   const { group, version, resource, subresource } = path;
   if (!kinds.hasGroup(group)) {
-    if (isUpstreamResource(group, version, resource) && serves(kinds.release, path))
-      throw resourceError(path, resource);
+    if (isUpstreamResource(group, version, resource) && servesResource(kinds.release, path))
+      throw unknownResourceError(path, resource);
     return false;
   }
   if (!kinds.isBuiltInGroup(group)) return isCustomPath(kinds, path, method);
@@ -408,13 +419,13 @@ async function sendError(
 /** Converts a storage error to the API error that etcd would cause. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
 const translateStorageError = (error: unknown): ApiError | undefined =>
   error instanceof StorageError && error.code === "full"
-    ? bareError("etcdserver: mvcc: database space exceeded")
+    ? bareInternalError("etcdserver: mvcc: database space exceeded")
     : undefined;
 
 /** The media type for an error response, or undefined if the client accepts none that is supported. */
 function tryNegotiate(request: FastifyRequest): NegotiatedMediaType | undefined {
   try {
-    return negotiate(request.headers.accept, { transforms: false, routed: false });
+    return negotiate(request.headers.accept, { allowsTransforms: false, hasRouter: false });
   } catch {
     return undefined;
   }

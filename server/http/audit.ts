@@ -7,8 +7,8 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
-import { compact } from "../../api/machinery/exact.js";
-import { escaped, goJson } from "../../api/machinery/go-json.js";
+import { compactJson } from "../../api/machinery/exact.js";
+import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
 import type { AuditBroadcaster, RequestAudit } from "../audit/broadcaster.js";
 import type { AuditRequest } from "../audit/recorder.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
@@ -73,9 +73,9 @@ function getAuditAttributes(
 /** Records when the response starts and ends, whichever handler writes it. */
 function auditResponse(response: ServerResponse, audit: RequestAudit): void {
   const { writeHead, detachSocket, end } = response;
-  const ended = (): void => audit.ended();
+  const ended = (): void => audit.onResponseComplete();
   response.writeHead = (code: number, ...rest: never[]) => {
-    audit.started(code);
+    audit.onResponseStarted(code);
     return writeHead.call(response, code, ...rest);
   };
   response.end = ((...rest: Parameters<typeof end>) => {
@@ -89,7 +89,7 @@ function auditResponse(response: ServerResponse, audit: RequestAudit): void {
   // no headers been sent yet.
   response.detachSocket = (socket: Socket) => {
     if (!response.headersSent) {
-      audit.started(SWITCHING_PROTOCOLS);
+      audit.onResponseStarted(SWITCHING_PROTOCOLS);
       socket.once("close", ended);
     }
     detachSocket.call(response, socket);
@@ -151,7 +151,7 @@ export function auditPatch(request: FastifyRequest, decoded: unknown): void {
     try {
       // Parse the text only to find out whether it is JSON.
       JSON.parse(text);
-      return escaped(compact(text));
+      return escapeGoJson(compactJson(text));
     } catch {
       return Buffer.isBuffer(decoded) ? undefined : goJson(decoded);
     }

@@ -4,7 +4,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/index.js";
 import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
-import { builtIn, type KindSchema } from "../../api/kinds/schema/schema.js";
+import { builtInSchema, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
 import { notePrunedFields } from "../audit/diagnosis.js";
 import { decodeBody as decode, EMPTY_GVK, jsonSource, yamlSource } from "../codec/body.js";
@@ -31,7 +31,7 @@ const DELETE_OPTIONS = {
   group: "",
   version: "v1",
   kind: "DeleteOptions",
-  schema: builtIn("io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"),
+  schema: builtInSchema("io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"),
 } as const;
 
 const bodyBytes = (request: FastifyRequest): Buffer => (request.body as Buffer | undefined) ?? Buffer.alloc(0);
@@ -156,9 +156,9 @@ export async function decodeApply(
 ): Promise<{ body: unknown; strictErrors: readonly string[] }> {
   const { yamlToJson } = await loadYamlCodec();
   try {
-    const { value, duplicates } = await yamlToJson(bodyBytes(request));
+    const { value, duplicateKeyErrors } = await yamlToJson(bodyBytes(request));
     checkObjectOrNull(value);
-    return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
+    return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicateKeyErrors };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw badRequest(applyErrorMessage(error, bodyBytes(request), release));

@@ -7,22 +7,22 @@ import { Readable } from "node:stream";
 import type { KeyValue } from "../../storage/store.js";
 import type { ListFrame } from "../codec/encode.js";
 import { forEachYielding } from "../cooperative-tasks.js";
-import { compressPart, type GzipPart, joinGzipParts, storedPart } from "./gzip-parts.js";
+import { compressPart, type GzipPart, joinGzipParts, uncompressedPart } from "./gzip-parts.js";
 
 /** The parts of a list before they are joined. */
 export interface ListParts extends ListFrame {
   /** Identifies the items' encoding, for use as a cache key. */
-  readonly form: string;
+  readonly encodingKey: string;
   readonly entries: readonly KeyValue[];
   /** The bytes of an item. */
-  item(entry: KeyValue): Buffer;
+  encodeItem(entry: KeyValue): Buffer;
 }
 
 /** Encodes list items, interleaved with separators. */
-const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
+const encodeItems = ({ separator, encodeItem }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
   separator.length === 0
-    ? entries.map(item)
-    : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
+    ? entries.map(encodeItem)
+    : entries.flatMap((entry, i) => (i > 0 ? [separator, encodeItem(entry)] : [encodeItem(entry)]));
 
 /** Encodes a list into one uncompressed buffer. */
 export const joinList = (list: ListParts): Buffer =>
@@ -40,7 +40,7 @@ const CHUNK_BYTES = 512 * 1024;
  */
 export const streamList = (list: ListParts): Readable => Readable.from(listChunks(list));
 
-function* listChunks({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
+function* listChunks({ head, separator, tail, entries, encodeItem }: ListParts): Iterable<Buffer> {
   const parts = [head];
   let length = 0;
   for (const [i, entry] of entries.entries()) {
@@ -49,7 +49,7 @@ function* listChunks({ head, separator, tail, entries, item }: ListParts): Itera
       // `splice(0)` also empties `parts` for the next chunk.
       yield Buffer.concat(parts.splice(0));
     }
-    const bytes = item(entry);
+    const bytes = encodeItem(entry);
     if (i > 0) parts.push(separator);
     parts.push(bytes);
     length += bytes.length;
@@ -61,7 +61,7 @@ function* listChunks({ head, separator, tail, entries, item }: ListParts): Itera
 export function exceedsSize(list: ListParts, bytes: number): boolean {
   let length = list.head.length + list.tail.length;
   for (const entry of list.entries) {
-    length += list.item(entry).length + list.separator.length;
+    length += list.encodeItem(entry).length + list.separator.length;
     if (length > bytes) return true;
   }
   return false;
@@ -100,14 +100,14 @@ export async function compressList(list: ListParts): Promise<Buffer> {
   const compressedGroups = await Promise.all(pending);
 
   // The head, the separators and the tail are stored without compression.
-  const separator = storedPart(list.separator);
-  const parts: GzipPart[] = [storedPart(list.head)];
+  const separator = uncompressedPart(list.separator);
+  const parts: GzipPart[] = [uncompressedPart(list.head)];
   for (const [i, part] of compressedGroups.entries()) {
     if (i > 0 && list.separator.length > 0) parts.push(separator);
     parts.push(part);
   }
   const isFinalBlock = true;
-  parts.push(storedPart(list.tail, isFinalBlock));
+  parts.push(uncompressedPart(list.tail, isFinalBlock));
   return joinGzipParts(parts);
 }
 
@@ -127,13 +127,13 @@ function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<G
     byEncoding = new Map();
     groupCache.set(first, byEncoding);
   }
-  const cached = byEncoding.get(list.form);
+  const cached = byEncoding.get(list.encodingKey);
   if (cached && cached.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))
     return cached.part;
 
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
-  byEncoding.set(list.form, { entries, part });
+  byEncoding.set(list.encodingKey, { entries, part });
   // If compression fails, drop the cache entry, so that the next request tries again.
-  part.catch(() => byEncoding.delete(list.form));
+  part.catch(() => byEncoding.delete(list.encodingKey));
   return part;
 }

@@ -16,7 +16,11 @@ function readParameter(query: URLSearchParams, name: string, type: TypeRef): unk
  * same name. The exception is `path`, which is the rest of the URL after the subresource. Source:
  * handlers.getRequestOptions.
  */
-export function connectOptions({ name }: BuiltInSchema, query: URLSearchParams, path: string): Record<string, unknown> {
+export function parseConnectOptions(
+  { name }: BuiltInSchema,
+  query: URLSearchParams,
+  path: string,
+): Record<string, unknown> {
   const options: Record<string, unknown> = {};
   for (const [field, { type }] of fieldsOf(name)) {
     if (field === "path") options[field] = path;

@@ -9,7 +9,7 @@ export class ConnectionHijack {
   constructor(readonly take: (connection: Duplex) => void) {}
 }
 
-function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: NonResourceRequest): void {
+function hijackConnection({ take }: ConnectionHijack, { request, reply, openStreams }: NonResourceRequest): void {
   const connection = getUpgradeConnection(request.raw);
   if (!connection) throw badRequest("Upgrade request required");
   const { socket, head } = connection;
@@ -20,8 +20,8 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
 
   // `open` holds a function to end each open connection.
   const stop = (): void => void socket.destroy();
-  open.add(stop);
-  socket.on("close", () => open.delete(stop));
+  openStreams.add(stop);
+  socket.on("close", () => openStreams.delete(stop));
   take(socket);
   // If the client disconnected while the route was running, emit "close" again for the listeners that were just added.
   if (socket.destroyed) socket.emit("close");

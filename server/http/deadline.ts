@@ -26,9 +26,10 @@ const TIMEOUT_STATUS = {
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const input = query.get("timeout");
   const ms = (input && parseDuration(input)) || Number.POSITIVE_INFINITY;
-  if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, timeoutError: () => new ApiError(TIMEOUT_STATUS) };
+  if (ms < MAX_TIMEOUT_MS)
+    return { expiresAt: performance.now() + ms, timeoutError: () => new ApiError(TIMEOUT_STATUS) };
   return {
-    until: performance.now() + MAX_TIMEOUT_MS,
+    expiresAt: performance.now() + MAX_TIMEOUT_MS,
     timeoutError: () => timeout("request did not complete within requested timeout - context deadline exceeded"),
   };
 }

@@ -1,6 +1,6 @@
 /** Resolves a request on a resource path to a kind and a verb, and calls the handler of that verb. */
 import { ALL_VERBS, type Kind, type Verb } from "../../api/kinds/kind.js";
-import { serves } from "../../api/kinds/releases/index.js";
+import { servesResource } from "../../api/kinds/releases/index.js";
 import { unknownResource } from "../errors.js";
 import { getSubresourceView } from "../pipeline/strategy.js";
 import { BUILT_IN_ROUTING } from "./handlers/builtin.js";
@@ -10,7 +10,7 @@ import { connectObject } from "./handlers/connect.js";
 import { CUSTOM_ROUTING } from "./handlers/custom.js";
 import { createObject, deleteObject, getObject, updateObject } from "./handlers/objects.js";
 import { patchObject } from "./handlers/patch.js";
-import { resourceError } from "./handlers/routing.js";
+import { unknownResourceError } from "./handlers/routing.js";
 import { SCALE_HANDLERS, SCALE_VERBS, type ScaleVerb } from "./handlers/scale.js";
 import type { ResourcePath } from "./request-info.js";
 
@@ -32,7 +32,7 @@ export async function dispatch(server: DispatchServices, resourceRequest: Resour
   const { path } = resourceRequest;
   const { kinds } = server.services;
   const kind = kinds.find(path.group, path.version, path.resource);
-  if (!kind) throw serves(kinds.release, path) ? resourceError(path, path.resource) : unknownResource();
+  if (!kind) throw servesResource(kinds.release, path) ? unknownResourceError(path, path.resource) : unknownResource();
   const call = new ResourceCall(server, resourceRequest, kind, kind.schema.builtIn ? BUILT_IN_ROUTING : CUSTOM_ROUTING);
   checkPath(kind, call.path);
   call.warnOfDeprecation();
@@ -41,19 +41,19 @@ export async function dispatch(server: DispatchServices, resourceRequest: Resour
 }
 
 /** Throws 404 for a path that no object of the kind can have. */
-function checkPath(kind: Kind, { inNamespace, name, rest, subresource }: ResourcePath): void {
+function checkPath(kind: Kind, { inNamespace, name, trailingPath, subresource }: ResourcePath): void {
   const lacksNamespace = kind.namespaced && !inNamespace;
   if (!kind.namespaced && inNamespace) throw unknownResource();
   if (lacksNamespace && name) throw unknownResource();
   // Only a proxy path may continue after the subresource.
-  if (rest && subresource !== "proxy") throw unknownResource();
+  if (trailingPath && subresource !== "proxy") throw unknownResource();
   // A kind with a single verb, such as TokenReview, can only be created, so only its collection path exists.
   if (kind.verbs?.length === 1 && (name || lacksNamespace)) throw unknownResource();
 }
 
 function findHandler(call: ResourceCall): ResourceHandler {
   const { kind, method, path, routing } = call;
-  if (path.watch) {
+  if (path.isLegacyWatch) {
     if (call.request.method !== "GET") throw routing.methodError(call);
     if (path.subresource) throw unknownResource();
     return HANDLERS[checkVerb(call, "list", kind.verbs)];

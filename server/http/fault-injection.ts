@@ -45,14 +45,19 @@ export async function serveWithFaults(
     if (kind) target = { ...target, name: await auditBodyAndReadName(request, kind, kinds.release) };
   }
 
-  const triggered = faults.choose(target);
+  const triggered = faults.tryTrigger(target);
   if (!triggered) return serve(server);
   const { fault, revision } = triggered.effect;
-  if (fault.watch !== undefined) return serve({ ...server, hit: triggered });
+  if (fault.watch !== undefined) return serve({ ...server, triggeredFault: triggered });
   if (fault.stale !== undefined) {
     annotateFault(request, triggered);
     const store = createStaleStore(server.services.store, revision);
-    return serve({ ...server, services: { ...server.services, store }, hit: triggered, resume: store.resume });
+    return serve({
+      ...server,
+      services: { ...server.services, store },
+      triggeredFault: triggered,
+      resumeStaleWatch: store.resume,
+    });
   }
   return disruptResponse(triggered, target, server, reply, () => serve(server));
 }
@@ -123,10 +128,10 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
   ) as ResourceAttributes;
   // Whether a cache may answer the request. That applies to any request with a resourceVersion, and to a watch without
   // `sendInitialEvents`.
-  const cached =
+  const allowsCachedRead =
     Boolean(query.get("resourceVersion")) ||
     (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
-  return { ...attributes, version: path.version, user: user.name, cached };
+  return { ...attributes, version: path.version, user: user.name, allowsCachedRead };
 }
 
 /**
@@ -140,7 +145,11 @@ export const isSilentFromStart = (
 
 /** Registers an open watch, so that faults can hit it. Returns a function that unregisters it. */
 export function registerWatch(
-  { faults, hit, resume }: Pick<DispatchServices, "faults" | "hit" | "resume">,
+  {
+    faults,
+    triggeredFault,
+    resumeStaleWatch,
+  }: Pick<DispatchServices, "faults" | "triggeredFault" | "resumeStaleWatch">,
   request: FastifyRequest,
   target: () => FaultTarget,
   output: PausableOutput,
@@ -163,22 +172,22 @@ export function registerWatch(
       else if (watchFault === "gone") onGone();
       else {
         silencingFaultId ??= triggered.id;
-        output.hold();
+        output.pause();
       }
     },
-    release(id) {
+    onFaultEnded(id) {
       if (silencingFaultId !== id) return;
       silencingFaultId = undefined;
-      output.release();
+      output.resume();
       try {
-        resume?.();
+        resumeStaleWatch?.();
       } catch {
         // Resuming fails if the events that the watch missed have been compacted. End the watch as too old.
         onGone();
       }
     },
   };
-  const unregister = faults?.registerWatch(watch, hit);
+  const unregister = faults?.registerWatch(watch, triggeredFault);
   return () => unregister?.();
 }
 

@@ -40,7 +40,7 @@ const seatSeconds = (ms: number): string => `${(ms / 1000).toFixed(8)}ss`;
 /** Upstream's estimate for a request: one seat for three milliseconds. */
 const WORK_MS = 3;
 
-/** Builds a row in the order of `LEVEL_COLUMNS`. `isKnown` is false for a deleted level. */
+/** Builds a row in the order of `LEVEL_COLUMNS`. `isConfigured` is false for a deleted level. */
 function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
   const { held, waiting, passed, refused, cancelled } = level.counts;
   const active = level.queues.filter((queue) => queue.waiting.length > 0).length;
@@ -75,13 +75,13 @@ const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\
 
 /** Builds a row for each waiting or executing request. */
 function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boolean): DumpRow[] {
-  const row = (queue: number, index: number, { flow, since }: FlowRequest, startTime: string): DumpRow => [
+  const row = (queue: number, index: number, { flow, arrivedAt }: FlowRequest, startTime: string): DumpRow => [
     name,
     flow.schema,
     queue,
     index,
     flow.distinguisher,
-    formatTime(since),
+    formatTime(arrivedAt),
     1, // InitialSeats
     0, // FinalSeats
     "0s", // AdditionalLatency
@@ -89,7 +89,7 @@ function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boole
     ...(withDetails ? flow.details() : []),
   ];
   const executingRows = (queue: number, seats: ReadonlySet<FlowSeat>): DumpRow[] =>
-    [...seats].map((seat) => row(queue, NO_INDEX, seat, formatTime(seat.began)));
+    [...seats].map((seat) => row(queue, NO_INDEX, seat, formatTime(seat.dispatchedAt)));
 
   const rowsOfQueues = queues.flatMap((queue, queueIndex) => [
     ...queue.waiting.map((request, index) => row(queueIndex, index, request, ZERO_TIME)),
@@ -103,9 +103,12 @@ export async function serveFlowControlDump(
   { parts, query, reply }: NonResourceRequest,
 ): Promise<void> {
   const withDetails = Boolean(query.get("includeRequestDetails"));
-  const levels = flows.all;
+  const levels = flows.allLevels;
   const pages: Readonly<Record<string, () => [columns: string, rows: DumpRow[]]>> = {
-    dump_priority_levels: () => [LEVEL_COLUMNS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
+    dump_priority_levels: () => [
+      LEVEL_COLUMNS,
+      levels.map((level) => priorityLevelRow(level, flows.isConfigured(level))),
+    ],
     dump_queues: () => [QUEUE_COLUMNS, levels.flatMap(queueRows)],
     dump_requests: () => [
       withDetails ? `${REQUEST_COLUMNS} ${DETAIL_COLUMNS}` : REQUEST_COLUMNS,

@@ -26,7 +26,7 @@ export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
   );
 
 /** Wraps up to 65,535 bytes in an uncompressed deflate block. */
-export function storedPart(bytes: Buffer, last = false): GzipPart {
+export function uncompressedPart(bytes: Buffer, last = false): GzipPart {
   // The five-byte header holds the final-block flag, the length, and the length's complement.
   const deflated = Buffer.allocUnsafe(5 + bytes.length);
   deflated[0] = last ? 1 : 0;

@@ -3,7 +3,7 @@
  * pkg/server/healthz.
  */
 import { quote } from "../../api/machinery/field.js";
-import { goFloat } from "../codec/yaml-scalar.js";
+import { formatGoFloat } from "../codec/yaml-scalar.js";
 import type { NonResourceRequest } from "./non-resource.js";
 import { plainNotFound, sendPlainText } from "./plain-text.js";
 
@@ -122,7 +122,7 @@ function formatHealthMetrics(results: Iterable<HealthCheckResults>, startSeconds
       "process_start_time_seconds",
       "gauge",
       "[ALPHA] Start time of the process since unix epoch in seconds.",
-      [`process_start_time_seconds ${goFloat(startSeconds)}`],
+      [`process_start_time_seconds ${formatGoFloat(startSeconds)}`],
     ),
   ].join("");
 }

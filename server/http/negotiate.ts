@@ -30,20 +30,20 @@ interface EndpointRestrictions {
   /** Whether the endpoint supports watches. */
   readonly watchable?: boolean;
   /** Whether the response can be converted to a Table or partial metadata. False for errors and discovery. */
-  readonly transforms?: boolean;
+  readonly allowsTransforms?: boolean;
   /** Whether Table responses are supported. Objects posted to a subresource support only partial metadata. */
-  readonly tables?: boolean;
+  readonly allowsTables?: boolean;
   /** Whether upstream's router checks the media types first. False for paths that the aggregator serves. */
-  readonly routed?: boolean;
+  readonly hasRouter?: boolean;
   /**
    * Whether the endpoint returns plain text, as logs do. Even then, an Accept header with only text/plain is rejected.
    */
-  readonly plain?: boolean;
+  readonly isPlainText?: boolean;
   /**
    * Whether the objects can be encoded as protobuf. False for custom resources, whose partial metadata can still be
    * sent as protobuf.
    */
-  readonly protobuf?: boolean;
+  readonly allowsProtobuf?: boolean;
 }
 
 /** Negotiation results, by Accept header and then by `restrictionsKey`. */
@@ -52,14 +52,14 @@ const MAX_CACHED_HEADERS = 256;
 
 /** Packs the restrictions into a number, one bit each. */
 const restrictionsKey = ({
-  transforms = true,
-  protobuf = true,
-  tables = true,
-  routed = true,
+  allowsTransforms = true,
+  allowsProtobuf = true,
+  allowsTables = true,
+  hasRouter = true,
   watchable = false,
-  plain = false,
+  isPlainText = false,
 }: EndpointRestrictions): number =>
-  +transforms + 2 * +protobuf + 4 * +tables + 8 * +routed + 16 * +watchable + 32 * +plain;
+  +allowsTransforms + 2 * +allowsProtobuf + 4 * +allowsTables + 8 * +hasRouter + 16 * +watchable + 32 * +isPlainText;
 
 const WATCH_MEDIA_TYPES = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
@@ -82,8 +82,8 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
 
   let produces: readonly string[] = MEDIA_TYPES;
   if (options.watchable) produces = [...MEDIA_TYPES, ...WATCH_MEDIA_TYPES];
-  else if (options.plain) produces = ["text/plain", ...MEDIA_TYPES];
-  if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
+  else if (options.isPlainText) produces = ["text/plain", ...MEDIA_TYPES];
+  if (options.hasRouter !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
 
   const accepted = selectMediaType(header, options);
   if (!accepted) throw notAcceptable(MEDIA_TYPES);
@@ -114,16 +114,16 @@ function supportsStream(mediaType: MediaType, stream: string): boolean {
 function selectRepresentation(
   mediaType: MediaType,
   { params }: AcceptClause,
-  { transforms = true, protobuf = true, tables = true }: EndpointRestrictions,
+  { allowsTransforms = true, allowsProtobuf = true, allowsTables = true }: EndpointRestrictions,
 ): NegotiatedMediaType | undefined {
   const { as: kind, g: group, v: version } = params;
   const wantsConversion = kind !== undefined || group !== undefined || version !== undefined;
-  if (!wantsConversion) return mediaType === PROTOBUF && !protobuf ? undefined : { mediaType };
+  if (!wantsConversion) return mediaType === PROTOBUF && !allowsProtobuf ? undefined : { mediaType };
 
-  if (!transforms || kind === undefined || !TRANSFORMS.has(kind)) return undefined;
+  if (!allowsTransforms || kind === undefined || !TRANSFORMS.has(kind)) return undefined;
   if (group !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) return undefined;
   // A Table is JSON or YAML. Source: RequestScope.AllowsMediaTypeTransform.
-  if (kind === "Table" && (mediaType === PROTOBUF || !tables)) return undefined;
+  if (kind === "Table" && (mediaType === PROTOBUF || !allowsTables)) return undefined;
   return { mediaType, as: kind as Transform, version };
 }
 

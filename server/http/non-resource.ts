@@ -33,7 +33,7 @@ export interface NonResourceRequest {
   readonly reply: FastifyReply;
   readonly user: UserInfo;
   /** Functions that end open streams, called when the server closes. */
-  readonly open: Set<() => void>;
+  readonly openStreams: Set<() => void>;
 }
 
 /**
@@ -50,24 +50,24 @@ const NO_TRAILING_SLASH = new Set(["healthz", "livez", "readyz", "metrics", "sta
 export interface NonResourceOptions {
   readonly services: Pick<Services, "kinds" | "store" | "now">;
   readonly aggregator: Aggregator;
-  readonly flows: FlowControl;
+  readonly flowControl: FlowControl;
   /**
    * Returns the server address to advertise on a connection, such as `127.0.0.1:6443`. In-process clients get a
    * different address.
    */
   address(socket?: Socket): string;
   /** Whether the cluster has started, in which case /readyz answers 200. */
-  ready(): boolean;
+  isReady(): boolean;
   /** The flags with which kube-apiserver would behave like this server. */
   flags?(): Readonly<Record<string, string>>;
   /** Records the profiles of /debug/pprof; V8's own profiler by default. */
   readonly recorder?: ProfileRecorder;
   /** The documents with which other programs verify service account tokens; undefined if the issuer has none. */
-  openId?(socket?: Socket): OpenIdDocuments | undefined;
+  openIdDocuments?(socket?: Socket): OpenIdDocuments | undefined;
   /** The control API's routes. Without them, `/mockube` returns 404. */
   readonly control?: ControlRoutes;
   /** Returns extra metrics in Prometheus text format, which are appended to /metrics. */
-  readonly metrics?: () => string;
+  readonly extraMetrics?: () => string;
   readonly serverMetrics: ServerMetrics;
 }
 
@@ -78,10 +78,10 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
   const startedAt = services.now();
   const openapi = openApiHandler(services.kinds, options.aggregator);
   const pprof = pprofHandler(options.recorder);
-  const health = new ServerHealth(options.ready, startedAt);
+  const health = new ServerHealth(options.isReady, startedAt);
   const pages = new ZPages({
     now: services.now,
-    started: startedAt,
+    startedAt,
     goVersion: release.goVersion,
     version: release.gitVersion.slice(1),
     paths: () => listRootPaths(options),
@@ -105,7 +105,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
       case "metrics":
         return serveMetrics(options, health, call);
       case "debug":
-        return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flows, call) : pprof(call);
+        return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flowControl, call) : pprof(call);
       case "mockube":
         return options.control ? serveControl(options.control, call) : plainNotFound(reply);
       case "openapi":
@@ -114,11 +114,11 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
         return serveOpenIdDocument(
           call,
           "openid-configuration",
-          options.openId?.(call.request.raw.socket)?.configuration,
+          options.openIdDocuments?.(call.request.raw.socket)?.configuration,
           JSON_ONLY,
         );
       case "openid":
-        return serveOpenIdDocument(call, "v1/jwks", options.openId?.(call.request.raw.socket)?.keys, KEY_SET);
+        return serveOpenIdDocument(call, "v1/jwks", options.openIdDocuments?.(call.request.raw.socket)?.keys, KEY_SET);
       case "":
       case "index.html":
         if (parts.length > 1) return plainNotFound(reply);
@@ -140,8 +140,8 @@ const hasExtraSlash = (pathname: string, firstSegment: string): boolean =>
 async function serveZPage({ services }: NonResourceOptions, pages: ZPages, call: NonResourceRequest): Promise<void> {
   const { features } = services.kinds.release;
   const page = call.parts.join("/");
-  if (page === "statusz" && features.ComponentStatusz) return pages.status(call);
-  if (page === "flagz" && features.ComponentFlagz) return pages.flags(call);
+  if (page === "statusz" && features.ComponentStatusz) return pages.serveStatusz(call);
+  if (page === "flagz" && features.ComponentFlagz) return pages.serveFlagz(call);
   return plainNotFound(call.reply);
 }
 
@@ -162,7 +162,7 @@ async function serveMetrics(
   if (parts.length > 1) return plainNotFound(reply);
   reply
     .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
-    .send(options.serverMetrics.text(options.flows) + (options.metrics?.() ?? ""));
+    .send(options.serverMetrics.render(options.flowControl) + (options.extraMetrics?.() ?? ""));
 }
 
 /**
@@ -198,7 +198,7 @@ async function serveCoreDiscovery(options: NonResourceOptions, call: NonResource
     const groups = kinds.groups.filter(({ name }) => name === CORE_GROUP);
     return serveAggregatedDiscovery(options, call, groups, aggregatedType);
   }
-  const accepted = negotiate(accept, { transforms: false });
+  const accepted = negotiate(accept, { allowsTransforms: false });
   return sendValue(reply, apiVersions(options.address(request.raw.socket)), accepted);
 }
 
@@ -212,7 +212,7 @@ async function serveGroupDiscovery(options: NonResourceOptions, call: NonResourc
 
   // Upstream's aggregator serves `/apis` and `/apis/<group>` directly, for any HTTP method. The other paths go through
   // its router, which checks the method and the Accept header.
-  const restrictions = { transforms: false, routed: false };
+  const restrictions = { allowsTransforms: false, hasRouter: false };
   if (groupName !== undefined) {
     const group = registeredGroups(kinds, store, "plain").find(({ name }) => name === groupName);
     return group ? sendValue(reply, apiGroup(group), negotiate(accept, restrictions)) : plainNotFound(reply);
@@ -253,7 +253,11 @@ async function serveResourceList(
 
   const { accept } = request.headers;
   const versionKinds = kinds.all.filter((kind) => kind.group === group.name && kind.version === version);
-  return sendValue(reply, resourceList(group.name, version, versionKinds), negotiate(accept, { transforms: false }));
+  return sendValue(
+    reply,
+    resourceList(group.name, version, versionKinds),
+    negotiate(accept, { allowsTransforms: false }),
+  );
 }
 
 /** Fetches the resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
@@ -299,7 +303,7 @@ function listRootPaths(options: NonResourceOptions): string[] {
   for (const { name, versions } of options.services.kinds.groups) {
     if (name !== CORE_GROUP) paths.push(`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`));
   }
-  if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
+  if (options.openIdDocuments?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
   if (options.services.kinds.release.features.ComponentFlagz) paths.push("/flagz");
   if (options.services.kinds.release.features.ComponentStatusz) paths.push("/statusz");
   return [

@@ -30,7 +30,7 @@ class ServerOpenApiCache {
 
   /** Returns the documents of the server's own kinds. `create` is a parameter because its module is loaded lazily. */
   localDocuments({ all, release }: KindCatalogue, create: typeof createOpenApiDocuments): OpenApiDocuments {
-    this.local = documentsByKinds.get(all) ?? create(all, { before: this.local, release });
+    this.local = documentsByKinds.get(all) ?? create(all, { previous: this.local, release });
     documentsByKinds.set(all, this.local);
     return this.local;
   }

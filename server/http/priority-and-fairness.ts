@@ -115,12 +115,12 @@ class PrioritizedRequest {
   }
 
   private get flow(): RequestFlow {
-    const { name, method } = this.schema;
-    const attributes = method === "ByNamespace" ? this.getAttributes() : undefined;
+    const { name, distinguisherMethod } = this.schema;
+    const attributes = distinguisherMethod === "ByNamespace" ? this.getAttributes() : undefined;
     const namespace = attributes && "namespace" in attributes ? attributes.namespace : "";
     return {
       schema: name,
-      distinguisher: method === "ByUser" ? this.user.name : namespace,
+      distinguisher: distinguisherMethod === "ByUser" ? this.user.name : namespace,
       details: () => this.details(),
     };
   }

@@ -7,7 +7,7 @@ import { validateDeleteOptions, validateDryRun } from "../pipeline/delete-option
 import type { ListParameters } from "../pipeline/list.js";
 import { parseSelectors } from "../pipeline/selection.js";
 import type { FieldValidation, RequestContext } from "../pipeline/types.js";
-import { UNSAFE_DELETE } from "../pipeline/unsafe-delete.js";
+import { UNSAFE_DELETE_OPTION } from "../pipeline/unsafe-delete.js";
 
 const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind }, "", errors);
@@ -227,7 +227,7 @@ export function parseDeleteQuery(
     orphanDependents: booleanParameter(query, "orphanDependents"),
     dryRun: query.has("dryRun") ? query.getAll("dryRun") : undefined,
     ...(release.features.AllowUnsafeMalformedObjectDeletion && {
-      [UNSAFE_DELETE]: booleanParameter(query, UNSAFE_DELETE),
+      [UNSAFE_DELETE_OPTION]: booleanParameter(query, UNSAFE_DELETE_OPTION),
     }),
   };
   const options = source as DeleteParameters & { dryRun?: string[] };

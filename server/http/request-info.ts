@@ -10,9 +10,9 @@ export interface ResourcePath {
   readonly name: string;
   readonly subresource: string;
   /** The path after the subresource (`/proxy/a/b`), without a leading slash. */
-  readonly rest: string;
+  readonly trailingPath: string;
   /** The legacy `/watch/` form. */
-  readonly watch: boolean;
+  readonly isLegacyWatch: boolean;
 }
 
 export type ParsedPath =
@@ -35,8 +35,8 @@ export function parsePath(pathname: string): ParsedPath {
   const group = isCoreGroup ? "" : parts[1];
   const version = parts[prefixLength - 1];
   let tail = parts.slice(prefixLength);
-  const watch = tail[0] === "watch" && tail.length > 1;
-  if (watch) tail = tail.slice(1);
+  const isLegacyWatch = tail[0] === "watch" && tail.length > 1;
+  if (isLegacyWatch) tail = tail.slice(1);
   let namespace = "";
   let inNamespace = false;
   if (tail[0] === "namespaces" && tail.length > 2 && !NAMESPACE_SUBRESOURCES.has(tail[2])) {
@@ -45,10 +45,10 @@ export function parsePath(pathname: string): ParsedPath {
     tail = tail.slice(2);
   }
   const [resource = "", name = "", subresource = ""] = tail;
-  const rest = tail.length > 3 ? tail.slice(3).join("/") : "";
+  const trailingPath = tail.length > 3 ? tail.slice(3).join("/") : "";
   return {
     type: "resource",
-    path: { group, version, namespace, inNamespace, resource, name, subresource, rest, watch },
+    path: { group, version, namespace, inNamespace, resource, name, subresource, trailingPath, isLegacyWatch },
   };
 }
 

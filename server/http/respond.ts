@@ -6,7 +6,7 @@ import { withSortedKeys } from "../codec/custom.js";
 import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
 import { forEachYielding } from "../cooperative-tasks.js";
-import { ApiError, badRequest, bareError, notAcceptable, type Status } from "../errors.js";
+import { ApiError, badRequest, bareInternalError, notAcceptable, type Status } from "../errors.js";
 import type { ListPage } from "../pipeline/list.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { VerbResponse } from "../pipeline/types.js";
@@ -152,7 +152,7 @@ export function sendResponse(
     return send(reply, response.code, accepted, verbResponseBody(response, kind));
 
   if (as === "PartialObjectMetadataList") {
-    if (!kind.schema.builtIn) throw bareError("content is not a list");
+    if (!kind.schema.builtIn) throw bareInternalError("content is not a list");
     throw notAcceptableText(
       `you requested PartialObjectMetadataList, but the requested object is not a list (*${goType(kind)})`,
     );
@@ -196,13 +196,14 @@ function encodeJsonList(page: ListPage): ListParts {
   const metadata = listMetadataOf(page);
   const apiVersion = apiVersionOf(kind);
   const listKind = kind.listKind ?? `${kind.kind}List`;
-  const item = (entry: KeyValue): Buffer => entry.bytes;
-  if (kind.schema.builtIn) return { ...listFrame(apiVersion, listKind, metadata), form: "json", entries, item };
+  const encodeItem = (entry: KeyValue): Buffer => entry.bytes;
+  if (kind.schema.builtIn)
+    return { ...listFrame(apiVersion, listKind, metadata), encodingKey: "json", entries, encodeItem };
   return {
     ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)),
-    form: `json ${kind.schema.name}`,
+    encodingKey: `json ${kind.schema.name}`,
     entries,
-    item,
+    encodeItem,
   };
 }
 
@@ -220,12 +221,12 @@ async function sendFullObjects(reply: FastifyReply, page: ListPage, accepted: Ne
   const { kind, entries } = page;
   const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
   if (protobufEncoder)
-    await forEachYielding(entries, (entry) => protobufEncoder.prepareEntry(entry, kind, decodeEntry));
+    await forEachYielding(entries, (entry) => protobufEncoder.cacheEncodedEntry(entry, kind, decodeEntry));
 
   reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? ""));
   if (!protobufEncoder) return sendList(reply, encodeJsonList(page));
   const protobufList = protobufEncoder.encodeList(kind, listMetadataOf(page), entries, decodeEntry);
-  return sendList(reply, { ...protobufList, form: `protobuf ${kind.schema.name}`, entries });
+  return sendList(reply, { ...protobufList, encodingKey: `protobuf ${kind.schema.name}`, entries });
 }
 
 /** Sends one page of a list, as full objects, a Table or a PartialObjectMetadataList. */

@@ -31,8 +31,8 @@ const toColumnDefinition = (column: TableColumn): object => ({
  */
 export function toTable(kind: Kind, objects: readonly ApiObject[], listMeta: object, options: TableOptions): object {
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;
-  const { order } = printer;
-  const rows = (order ? [...objects].sort(order) : objects).map((object) => {
+  const { compareRows } = printer;
+  const rows = (compareRows ? [...objects].sort(compareRows) : objects).map((object) => {
     const row = printer.row(object, { now: options.now, list: options.isList ? objects : undefined });
     const conditions = (row as { conditions?: readonly object[] }).conditions;
     return {

@@ -57,7 +57,7 @@ const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
 function cacheSecureContext(options: TlsOptions): () => SecureContext {
   let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
   return () => {
-    const clients = options.clients();
+    const clients = options.clientCas();
     if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
     return cached.context;
   };

@@ -10,7 +10,7 @@ export interface TlsOptions {
   readonly key: string;
   readonly cert: string;
   /** Returns the trusted client CAs. The object's identity changes only when the CAs do. */
-  readonly clients: () => ClientCaBundle;
+  readonly clientCas: () => ClientCaBundle;
 }
 
 const peerCertificates = new WeakMap<Socket, readonly X509Certificate[]>();
@@ -24,22 +24,22 @@ export const getPeerCertificates = (socket: Socket): readonly X509Certificate[] 
  * pick a certificate. Verification happens per request, where a failure can be reported. Source: apiserver
  * pkg/server/secure_serving.go.
  */
-export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
+export const tlsSettings = ({ key, cert, clientCas }: TlsOptions): object => ({
   key,
   cert,
   requestCert: true,
   rejectUnauthorized: false,
   // without a list, Node would send the names of all authorities that it knows
-  ca: clients().pem || [],
+  ca: clientCas().pem || [],
   ALPNProtocols: ["http/1.1"],
 });
 
 /** Records each connection's client certificates, and updates the advertised CAs when they change. */
 export function trackClientCertificates(server: Server | TlsServer, options: TlsOptions): void {
-  let advertised = options.clients();
+  let advertised = options.clientCas();
   // Prepend this listener, so that a changed CA list takes effect before the connection's TLS handshake.
   (server as Server).prependListener("connection", () => {
-    const current = options.clients();
+    const current = options.clientCas();
     if (current === advertised) return;
     advertised = current;
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));

@@ -19,8 +19,8 @@ export interface WatchOutput {
 
 /** An output that can be paused. Between `hold` and `release`, events are buffered instead of sent. */
 export interface PausableOutput extends WatchOutput {
-  hold(): void;
-  release(): void;
+  pause(): void;
+  resume(): void;
 }
 
 /** Wraps an output so that it can be paused. `onEvents` receives the number of events in each batch. */
@@ -50,10 +50,10 @@ export function makePausable(output: WatchOutput, onEvents?: (events: number) =>
       output.end();
     },
     onClose: (run) => output.onClose(run),
-    hold() {
+    pause() {
       heldEvents ??= [];
     },
-    release() {
+    resume() {
       const events = heldEvents;
       heldEvents = undefined;
       heldBytes = 0;

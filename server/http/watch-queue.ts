@@ -24,8 +24,8 @@ export type QueuedWatchEvent = WatchItem | Bookmark;
 
 /** Encodes events in the client's format, in the order in which they are sent. */
 export interface WatchEncoder {
-  item(item: WatchItem): Buffer;
-  bookmark(revision: number, initialEventsEnd: boolean): Buffer;
+  encodeItem(item: WatchItem): Buffer;
+  encodeBookmark(revision: number, initialEventsEnd: boolean): Buffer;
 }
 
 interface WatchBatch {
@@ -109,8 +109,8 @@ export class WatchQueue {
       if (!value) continue;
       const event =
         value.type === "BOOKMARK"
-          ? this.#encoder.bookmark(value.revision, value.initialEventsEnd)
-          : this.#encoder.item(value);
+          ? this.#encoder.encodeBookmark(value.revision, value.initialEventsEnd)
+          : this.#encoder.encodeItem(value);
       chunk.push(event);
       length += event.length;
     }

@@ -3,7 +3,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
-import { type ApiError, bareError, notAcceptable } from "../errors.js";
+import { type ApiError, bareInternalError, notAcceptable } from "../errors.js";
 import { canonicalize, decodeEntry } from "../pipeline/objects.js";
 import { parseResourceVersion } from "../pipeline/resource-version.js";
 import type { Selection } from "../pipeline/selection.js";
@@ -63,7 +63,7 @@ export function streamWatch(
 ): (reason?: ApiError) => void {
   const { accepted, query, kind, protobuf } = request;
   // Validate the resourceVersion now, so that its error takes precedence over an unacceptable media type.
-  parseResourceVersion(query.resourceVersion, bareError);
+  parseResourceVersion(query.resourceVersion, bareInternalError);
   if (accepted.mediaType === "application/yaml")
     throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
 
@@ -77,11 +77,11 @@ export function streamWatch(
     if (queue.bufferedBytes > MAX_BUFFERED_BYTES) stop();
   };
   const sink: WatchSink = {
-    items: send,
-    initialEventsEnd(revision) {
+    onItems: send,
+    onInitialEventsEnd(revision) {
       if (query.allowWatchBookmarks) send([{ type: "BOOKMARK", revision, initialEventsEnd: true }]);
     },
-    reader: { pause: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), disconnect: () => stop() },
+    reader: { sleep: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), disconnect: () => stop() },
   };
 
   let failure: ApiError | undefined;
@@ -164,7 +164,8 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   if (!accepted.as) return createObjectEncoder(request);
   if (accepted.as === "Table") return createTableEncoder(request, now);
   // A watch event cannot be converted to a list, so upstream silently drops every event.
-  if (accepted.as === "PartialObjectMetadataList") return { item: () => EMPTY_BUFFER, bookmark: () => EMPTY_BUFFER };
+  if (accepted.as === "PartialObjectMetadataList")
+    return { encodeItem: () => EMPTY_BUFFER, encodeBookmark: () => EMPTY_BUFFER };
   return createMetadataEncoder(request);
 }
 
@@ -181,8 +182,8 @@ function createTableEncoder(request: WatchStreamRequest, now: () => number): Wat
     return encodeEvent(protobuf, type, table);
   };
   return {
-    item: ({ type, entry }) => encode(type, decodeEntry(entry, kind), entry.revision),
-    bookmark: (revision, isInitialEventsEnd) =>
+    encodeItem: ({ type, entry }) => encode(type, decodeEntry(entry, kind), entry.revision),
+    encodeBookmark: (revision, isInitialEventsEnd) =>
       encode("BOOKMARK", bookmarkObject(revision, isInitialEventsEnd), revision),
   };
 }
@@ -193,8 +194,8 @@ function createMetadataEncoder({ kind, accepted, protobuf }: WatchStreamRequest)
   const encode = (type: string, object: ApiObject): Buffer =>
     encodeEvent(protobuf, type, toPartialObjectMetadata(kind, object, version));
   return {
-    item: ({ type, entry }) => encode(type, decodeEntry(entry, kind)),
-    bookmark: (revision, isInitialEventsEnd) => encode("BOOKMARK", bookmarkObject(revision, isInitialEventsEnd)),
+    encodeItem: ({ type, entry }) => encode(type, decodeEntry(entry, kind)),
+    encodeBookmark: (revision, isInitialEventsEnd) => encode("BOOKMARK", bookmarkObject(revision, isInitialEventsEnd)),
   };
 }
 
@@ -212,7 +213,7 @@ function createObjectEncoder({ kind, protobuf }: WatchStreamRequest): WatchEncod
   // All watchers share one cache of an event's encodings, so the key must include the format and API version.
   const cacheKeyPrefix = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
   return {
-    item: ({ type, entry, encoded }) => {
+    encodeItem: ({ type, entry, encoded }) => {
       const cacheKey = cacheKeyPrefix + type;
       const cached = encoded?.get(cacheKey);
       if (cached) return cached;
@@ -222,7 +223,7 @@ function createObjectEncoder({ kind, protobuf }: WatchStreamRequest): WatchEncod
     },
     // A bookmark is an otherwise empty object of the watched kind. It still has the fields that Go always writes, such
     // as `spec: {containers: null}`.
-    bookmark(revision, isInitialEventsEnd) {
+    encodeBookmark(revision, isInitialEventsEnd) {
       const object = canonicalize(kind, bookmarkObject(revision, isInitialEventsEnd));
       return encodeEvent(protobuf, "BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
     },

@@ -3,9 +3,9 @@
  * pkg/server/statusz and pkg/server/flagz.
  */
 import { notAcceptable } from "../errors.js";
-import { timestamp } from "../pipeline/objects.js";
+import { formatTimestamp } from "../pipeline/objects.js";
 import { parseAccept } from "./accept.js";
-import { FLAGS } from "./flags.js";
+import { DEFAULT_APISERVER_FLAGS } from "./flags.js";
 import type { MediaType } from "./negotiate.js";
 import type { NonResourceRequest } from "./non-resource.js";
 import { sendValue } from "./respond.js";
@@ -17,7 +17,7 @@ const TEXT_MEDIA_TYPE = "text/plain";
 interface ZPagesOptions {
   readonly now: () => number;
   /** The server's start time, in milliseconds since the epoch. */
-  readonly started: number;
+  readonly startedAt: number;
   readonly goVersion: string;
   /** The Kubernetes version, such as `1.36.3`. */
   readonly version: string;
@@ -62,15 +62,15 @@ export class ZPages {
 
   constructor(private readonly options: ZPagesOptions) {}
 
-  async status(call: NonResourceRequest): Promise<void> {
-    const { now, started, goVersion, version, paths } = this.options;
+  async serveStatusz(call: NonResourceRequest): Promise<void> {
+    const { now, startedAt, goVersion, version, paths } = this.options;
     const firstSegments = new Set(paths().map((path) => path.split("/")[1]));
     const pages = [...firstSegments]
       .filter((segment) => segment && !UNLISTED_PATHS.has(segment))
       .map((segment) => `/${segment}`);
-    const uptimeSeconds = Math.max(0, Math.floor((now() - started) / 1000));
+    const uptimeSeconds = Math.max(0, Math.floor((now() - startedAt) / 1000));
     const fields = {
-      startTime: timestamp(started),
+      startTime: formatTimestamp(startedAt),
       uptimeSeconds,
       goVersion,
       binaryVersion: version,
@@ -80,7 +80,7 @@ export class ZPages {
     return this.send(call, "Statusz", fields, (delimiter) =>
       [
         "",
-        `Started${delimiter} ${unixDate(started)}`,
+        `Started${delimiter} ${unixDate(startedAt)}`,
         `Up${delimiter} ${uptime(uptimeSeconds)}`,
         `Go version${delimiter} ${goVersion}`,
         `Binary version${delimiter} ${version}`,
@@ -90,8 +90,8 @@ export class ZPages {
     );
   }
 
-  async flags(call: NonResourceRequest): Promise<void> {
-    const flags = { ...FLAGS, ...this.options.flags() };
+  async serveFlagz(call: NonResourceRequest): Promise<void> {
+    const flags = { ...DEFAULT_APISERVER_FLAGS, ...this.options.flags() };
     return this.send(call, "Flagz", { flags }, (delimiter) =>
       Object.entries(flags)
         .map(([name, value]) => `${name}${delimiter}${value}`)

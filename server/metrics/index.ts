@@ -65,12 +65,12 @@ export class ServerMetrics {
       return user;
     };
     return {
-      token: authenticator.token,
-      request(request) {
+      authenticateToken: authenticator.authenticateToken,
+      authenticateRequest(request) {
         const shouldMeasure = requestCount % SAMPLE_INTERVAL === 0;
         requestCount++;
         const startTime = shouldMeasure ? performance.now() : undefined;
-        const outcome = authenticator.request(request);
+        const outcome = authenticator.authenticateRequest(request);
         return outcome instanceof Promise
           ? outcome.then((user) => record(startTime, user))
           : record(startTime, outcome);
@@ -88,7 +88,7 @@ export class ServerMetrics {
         return user;
       };
       const onRejected = (error: unknown): never => {
-        if (error instanceof TooManyRequests) this.requests.dropped(apiRequest);
+        if (error instanceof TooManyRequests) this.requests.countRejected(apiRequest);
         else if (error instanceof ApiError && error.code === 403) this.authorizationAttempts.denied++;
         throw error;
       };
@@ -102,7 +102,7 @@ export class ServerMetrics {
   }
 
   /** Renders the metrics in the Prometheus text format. */
-  text(flows: FlowControl): string {
+  render(flows: FlowControl): string {
     const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(
       this.kinds.release,
     );

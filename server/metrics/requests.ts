@@ -49,7 +49,7 @@ interface ResourceSeries {
 /** Returns the `verb` label of a request. Source: CanonicalVerb, CleanVerb. */
 function canonicalVerb(
   request: FastifyRequest,
-  { subresource, watch }: ResourcePath,
+  { subresource, isLegacyWatch }: ResourcePath,
   scope: string,
   query: URLSearchParams,
 ): string {
@@ -57,7 +57,7 @@ function canonicalVerb(
   if (CONNECT_SUBRESOURCES.has(subresource)) return "CONNECT";
   if (method === "PATCH") return getContentType(request) === APPLY ? "APPLY" : method;
   if (method !== "GET" && method !== "HEAD") return method;
-  if (watch || booleanParameter(query, "watch")) return "WATCH";
+  if (isLegacyWatch || booleanParameter(query, "watch")) return "WATCH";
   return scope === "resource" ? "GET" : "LIST";
 }
 
@@ -101,7 +101,7 @@ export class RequestMetrics {
   }
 
   /** Counts a request that flow control rejected. */
-  dropped({ request, parsed, query }: ApiRequest): void {
+  countRejected({ request, parsed, query }: ApiRequest): void {
     const series = parsed.type === "resource" ? this.getRequestSeries(request, parsed.path, query) : undefined;
     if (!series) return;
     series.dropped++;

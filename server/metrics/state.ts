@@ -59,7 +59,7 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
 
 /** The metrics of API Priority and Fairness. Source: apiserver pkg/util/flowcontrol/metrics. */
 function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
-  const levels = flows.all;
+  const levels = flows.allLevels;
   const bySchema = (getCounts: (level: PriorityLevel) => ReadonlyMap<string, number>): readonly MetricSample[] =>
     levels.flatMap((level) =>
       [...getCounts(level)].map(([schema, value]) => ({
@@ -79,22 +79,22 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
     counter(
       name("dispatched_requests_total"),
       "[BETA] Number of requests executed by API Priority and Fairness subsystem",
-      bySchema(({ passed }) => passed),
+      bySchema(({ dispatchedBySchema }) => dispatchedBySchema),
     ),
     counter(
       name("rejected_requests_total"),
       "[BETA] Number of requests rejected by API Priority and Fairness subsystem",
-      bySchema(({ refused }) => refused),
+      bySchema(({ rejectedBySchema }) => rejectedBySchema),
     ),
     gauge(
       name("current_inqueue_requests"),
       "[BETA] Number of requests currently pending in queues of the API Priority and Fairness subsystem",
-      bySchema((level) => level.inQueue),
+      bySchema((level) => level.queuedBySchema),
     ),
     gauge(
       name("current_executing_requests"),
       "[BETA] Number of requests in initial (for a WATCH) or any (for a non-WATCH) execution stage in the API Priority and Fairness subsystem",
-      bySchema((level) => level.executing),
+      bySchema((level) => level.executingBySchema),
     ),
     gauge(
       name("nominal_limit_seats"),

@@ -1,8 +1,15 @@
 import { type Kind, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { EncodedValue, KeyValue, WriteDecision } from "../../storage/store.js";
-import { retryWhilePending, write } from "./deciding.js";
-import { decodeEntry, encodeAt, encodeDeleted, isStored, toServedVersion, toStorageVersion } from "./objects.js";
+import { decideAndWrite, retryWhilePending } from "./deciding.js";
+import {
+  decodeEntry,
+  encodeAtRevision,
+  encodeDeleted,
+  isEntryUpToDate,
+  toServedVersion,
+  toStorageVersion,
+} from "./objects.js";
 import { getResourceHook } from "./resources/types.js";
 import { encodeWithinLimit } from "./size-limit.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
@@ -45,14 +52,14 @@ function toWriteDecision(
       ? decodeEntry(entry, storedKind(kind))
       : toStorageVersion(kind, object, services);
   // Skip a write that would store the same bytes. Source: etcd3 store.GuaranteedUpdate.
-  if (isUnchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
+  if (isUnchanged && action === "put" && isEntryUpToDate(entry, kind, stored)) return { action: "none" };
 
   const { schema } = storedKind(kind);
   if (action === "delete")
     return {
       action,
       encode: (revision) =>
-        isUnchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema),
+        isUnchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAtRevision(stored, revision, schema),
     };
 
   const encode = (revision: number): EncodedValue =>
@@ -115,8 +122,8 @@ export async function commit<T extends ApiObject>(
   };
 
   // Built-in components write at low priority. Otherwise, clients could wait behind thousands of their writes.
-  const isLowPriority = ctx.trusted === true && ctx.starting !== true;
-  const outcome = await write(services, currentKey, decideEntry, isLowPriority);
+  const isLowPriority = ctx.trusted === true && ctx.isBootstrap !== true;
+  const outcome = await decideAndWrite(services, currentKey, decideEntry, isLowPriority);
 
   const { action, object } = decision as CommitDecision;
   const response = decision?.action === "delete" ? decision.response : undefined;

@@ -17,7 +17,7 @@ function computeEntries(
   kind: Kind,
   query: ComputedQuery,
 ): readonly (KeyValue & { readonly memo: ReturnType<typeof canonicalize> })[] {
-  return (getResourceHook(query.services, kind)?.computed?.(query) ?? []).map((object) => {
+  return (getResourceHook(query.services, kind)?.listComputed?.(query) ?? []).map((object) => {
     const memo = canonicalize(kind, object);
     const { namespace = "", name = "" } = memo.metadata;
     return { key: storageKey(kind, namespace, name), revision: 0, created: 0, bytes: encodeStored(memo), memo };
@@ -38,7 +38,7 @@ export function getComputed(services: Services, { kind, namespace, name }: Reque
 
 export function listComputed(services: Services, kind: Kind, namespace: string, selection: Selection): ListPage {
   const entries = computeEntries(kind, { services, namespace, selection }).filter(
-    ({ memo }) => selection.everything || selection.matches(memo),
+    ({ memo }) => selection.matchesEverything || selection.matches(memo),
   );
   return { kind, entries, resourceVersion: "", continue: "" };
 }

@@ -33,22 +33,22 @@ export function admitBody<T extends ApiObject>(
   input: T,
 ): AdmittedBody<T> {
   const { kind, subresource, namespace, name } = target;
-  const type = subresourceBodyType(kind, subresource);
-  const object = copyToEdit({ ...input, kind: type.kind, apiVersion: apiVersionOf(type) });
+  const objectType = subresourceBodyType(kind, subresource);
+  const object = copyToEdit({ ...input, kind: objectType.kind, apiVersion: apiVersionOf(objectType) });
   ensureNamespace(object, kind, namespace);
   dedupOwnerReferences(object, ctx, false);
-  const body = services.admission.hasWebhooks()
-    ? trackUpdate(services, ctx, { kind: { ...kind, ...type }, subresource }, undefined, object)
+  const body = services.admission.hasWebhooksOrPolicies()
+    ? trackUpdate(services, ctx, { kind: { ...kind, ...objectType }, subresource }, undefined, object)
     : object;
   const attributes: AdmissionAttributes = {
     operation: "CREATE",
     kind,
     subresource,
-    type,
+    objectType,
     namespace,
     name,
     object: body,
-    old: undefined,
+    oldObject: undefined,
   };
   services.admission.admit(attributes, ctx, services);
   return { body, validate: () => services.admission.validate(attributes, ctx, services) };
@@ -62,18 +62,18 @@ export async function admitConnection(
   options: object,
 ): Promise<void> {
   const { kind, subresource, namespace, name } = target;
-  const type = subresourceBodyType(kind, subresource);
+  const objectType = subresourceBodyType(kind, subresource);
   await decideWithoutWrite(services, (attempt) => {
-    const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as ApiObject;
+    const object = { kind: objectType.kind, apiVersion: apiVersionOf(objectType), ...options } as ApiObject;
     const attributes: AdmissionAttributes = {
       operation: "CONNECT",
       kind,
       subresource,
-      type,
+      objectType,
       namespace,
       name,
       object,
-      old: undefined,
+      oldObject: undefined,
     };
     attempt.admission.admit(attributes, ctx, attempt);
     attempt.admission.validate(attributes, ctx, attempt);

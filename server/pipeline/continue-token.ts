@@ -3,7 +3,7 @@
  * Go's base64 and JSON decoders.
  */
 import { jsonKind } from "../../api/kinds/go-fmt.js";
-import { expectedMessage } from "../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../api/machinery/engine-errors.js";
 import { parseJson } from "../codec/json.js";
 import { badRequest } from "../errors.js";
 
@@ -45,7 +45,7 @@ function parseTokenJson(bytes: Buffer): unknown {
   try {
     return parseJson(bytes.toString("latin1"));
   } catch (error) {
-    throw badContinue(expectedMessage(error));
+    throw badContinue(messageOrRethrow(error));
   }
 }
 

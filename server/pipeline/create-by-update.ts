@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
-import { bareError } from "../errors.js";
+import { bareInternalError } from "../errors.js";
 import type { CommitDecision } from "./commit.js";
 import { SYSTEM_FIELDS, setTypeMeta } from "./metadata.js";
 import { mutateNewObject, newObjectAttributes, prepareNewObject, validateNewObject } from "./new-object.js";
@@ -19,7 +19,7 @@ export function createByUpdate(
   const isMutated = mutateNewObject(services, ctx, attributes);
   const version = object.metadata.resourceVersion;
   const error = version ? validateResourceVersion(version) : undefined;
-  if (error !== undefined) throw bareError(error);
+  if (error !== undefined) throw bareInternalError(error);
   if (services.kinds.release.features.CreateOnUpdateWipesSystemFields)
     for (const field of SYSTEM_FIELDS) delete object.metadata[field];
   prepareNewObject(services, ctx, target, object, target.name);

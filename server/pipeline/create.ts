@@ -1,6 +1,6 @@
 import { type Kind, storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { ApiError, alreadyExists, bareError } from "../errors.js";
+import { ApiError, alreadyExists, bareInternalError } from "../errors.js";
 import { commit } from "./commit.js";
 import { PendingDecision } from "./deciding.js";
 import { wipeSystemFields } from "./metadata.js";
@@ -12,7 +12,7 @@ import {
   prepareNewObject,
   validateNewObject,
 } from "./new-object.js";
-import { entryResponse, objectResponse, resourceName } from "./objects.js";
+import { entryResponse, groupResourceOf, objectResponse } from "./objects.js";
 import { validateResourceVersion } from "./resource-version.js";
 import { getResourceHook } from "./resources/types.js";
 import { createReview } from "./review.js";
@@ -78,11 +78,11 @@ async function createNamed(
  */
 function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: ApiObject): void {
   if (validateResourceVersion(resourceVersion) === undefined && Number(resourceVersion) !== 0)
-    throw bareError("resourceVersion should not be set on objects to be created");
+    throw bareInternalError("resourceVersion should not be set on objects to be created");
 }
 
 function existsError(kind: Kind, object: ApiObject, current: ApiObject): ApiError {
-  const error = alreadyExists(resourceName(kind), object.metadata.name ?? "");
+  const error = alreadyExists(groupResourceOf(kind), object.metadata.name ?? "");
   // Any object with `generateName` gets this error, even if it also has an explicit name.
   if (object.metadata.generateName) return generatedNameConflict(kind, error);
   if (!current.metadata.deletionTimestamp) return error;

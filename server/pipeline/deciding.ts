@@ -20,7 +20,7 @@ const MAX_ATTEMPTS = 100;
  * The class does not extend Error, because capturing a stack trace is expensive.
  */
 export class PendingDecision {
-  constructor(readonly until: () => Promise<unknown>) {}
+  constructor(readonly waitUntilReady: () => Promise<unknown>) {}
 }
 
 /**
@@ -38,13 +38,13 @@ export async function retryWhilePending<T>(
       if (!(error instanceof PendingDecision)) throw error;
       if (attempt === MAX_ATTEMPTS)
         throw timeout("request did not complete within requested timeout - context deadline exceeded");
-      await (waitExternal ? waitExternal(error.until) : error.until());
+      await (waitExternal ? waitExternal(error.waitUntilReady) : error.waitUntilReady());
     }
   }
 }
 
 /** Evaluates and stores a write, retrying after external calls. */
-export function write(
+export function decideAndWrite(
   services: Services,
   key: () => string,
   decide: (current: KeyValue | undefined, services: DecisionServices) => WriteDecision,
@@ -61,7 +61,7 @@ export function write(
 export async function decideWithoutWrite<T>(services: Services, decide: (services: DecisionServices) => T): Promise<T> {
   let result: T | undefined;
   const noKey = (): string => "";
-  await write(services, noKey, (_, attempt) => {
+  await decideAndWrite(services, noKey, (_, attempt) => {
     result = decide(attempt);
     return { action: "none" };
   });
@@ -78,7 +78,7 @@ class WriteAttempts implements DecisionServices {
   store!: Draft;
   readonly kinds: Services["kinds"];
   readonly admission: Services["admission"];
-  readonly resources: Services["resources"];
+  readonly resourceHooks: Services["resourceHooks"];
   readonly authenticateToken: Services["authenticateToken"];
   readonly #services: Services;
   /** The results of finished external calls, keyed by each call's `text`. */
@@ -93,7 +93,7 @@ class WriteAttempts implements DecisionServices {
     this.#services = services;
     this.kinds = services.kinds;
     this.admission = services.admission;
-    this.resources = services.resources;
+    this.resourceHooks = services.resourceHooks;
     this.authenticateToken = services.authenticateToken;
   }
 
@@ -111,7 +111,7 @@ class WriteAttempts implements DecisionServices {
   /** The authorizer, bound to the current attempt's view of the store if it supports that. */
   get authorizer(): Services["authorizer"] {
     const { authorizer } = this.#services;
-    return authorizer.on?.(this.store) ?? authorizer;
+    return authorizer.withStoreView?.(this.store) ?? authorizer;
   }
 
   now(): number {
@@ -133,11 +133,11 @@ class WriteAttempts implements DecisionServices {
   callExternal<T>(calls: readonly ExternalCall<T>[]): T[] {
     this.#results ??= new Map();
     const results = this.#results;
-    const pending = calls.filter(({ text }) => !results.has(text));
+    const pending = calls.filter(({ cacheKey }) => !results.has(cacheKey));
     if (pending.length)
       throw new PendingDecision(() => Promise.all(pending.map((call) => runExternalCall(call, results))));
-    return calls.map(({ text }) => {
-      const result = results.get(text) as ExternalResult;
+    return calls.map(({ cacheKey }) => {
+      const result = results.get(cacheKey) as ExternalResult;
       if ("error" in result) throw result.error;
       return result.value as T;
     });
@@ -149,5 +149,5 @@ async function runExternalCall(call: ExternalCall, results: Map<string, External
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
-  results.set(call.text, result);
+  results.set(call.cacheKey, result);
 }

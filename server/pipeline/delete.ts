@@ -1,6 +1,6 @@
 import { apiVersionOf, type Kind, storageKey, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
-import { milliseconds } from "../../api/machinery/int64.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import { contains } from "../../api/machinery/lists.js";
 import { conflict, notFound } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
@@ -9,13 +9,13 @@ import { decideWithoutWrite, retryWhilePending } from "./deciding.js";
 import {
   canonicalize,
   entryResponse,
+  formatTimestamp,
+  groupResourceOf,
   objectResponse,
-  resourceName,
   sameContent,
-  timestamp,
   toServedVersion,
 } from "./objects.js";
-import { readOne } from "./read.js";
+import { runUncachedRead } from "./read.js";
 import { getResourceHook } from "./resources/types.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 import { rejectUnsafeDelete } from "./unsafe-delete.js";
@@ -36,7 +36,7 @@ const FOREGROUND = "foregroundDeletion";
 /** Set when a deletion is part of another request. */
 interface DeletionOrigin {
   /** Set if the deletion is part of a deletecollection request. Admission then sees an empty name. */
-  readonly collection?: true;
+  readonly isDeleteCollection?: true;
   /** The enclosing request, such as an eviction, has already passed admission. */
   readonly skipAdmission?: true;
 }
@@ -65,12 +65,12 @@ export async function remove(
   origin: DeletionOrigin = {},
 ): Promise<VerbResponse> {
   rejectUnsafeDelete(services, ctx, options, target);
-  if (!origin.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
+  if (!origin.isDeleteCollection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
   // Deletion needs only the metadata, so it works on the storage version.
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
   // Read the object first and discard it, so that the request fails if the conversion webhook does.
-  if (!ctx.trusted && usesConversionWebhook(target.kind)) await readOne(services, target, () => {});
+  if (!ctx.trusted && usesConversionWebhook(target.kind)) await runUncachedRead(services, target, () => {});
 
   const key = storageKey(kind, target.namespace, target.name);
   const deletion: Deletion = { target, options, origin };
@@ -144,7 +144,7 @@ function planDeletion(
 ): [CommitDecision, DeletionOutcome] {
   const { target, options } = deletion;
   const kind = storedKind(target.kind);
-  if (!current) throw notFound(resourceName(target.kind), target.name);
+  if (!current) throw notFound(groupResourceOf(target.kind), target.name);
   const storeIfChanged = (object: ApiObject): CommitDecision => {
     const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
@@ -153,8 +153,8 @@ function planDeletion(
   // A resource's hook can replace the standard deletion with a write of its own.
   const override = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
   if (override) {
-    if (override.put !== current) admit(services, ctx, deletion, override.options ?? options, current);
-    return [storeIfChanged(override.put), "marked"];
+    if (override.objectToStore !== current) admit(services, ctx, deletion, override.options ?? options, current);
+    return [storeIfChanged(override.objectToStore), "marked"];
   }
   checkPreconditions(kind, current, options);
 
@@ -196,10 +196,10 @@ function admit(
     kind,
     subresource: "",
     namespace,
-    name: origin.collection ? "" : target.name,
+    name: origin.isDeleteCollection ? "" : target.name,
     object: undefined,
     // The object is converted lazily, because most plugins ignore deletions.
-    get old() {
+    get oldObject() {
       return toServedVersion(kind, current, services);
     },
     options,
@@ -243,13 +243,13 @@ function applyGracePeriod(
     const currentGrace = meta.deletionGracePeriodSeconds;
     if (!currentGrace) return undefined;
     if (requested === undefined || requested >= currentGrace) return "pending";
-    const deletedAt = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace);
+    const deletedAt = Date.parse(meta.deletionTimestamp) - secondsToMs(currentGrace);
     return shortenGracePeriod(services, meta, deletedAt, requested);
   }
 
   const grace = kind.gracefulDeletion.gracePeriod(object, requested);
   if (grace === undefined) return undefined;
-  meta.deletionTimestamp = timestamp(services.now() + milliseconds(grace));
+  meta.deletionTimestamp = formatTimestamp(services.now() + secondsToMs(grace));
   meta.deletionGracePeriodSeconds = grace;
   if (meta.generation) meta.generation++;
   return grace;
@@ -266,12 +266,12 @@ function shortenGracePeriod(
   requested: number,
 ): number {
   let period = requested;
-  let deadline = deletedAt + milliseconds(requested);
+  let deadline = deletedAt + secondsToMs(requested);
   if (deadline < services.now()) {
     deadline = services.now();
     if (period !== 0) period = 1;
   }
-  meta.deletionTimestamp = timestamp(deadline);
+  meta.deletionTimestamp = formatTimestamp(deadline);
   meta.deletionGracePeriodSeconds = period;
   return period;
 }
@@ -280,7 +280,7 @@ function shortenGracePeriod(
 function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
   if (!meta.deletionTimestamp && meta.generation) meta.generation++;
   if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now())
-    meta.deletionTimestamp = timestamp(services.now());
+    meta.deletionTimestamp = formatTimestamp(services.now());
   meta.deletionGracePeriodSeconds = 0;
 }
 

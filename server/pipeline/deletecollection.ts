@@ -3,7 +3,7 @@ import type { KeyValue } from "../../storage/store.js";
 import { isNotFound } from "../errors.js";
 import { type DeleteParameters, remove, warnOfPropagation } from "./delete.js";
 import { type ListPage, type ListParameters, list } from "./list.js";
-import { read } from "./read.js";
+import { runRead } from "./read.js";
 import type { SelectedCollection } from "./selection.js";
 import type { RequestContext, Services } from "./types.js";
 import { rejectUnsafeDelete } from "./unsafe-delete.js";
@@ -25,7 +25,7 @@ export async function removeCollection(
   rejectUnsafeDelete(services, ctx, options);
   warnOfPropagation(kind, ctx, options);
   const listPage = (pageParameters: ListParameters): ListPage | Promise<ListPage> =>
-    read(services, kind, (state) => list(state, kind, namespace, pageParameters, selection));
+    runRead(services, kind, (state) => list(state, kind, namespace, pageParameters, selection));
   const firstPage = await listPage({ ...parameters, limit: parameters.limit || PAGE_SIZE });
   await removeAll(services, ctx, kind, firstPage.entries, options);
   if (parameters.limit > 0) return firstPage;
@@ -55,7 +55,7 @@ async function removeAll(
       subresource: "",
     };
     try {
-      await remove(services, ctx, target, options, { collection: true });
+      await remove(services, ctx, target, options, { isDeleteCollection: true });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }

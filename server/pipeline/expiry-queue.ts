@@ -5,7 +5,7 @@ export interface ExpiryItem {
   readonly key: string;
   readonly revision: number;
   /** The expiry time, or NaN if it has not been computed yet. */
-  readonly due: number;
+  readonly expiresAt: number;
 }
 
 /** The number of items per compressed block. Compressing a block takes 0.5 ms and saves 90% of its memory. */
@@ -31,13 +31,17 @@ class ExpiryBlock {
       number[],
       (number | null)[],
     ];
-    return keys.map((key, i) => ({ key, revision: revisions[i], due: dues[i] ?? Number.NaN }));
+    return keys.map((key, i) => ({ key, revision: revisions[i], expiresAt: dues[i] ?? Number.NaN }));
   }
 
   /** Compresses the block in Node's thread pool. */
   compress(): void {
     const { items } = this;
-    const columns = [items.map(({ key }) => key), items.map(({ revision }) => revision), items.map(({ due }) => due)];
+    const columns = [
+      items.map(({ key }) => key),
+      items.map(({ revision }) => revision),
+      items.map(({ expiresAt }) => expiresAt),
+    ];
     deflateRaw(JSON.stringify(columns), { level: 3 }, (error, bytes) => {
       // Store the bytes as a string. Unlike Buffers, strings are on V8's heap, which does not fragment.
       if (!error) this.#items = bytes.toString("latin1");

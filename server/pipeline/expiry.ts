@@ -3,7 +3,7 @@ import { listPages } from "../../storage/pages.js";
 import type { KeyValue, Watcher } from "../../storage/store.js";
 import { forEachYielding } from "../cooperative-tasks.js";
 import { type ExpiryItem, ExpiryQueue } from "./expiry-queue.js";
-import { decodeEntry, encodeAt, readWrittenObject } from "./objects.js";
+import { decodeEntry, encodeAtRevision, readWrittenObject } from "./objects.js";
 import type { Services } from "./types.js";
 
 /** The part of a clock that expiry needs. */
@@ -119,11 +119,11 @@ class EventExpirer {
     const { store } = this.services;
     this.watcher = store.watch({
       prefix,
-      after: startRevision,
+      afterRevision: startRevision,
       onEvents: (changes) => {
-        const due = this.clock.now() + this.ttlMs;
+        const expiresAt = this.clock.now() + this.ttlMs;
         for (const { type, key, revision } of changes) {
-          if (type === "put") newEvents.add({ key, revision, due });
+          if (type === "put") newEvents.add({ key, revision, expiresAt });
         }
         if (newEvents.length > CLEANUP_THRESHOLD + 2 * store.count(prefix)) newEvents.cleanUp(this.isLatestWrite);
         this.scheduleExpiry();
@@ -136,8 +136,8 @@ class EventExpirer {
     return this.existingEvents?.length === 0 ? this.newEvents : this.existingEvents;
   }
 
-  private expiryTime({ key, due }: ExpiryItem): number {
-    if (!Object.is(due, DUE_UNKNOWN)) return due;
+  private expiryTime({ key, expiresAt }: ExpiryItem): number {
+    if (!Object.is(expiresAt, DUE_UNKNOWN)) return expiresAt;
     const entry = this.services.store.get(key);
     const lastWriteTime = entry ? Math.min(writtenAt(entry, this.kind), this.startTime) : this.startTime;
     return lastWriteTime + this.ttlMs;
@@ -194,7 +194,7 @@ function* enqueueExisting(
       if (revision > upTo) continue;
       const bucket = Math.floor(revision / SCAN_BATCH_SIZE);
       if (!buckets.has(bucket)) buckets.set(bucket, []);
-      buckets.get(bucket)?.push({ key, revision, due: DUE_UNKNOWN });
+      buckets.get(bucket)?.push({ key, revision, expiresAt: DUE_UNKNOWN });
     }
     yield;
   }
@@ -208,7 +208,7 @@ function* enqueueExisting(
 async function deleteIfUnchanged(services: Services, kind: Kind, key: string, revision: number): Promise<void> {
   await services.store.write(key, (entry) =>
     entry?.revision === revision
-      ? { action: "delete", encode: (at) => encodeAt(decodeEntry(entry, kind), at) }
+      ? { action: "delete", encode: (at) => encodeAtRevision(decodeEntry(entry, kind), at) }
       : { action: "none" },
   );
 }

@@ -1,8 +1,8 @@
 import { storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { bareError, notFound, tooLargeResourceVersion } from "../errors.js";
+import { bareInternalError, notFound, tooLargeResourceVersion } from "../errors.js";
 import { getComputed } from "./computed.js";
-import { entryResponse, resourceName } from "./objects.js";
+import { entryResponse, groupResourceOf } from "./objects.js";
 import { parseResourceVersion } from "./resource-version.js";
 import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
@@ -16,10 +16,10 @@ export function get<T extends ApiObject>(
   resourceVersion = "",
 ): VerbResponse<T> {
   if (target.kind.computed) return getComputed(services, target) as VerbResponse<T>;
-  const version = parseResourceVersion(resourceVersion, bareError);
+  const version = parseResourceVersion(resourceVersion, bareInternalError);
   if (version > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
   const entry = services.store.get(storageKey(target.kind, target.namespace, target.name));
-  if (!entry) throw notFound(resourceName(target.kind), target.name);
+  if (!entry) throw notFound(groupResourceOf(target.kind), target.name);
   return entryResponse(200, target.kind, entry);
 }

@@ -140,7 +140,7 @@ function listSingle(
 
 function listPage(services: Services, kind: Kind, prefix: string, range: ListRange, selection: Selection): ListPage {
   const { store } = services;
-  if (selection.everything) {
+  if (selection.matchesEverything) {
     const result = store.list(prefix, { from: range.from, limit: range.limit || undefined, at: range.at });
     ensureConverted(result.entries, kind);
     const hasMore = range.limit > 0 && result.remaining > 0;

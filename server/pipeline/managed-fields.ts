@@ -1,10 +1,10 @@
-import { apiVersionOf, convert, type Kind, usesConversionWebhook } from "../../api/kinds/kind.js";
+import { apiVersionOf, convertVersion, type Kind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";
 import { isRetiredKindVersion } from "../../api/kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
-import { bareError } from "../errors.js";
-import { canonicalize, timestamp } from "./objects.js";
+import { bareInternalError } from "../errors.js";
+import { canonicalize, formatTimestamp } from "./objects.js";
 import { defaultManager, getMergeType, updateManagedFields, type WriteContext } from "./patch/apply/index.js";
 import { getFieldRules } from "./strategy.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "./types.js";
@@ -14,7 +14,7 @@ import { convertInDecision } from "./webhook-conversion.js";
 export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
 
 /** Formats a GroupVersionKind as Go does, such as `apps/v1, Kind=Deployment`. */
-export const printKind = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
+export const formatGoGvk = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
 
 /**
  * Canonicalizes an applied object, which may still have values of the wrong type. Source: Scheme.unstructuredToTyped,
@@ -25,8 +25,8 @@ function readApplied(kind: Kind, object: ApiObject): ApiObject {
     return canonicalize(kind, object);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw bareError(
-      `failed to convert new object: unable to convert unstructured object to ${printKind(kind)}: ${error.message}`,
+    throw bareInternalError(
+      `failed to convert new object: unable to convert unstructured object to ${formatGoGvk(kind)}: ${error.message}`,
     );
   }
 }
@@ -42,7 +42,7 @@ function findManagerVersion(
   if (isRetiredKindVersion(kind, apiVersion)) return kind;
   // For a removed version of a custom resource, upstream's converter fails rather than reporting the version as
   // missing. An apply therefore fails until that version's managers are removed.
-  if (kind.versions) throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
+  if (kind.versions) throw bareInternalError(`request to convert CR to an invalid group/version: ${apiVersion}`);
   return undefined;
 }
 
@@ -50,20 +50,20 @@ function findManagerVersion(
 export function createVersionConverter(
   services: ReadServices | DecisionServices,
   kind: Kind,
-): Pick<WriteContext, "convert" | "isForm"> {
+): Pick<WriteContext, "convert" | "hasVersion"> {
   const { kinds } = services;
-  // `isForm` recognizes a version of this kind that is no longer served. Such a version is assumed to have the current
+  // `hasVersion` recognizes a version of this kind that is no longer served. Such a version is assumed to have the current
   // version's fields.
-  const isForm = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
-  if (!kind.versions && !kinds.hasMultipleVersions(kind)) return { isForm };
+  const hasVersion = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
+  if (!kind.versions && !kinds.hasMultipleVersions(kind)) return { hasVersion };
   return {
-    isForm,
+    hasVersion,
     convert(object, apiVersion) {
       const version = findManagerVersion(services, kind, apiVersion);
       if (!version) return undefined;
       const type = getMergeType(version.schema, kinds.release);
       if (kind.schema.builtIn)
-        return { type, object: canonicalize(version, convert(readApplied(kind, object), kind, version)) };
+        return { type, object: canonicalize(version, convertVersion(readApplied(kind, object), kind, version)) };
 
       // Custom objects are converted without pruning. The caller detects fields that violate the target schema.
       if (object.apiVersion === apiVersion) return { type, object };
@@ -84,7 +84,7 @@ export function trackUpdate<T extends ApiObject>(
   next: T,
 ): T {
   const { resetFields } = getFieldRules(kind, subresource);
-  const { convert, isForm } = createVersionConverter(services, kind);
+  const { convert, hasVersion } = createVersionConverter(services, kind);
   return updateManagedFields({
     schema: kind.schema,
     live,
@@ -94,10 +94,10 @@ export function trackUpdate<T extends ApiObject>(
     manager: getFieldManager(ctx),
     subresource,
     apiVersion: apiVersionOf(kind),
-    nowIso: timestamp(services.now()),
+    nowIso: formatTimestamp(services.now()),
     resetFields,
     release: services.kinds.release,
     convert,
-    isForm,
+    hasVersion,
   });
 }

@@ -3,7 +3,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { adjustErrors, adjustWarnings } from "../../api/kinds/releases/validation.js";
 import { noteIgnoredStatus } from "../audit/diagnosis.js";
-import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
+import { bareInternalError, conflict, invalid, notFound, OPTIMISTIC_LOCK_MESSAGE } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { type CommitDecision, type CommitResult, commit, commitInTransaction } from "./commit.js";
 import { createByUpdate } from "./create-by-update.js";
@@ -11,10 +11,10 @@ import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "./metadata.j
 import {
   canonicalize,
   entryResponse,
-  invalidKind,
+  groupKindForInvalid,
+  groupResourceOf,
   objectResponse,
   pruneUnknownFields,
-  resourceName,
   sameContent,
 } from "./objects.js";
 import { ignoreTimestamps } from "./patch/apply/index.js";
@@ -85,7 +85,7 @@ function planCreateByUpdate(
   change: ObjectChange,
 ): CommitDecision {
   const { kind } = target;
-  if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
+  if (!change.allowCreate) throw notFound(groupResourceOf(kind), target.name);
   if (change.uid) throw uidPreconditionError(target, ctx.dryRun, change.uid, undefined);
   const object = change.transform(undefined, services);
   ensureNamespace(object, kind, target.namespace);
@@ -120,7 +120,7 @@ function planUpdate(
     namespace: target.namespace,
     name: target.name,
     object,
-    old: current,
+    oldObject: current,
   };
   const isMutated = !admissionView && services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(object, ctx, /* afterAdmission */ true);
@@ -130,7 +130,7 @@ function planUpdate(
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
   const viewAttributes = admissionView
-    ? { type: admissionView.type, object: admissionView.convert(next), old: admissionView.convert(current) }
+    ? { objectType: admissionView.type, object: admissionView.convert(next), oldObject: admissionView.convert(current) }
     : { object: next };
   services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 
@@ -156,7 +156,7 @@ function uidPreconditionError(
 ): Error {
   const key = storageKey(target.kind, target.namespace, target.name);
   return conflict(
-    resourceName(target.kind),
+    groupResourceOf(target.kind),
     target.name,
     `StorageError: invalid object, Code: 4, Key: ${dryRun ? key.replace(/^\/registry/, "") : key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${expectedUid}, UID in object meta: ${current?.metadata.uid ?? ""}`,
   );
@@ -167,7 +167,7 @@ function ensureCurrentResourceVersion(target: RequestTarget, object: ApiObject, 
   const { kind } = target;
   const version = object.metadata.resourceVersion ?? "";
   const versionError = version === "" ? undefined : validateResourceVersion(version);
-  if (versionError !== undefined) throw bareError(versionError);
+  if (versionError !== undefined) throw bareInternalError(versionError);
   const isUnconditional = version === "" || /^0+$/.test(version);
   if (isUnconditional) {
     if (kind.allowUnconditionalUpdate === false)
@@ -183,7 +183,7 @@ function ensureCurrentResourceVersion(target: RequestTarget, object: ApiObject, 
     return;
   }
   if (Number(version) !== Number(current.metadata.resourceVersion))
-    throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
+    throw conflict(groupResourceOf(kind), target.name, OPTIMISTIC_LOCK_MESSAGE);
 }
 
 function restoreServerOwnedMetadata(
@@ -242,7 +242,7 @@ function beforeUpdate(
     object,
     current,
   );
-  if (errors.length) throw invalid(invalidKind(kind), object.metadata.name ?? "", errors);
+  if (errors.length) throw invalid(groupKindForInvalid(kind), object.metadata.name ?? "", errors);
 
   // The cluster's own components ignore warnings.
   const warnings = ctx.trusted ? [] : updateWarnings(services, target, object, current);

@@ -1,7 +1,7 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
 import { type ApiError, customError, isAlreadyExists, qualifiedResource } from "../errors.js";
-import { resourceName } from "./objects.js";
+import { groupResourceOf } from "./objects.js";
 import type { Services, VerbResponse } from "./types.js";
 
 // the API server's own alphabet: no vowels and no look-alikes (k8s.io/apimachinery/pkg/util/rand)
@@ -40,7 +40,7 @@ export async function createWithGeneratedName(
 /** Builds the 409 error for a generated name that is already taken. Source: errors.NewGenerateNameConflict. */
 export function generatedNameConflict(kind: Kind, error: ApiError): ApiError {
   const name = error.status.details?.name ?? "";
-  const message = `${qualifiedResource(resourceName(kind))} ${quote(name)} already exists, the server was not able to generate a unique name for the object`;
+  const message = `${qualifiedResource(groupResourceOf(kind))} ${quote(name)} already exists, the server was not able to generate a unique name for the object`;
   const group = kind.group ? { group: kind.group } : {};
   return customError(409, "AlreadyExists", message, { name, ...group, kind: kind.resource, retryAfterSeconds: 1 });
 }

@@ -10,7 +10,7 @@ import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";
 import { trackUpdate } from "./managed-fields.js";
 import { dedupOwnerReferences, ensureNamespace, setTypeMeta, wipeSystemFields } from "./metadata.js";
-import { canonicalize, invalidKind, pruneUnknownFields, timestamp } from "./objects.js";
+import { canonicalize, formatTimestamp, groupKindForInvalid, pruneUnknownFields } from "./objects.js";
 import { getResourceHook } from "./resources/types.js";
 import { prepareForCreate, validateCreate } from "./strategy.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
@@ -41,7 +41,7 @@ export function initializeNewObject(
  */
 export function newObjectAttributes({ kind, namespace }: RequestTarget, object: ApiObject): NewObjectAttributes {
   const name = object.metadata.name || (object.metadata.generateName ?? "");
-  return { operation: "CREATE", kind, subresource: "", namespace, name, object, old: undefined };
+  return { operation: "CREATE", kind, subresource: "", namespace, name, object, oldObject: undefined };
 }
 
 /** Runs mutating admission. Returns whether admission modified the object. */
@@ -72,7 +72,7 @@ export function prepareNewObject(
 
   ensureNamespace(object, kind, target.namespace);
   const meta = object.metadata;
-  meta.creationTimestamp = timestamp(services.now());
+  meta.creationTimestamp = formatTimestamp(services.now());
   meta.uid = services.uid();
   if (name && !meta.name && (meta.generateName || kind.namelessGetsUid)) meta.name = name;
   hook?.beginCreate?.(object, ctx, services);
@@ -92,7 +92,7 @@ export function prepareNewObject(
 
   const hookErrors = hook?.validate?.(object, undefined, target, ctx, services);
   const errors = adjustErrors(release, kind, validateCreate(kind, object, release, hookErrors), object);
-  if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
+  if (errors.length) throw invalid(groupKindForInvalid(kind), meta.name ?? "", errors);
 
   // Skip computing warnings for the cluster's own components, which never read them.
   if (ctx.trusted) return;
@@ -112,7 +112,7 @@ export function validateNewObject(
   const name = stored.metadata.name ?? "";
   // Keep `decoded` before the spread, for speed. If a literal starts with a spread and then adds a property, Node 20
   // creates a new hidden class on every call.
-  services.admission.validate({ decoded: object, ...attributes, name, object: stored }, ctx, services);
+  services.admission.validate({ decodedObject: object, ...attributes, name, object: stored }, ctx, services);
   const next = kind.readBack ? readBackObject(kind, object) : stored;
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
 }

@@ -13,18 +13,18 @@ import {
 } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta, Unstructured } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
-import { cloneJson, RawText, setOwnProperty } from "../../api/machinery/exact.js";
+import { cloneJson, RawJson, setOwnProperty } from "../../api/machinery/exact.js";
 import { isShrinkableEntry } from "../../storage/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { decodeExact, decodeLoosely } from "../codec/decode.js";
-import { encodeStored, isInexact, storedText } from "../codec/encode.js";
+import { encodeStored, hasInexactMarker, storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
 import { IncrementalJsonParser } from "../codec/incremental-json.js";
-import { bareError, type GroupResource } from "../errors.js";
+import { bareInternalError, type GroupResource } from "../errors.js";
 import { PendingDecision } from "./deciding.js";
-import { shareParts } from "./structural-sharing.js";
+import { shareEqualSubtrees } from "./structural-sharing.js";
 import type { DecisionServices, VerbResponse } from "./types.js";
 import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webhook-conversion.js";
 
@@ -40,7 +40,7 @@ export function decodeEntry<T extends ApiObject>(entry: KeyValue, kind: Kind<T>)
 
 function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
   const content = entry.content ?? entry.bytes;
-  const stored = isInexact(content)
+  const stored = hasInexactMarker(content)
     ? decodeExact(content.toString(), kind.schema)
     : (parseContent(entry, content, kind) as object);
   const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as ApiObject;
@@ -157,7 +157,7 @@ export const readWrittenObject = (entry: KeyValue, kind: Kind): ApiObject =>
  * Whether the entry already holds `object` as it would be stored now. `object` is the entry's own object, in the
  * storage version. The result can be false only for a custom object that was written with another version or schema.
  */
-export const isStored = (entry: KeyValue, kind: Kind, object: ApiObject): boolean =>
+export const isEntryUpToDate = (entry: KeyValue, kind: Kind, object: ApiObject): boolean =>
   kind.schema.builtIn || wasWrittenWithSchema(entry, kind) || sameContent(readWrittenObject(entry, kind), object);
 
 const findVersion = ({ apiVersion = "" }: ApiObject, kind: Kind): Kind | undefined =>
@@ -169,7 +169,7 @@ const findVersion = ({ apiVersion = "" }: ApiObject, kind: Kind): Kind | undefin
  */
 function writtenVersion(object: ApiObject, kind: Kind): Kind {
   const version = findVersion(object, kind);
-  if (!version) throw bareError(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
+  if (!version) throw bareInternalError(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
   return version;
 }
 
@@ -205,7 +205,7 @@ function coerceConverted(kind: Kind, converted: ApiObject): ApiObject {
   try {
     return decodeLoosely(kind.schema, converted);
   } catch (error) {
-    throw error instanceof DecodeError ? bareError(error.message) : error;
+    throw error instanceof DecodeError ? bareInternalError(error.message) : error;
   }
 }
 
@@ -305,13 +305,13 @@ function serializeForStorage(object: unknown): string {
 /**
  * Tells the store how to serialize a parsed built-in object, and how to share its identical parts with other objects.
  */
-const BUILT_IN_FORM: ParsedForm = { text: serializeForStorage, share: shareParts };
+const BUILT_IN_FORM: ParsedForm = { serialize: serializeForStorage, shareEqualSubtrees };
 
 /** Encodes a storage-version object at a revision, returning its bytes and a parsed copy. The input is not retained. */
-export function encodeAt(object: ApiObject, revision: number, schema?: KindSchema): EncodedValue {
+export function encodeAtRevision(object: ApiObject, revision: number, schema?: KindSchema): EncodedValue {
   const memo: ApiObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
-    return { bytes: serializeForStorage(memo), memo, form: BUILT_IN_FORM };
+    return { bytes: serializeForStorage(memo), memo, memoFormat: BUILT_IN_FORM };
   }
   // Custom objects are stored with their version, because the storage version may change.
   const bytes = Buffer.from(storedText(withSortedKeys(memo)));
@@ -325,7 +325,7 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
  */
 export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
-  if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
+  if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAtRevision(object, revision, schema);
   // The first match is always metadata.resourceVersion. Only names and the UID precede it, and they cannot match
   // because their quotes would be escaped.
   const bytes = text.replace(
@@ -335,13 +335,13 @@ export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: numb
   return {
     bytes,
     memo: { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } },
-    form: BUILT_IN_FORM,
+    memoFormat: BUILT_IN_FORM,
   };
 }
 
 /** Wraps JSON produced by an API server replica as a value for the store. */
 export function fromReplicaText(kind: Kind | undefined, text: string): EncodedValue {
-  if (!kind || kind.schema.builtIn) return { bytes: text, form: BUILT_IN_FORM };
+  if (!kind || kind.schema.builtIn) return { bytes: text, memoFormat: BUILT_IN_FORM };
   const bytes = Buffer.from(text);
   writeSchemas.set(bytes, storedKind(kind).schema);
   return { bytes };
@@ -388,13 +388,13 @@ export function sameContent(a: ApiObject, b: ApiObject): boolean {
 const isComposite = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
 const isEmpty = (value: unknown): boolean =>
-  value === undefined || (isComposite(value) && !(value instanceof RawText) && Object.keys(value).length === 0);
+  value === undefined || (isComposite(value) && !(value instanceof RawJson) && Object.keys(value).length === 0);
 
 /** Like `sameJson`, but empty values equal missing ones. */
 export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
   if (a === b || (isEmpty(a) && isEmpty(b))) return true;
   if (!isComposite(a) || !isComposite(b) || Array.isArray(a) !== Array.isArray(b)) return false;
-  if (a instanceof RawText || b instanceof RawText) return sameJson(a, b);
+  if (a instanceof RawJson || b instanceof RawJson) return sameJson(a, b);
   if (Array.isArray(a) && a.length !== b.length) return false;
 
   for (const key in a) {
@@ -410,16 +410,16 @@ export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
  * Returns the group and kind to name in an Invalid error. Upstream names its internal type, which has the storage
  * version's group.
  */
-export const invalidKind = (kind: Kind): { readonly group: string; readonly kind: string } => storedKind(kind);
+export const groupKindForInvalid = (kind: Kind): { readonly group: string; readonly kind: string } => storedKind(kind);
 
-export const resourceName = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
+export const groupResourceOf = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
 
 // The most recent result of `timestamp` is cached, because many writes fall in the same second.
 let cachedSecond = Number.NaN;
 let cachedTimestamp = "";
 
 /** Formats epoch milliseconds as a metav1.Time: RFC 3339 with second precision. */
-export function timestamp(ms: number): string {
+export function formatTimestamp(ms: number): string {
   const second = Math.floor(ms / 1000);
   if (second !== cachedSecond) {
     cachedTimestamp = `${new Date(second * 1000).toISOString().slice(0, 19)}Z`;

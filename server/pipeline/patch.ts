@@ -2,14 +2,14 @@
  * The PATCH verb: JSON patch, merge patch, strategic merge patch and server-side apply. The merge algorithms are in
  * patch/. This file selects one, decodes its result and builds upstream's error messages.
  */
-import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
-import { apiVersionOf, convert, type Kind } from "../../api/kinds/kind.js";
+import { formatGoValue, isObject } from "../../api/kinds/go-fmt.js";
+import { apiVersionOf, convertVersion, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
 import type { BuiltInSchema, KindSchema } from "../../api/kinds/schema/schema.js";
 import { invalid as invalidValue, quote } from "../../api/machinery/field.js";
 import { notePrunedFields } from "../audit/diagnosis.js";
-import { checkPatched } from "../codec/body.js";
+import { checkPatchedGvk } from "../codec/body.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { type Decoded, decodeValue } from "../codec/decode.js";
 import { stringify } from "../codec/encode.js";
@@ -17,13 +17,21 @@ import { DecodeError } from "../codec/errors.js";
 import { parsePatch as parsePatchText } from "../codec/json.js";
 import { findDuplicateFields, parsePatchBody } from "../codec/patch-body.js";
 import { decodeForRelease } from "../codec/run.js";
-import { sortedDeep } from "../codec/specials.js";
+import { sortKeysDeep } from "../codec/specials.js";
 import { fromUnstructured } from "../codec/unstructured.js";
-import { type ApiError, badRequest, bareError, conflict, invalid, notFound, unsupportedMediaType } from "../errors.js";
-import { createVersionConverter, getFieldManager, printKind, trackUpdate } from "./managed-fields.js";
+import {
+  type ApiError,
+  badRequest,
+  bareInternalError,
+  conflict,
+  invalid,
+  notFound,
+  unsupportedMediaType,
+} from "../errors.js";
+import { createVersionConverter, formatGoGvk, getFieldManager, trackUpdate } from "./managed-fields.js";
 import { checkName, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
-import { canonicalize, resourceName, timestamp } from "./objects.js";
+import { canonicalize, formatTimestamp, groupResourceOf } from "./objects.js";
 import { apply } from "./patch/apply/index.js";
 import { applyJsonPatch, jsonPatchStrictErrors } from "./patch/json-patch.js";
 import { applyMergePatch } from "./patch/merge-patch.js";
@@ -74,7 +82,7 @@ export function patch(
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       isApply,
-      next: (scale, attempt) =>
+      transform: (scale, attempt) =>
         isApply
           ? applyScale(attempt, ctx, target, scale, request)
           : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request),
@@ -84,7 +92,7 @@ export function patch(
     allowCreate: (isApply && subresource === "") || kind.allowCreateOnUpdate === true,
     transform(current, attempt) {
       if (isApply) return applyServerSide(attempt, ctx, target, current, request);
-      if (!current) throw notFound(resourceName(kind), target.name);
+      if (!current) throw notFound(groupResourceOf(kind), target.name);
       const next = patchExistingObject(attempt, ctx, target, current, request);
       return trackUpdate(attempt, ctx, target, current, next);
     },
@@ -108,7 +116,7 @@ function patchExistingObject(
   // The result of a strategic patch bypasses `decodeInVersion`, so check here that it can be converted. Upstream
   // reports a failure as a 500.
   const error = kind.conversionFault?.(next);
-  if (error !== undefined) throw bareError(error);
+  if (error !== undefined) throw bareInternalError(error);
   ensureNamespace(next, kind, target.namespace);
   checkName(next, target);
   kind.defaults?.(next, services.kinds.release, services.now());
@@ -123,7 +131,10 @@ function decodeInVersion(kind: Kind, version: Kind, input: ApiObject, release: R
   if (error !== undefined) throw new DecodeError(error);
   if (version === kind) return decoded;
   version.defaults?.(decoded.object, release);
-  return { object: canonicalize(kind, convert(decoded.object, version, kind)), strictErrors: decoded.strictErrors };
+  return {
+    object: canonicalize(kind, convertVersion(decoded.object, version, kind)),
+    strictErrors: decoded.strictErrors,
+  };
 }
 
 /**
@@ -147,7 +158,7 @@ function applyPatch(
     if (request.type === "application/strategic-merge-patch+json") {
       // A strategic patch cannot change the object's type, even if it sets apiVersion or kind.
       decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
-    } else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned") {
+    } else if (checkPatchedGvk(value, { ...parseGvk(current), schema }) === "versioned") {
       decoded = decodeForRelease(release, () => decodeWithUpstreamErrorOrder(decode, value, patchForMessage));
     } else {
       decoded = decodeWithChangedType(value as object);
@@ -189,7 +200,7 @@ function mergePatchBody(
 
 /** Upstream's error message quotes the patched document. For a strategic patch, it quotes the patch instead. */
 function textForErrorMessage(schema: KindSchema, { type, body }: PatchBody, patched: unknown): string {
-  if (type === "application/strategic-merge-patch+json") return goPlain(tryParsePatch(body));
+  if (type === "application/strategic-merge-patch+json") return formatGoValue(tryParsePatch(body));
   if (!schema.builtIn) return stringify(withSortedKeys(patched));
   return patchedText(patched, touchedPaths(type, tryParsePatch(body)));
 }
@@ -265,7 +276,7 @@ function applyServerSide(
   const { kind, subresource } = target;
   const patchObject = request.body as ApiObject;
   checkAppliedType(kind, patchObject);
-  const { object, merged } = apply({
+  const { object, isChanged } = apply({
     schema: kind.schema,
     release: services.kinds.release,
     live: current,
@@ -274,7 +285,7 @@ function applyServerSide(
     force: request.force === true,
     subresource,
     apiVersion: apiVersionOf(kind),
-    nowIso: timestamp(services.now()),
+    nowIso: formatTimestamp(services.now()),
     ...getFieldRules(kind, subresource),
     ...createVersionConverter(services, kind),
   });
@@ -283,11 +294,11 @@ function applyServerSide(
   const decoded = decodeApplied(kind, patchObject, object);
   const error = kind.conversionFault?.(decoded);
   if (error !== undefined)
-    throw bareError(`failed to convert to unversioned ${describeApplied(kind, patchObject)}: ${error}`);
+    throw bareInternalError(`failed to convert to unversioned ${describeApplied(kind, patchObject)}: ${error}`);
   const { uid } = decoded.metadata;
   if (!current && uid)
     throw conflict(
-      resourceName(kind),
+      groupResourceOf(kind),
       target.name,
       `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`,
     );
@@ -296,7 +307,7 @@ function applyServerSide(
 
   // Skip defaulting if the apply left an existing object unchanged. This holds even if the object was converted from
   // another API version, and so lacks this version's defaults.
-  if (merged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
+  if (isChanged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
   return decoded;
 }
 
@@ -312,8 +323,8 @@ function applyScale(
   checkAppliedType(SCALE_KIND, patchObject);
   const isCustom = !target.kind.schema.builtIn;
   if (isCustom && !scale.metadata.managedFields?.length)
-    throw bareError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
-  const { object, merged } = apply({
+    throw bareInternalError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
+  const { object, isChanged } = apply({
     schema: SCALE_SCHEMA,
     live: scale,
     patchObject,
@@ -321,16 +332,16 @@ function applyScale(
     force: request.force === true,
     subresource: "scale",
     apiVersion: "autoscaling/v1",
-    nowIso: timestamp(services.now()),
+    nowIso: formatTimestamp(services.now()),
     resetFields: [],
   });
   const { namespace = "", name = "" } = patchObject.metadata ?? {};
-  if (isCustom && merged) throw bareError(conversionErrorText("new", `${namespace}/${name}`));
+  if (isCustom && isChanged) throw bareInternalError(conversionErrorText("new", `${namespace}/${name}`));
   return decodeApplied(SCALE_KIND, patchObject, object);
 }
 
 const describeApplied = (kind: Kind, { metadata }: ApiObject): string =>
-  `(${metadata?.namespace ?? ""}/${metadata?.name ?? ""}; ${printKind(kind)})`;
+  `(${metadata?.namespace ?? ""}/${metadata?.name ?? ""}; ${formatGoGvk(kind)})`;
 
 /** Decodes the merged result of an apply with the kind's schema. */
 function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): ApiObject {
@@ -338,8 +349,10 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
     return fromUnstructured(kind.schema, merged).object;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const reason = `unable to convert unstructured object to ${printKind(kind)}: ${error.message}`;
-    throw bareError(`failed to convert new object ${describeApplied(kind, patchObject)} to proper version: ${reason}`);
+    const reason = `unable to convert unstructured object to ${formatGoGvk(kind)}: ${error.message}`;
+    throw bareInternalError(
+      `failed to convert new object ${describeApplied(kind, patchObject)} to proper version: ${reason}`,
+    );
   }
 }
 
@@ -398,7 +411,7 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
 function patchedText(value: unknown, touched: TouchedPaths): string {
   // Upstream's patch library fully decodes a list that comes from a merge patch, so all keys inside the list are
   // sorted.
-  if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
+  if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortKeysDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
   const keys = Object.keys(value).filter((key) => value[key] !== undefined);
   const members = keys.sort().map((key) => {

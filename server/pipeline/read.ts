@@ -39,13 +39,13 @@ function snapshotStore(store: Store): Store {
  * Runs a read, first refreshing any lazily updated objects. If the kind has a conversion webhook, the read is retried
  * until all of its objects are converted.
  */
-export function read<T>(
+export function runRead<T>(
   services: Services,
   kind: Kind,
   run: (services: Services) => T,
   namespace = "",
 ): T | Promise<T> {
-  const refresh = services.lazyObjects?.read(kind, namespace);
+  const refresh = services.lazyObjects?.refreshForRead(kind, namespace);
   if (refresh) return refresh.then(() => run(services));
   if (!usesConversionWebhook(kind)) return run(services);
   const snapshot = { ...services, store: snapshotStore(services.store) };
@@ -56,12 +56,12 @@ export function read<T>(
  * Reads one object, bypassing the conversion cache, so that a change in the webhook's behaviour shows immediately.
  * Upstream likewise bypasses its cache for gets and deletes. Source: apiserver pkg/storage/cacher/delegator.go Get.
  */
-export function readOne<T>(
+export function runUncachedRead<T>(
   services: Services,
   { kind, namespace, name }: RequestTarget,
   run: (services: Services) => T,
 ): T | Promise<T> {
-  if (!usesConversionWebhook(kind)) return read(services, kind, run, namespace);
+  if (!usesConversionWebhook(kind)) return runRead(services, kind, run, namespace);
   const entry = services.store.get(storageKey(kind, namespace, name));
-  return entry ? convertUncached(entry, kind).then(() => read(services, kind, run)) : run(services);
+  return entry ? convertUncached(entry, kind).then(() => runRead(services, kind, run)) : run(services);
 }

@@ -1,10 +1,10 @@
 import { quote } from "../../api/machinery/field.js";
-import { wholeNumber } from "../../api/machinery/int64.js";
+import { parseBoundedBigInt } from "../../api/machinery/int64.js";
 
 /** Validates a resourceVersion, and returns Go's error message if it is invalid. Source: strconv.ParseUint. */
 export function validateResourceVersion(text: string): string | undefined {
   if (!/^\d+$/.test(text)) return `strconv.ParseUint: parsing ${quote(text)}: invalid syntax`;
-  if (text.length > 19 && wholeNumber(text) > MAX_UINT64)
+  if (text.length > 19 && parseBoundedBigInt(text) > MAX_UINT64)
     return `strconv.ParseUint: parsing ${quote(text)}: value out of range`;
   return undefined;
 }

@@ -5,13 +5,13 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import { collectErrors, quote } from "../../api/machinery/field.js";
-import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
+import { badRequest, bareInternalError, conflict, internalError, invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { get } from "./get.js";
 import { getFieldManager } from "./managed-fields.js";
 import { checkName, checkNameOnly, dedupOwnerReferences, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
-import { objectResponse, timestamp } from "./objects.js";
+import { formatTimestamp, objectResponse } from "./objects.js";
 import { fromScaleManagedFields, toScaleManagedFields, updateManagedFields } from "./patch/apply/index.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
@@ -25,8 +25,8 @@ function toScale(kind: Kind, object: ApiObject): Scale {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
-  const error = scale.fault?.(object);
-  if (error !== undefined) throw bareError(error);
+  const error = scale.findFieldError?.(object);
+  if (error !== undefined) throw bareInternalError(error);
   const replicas = scale.getReplicas(object);
   const selector = scale.getSelector(object);
   return {
@@ -62,7 +62,7 @@ interface ScaleChange {
    * Builds the new Scale: a copy of the body for PUT, or the patched `scale` for PATCH. The managedFields of `scale`
    * list the owners of the replicas field.
    */
-  next(scale: ApiObject, services: DecisionServices): ApiObject;
+  transform(scale: ApiObject, services: DecisionServices): ApiObject;
   /** Whether the change is a server-side apply, in which case the new Scale already has updated managedFields. */
   readonly isApply: boolean;
   /** For a PUT, the UID that the object must have. */
@@ -93,7 +93,7 @@ export async function writeScale(
       if (kind.scale?.getReplicas(live) === undefined) oldScale.spec = { replicas: NO_REPLICAS };
       oldScale.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
 
-      const updated = change.next(oldScale, attempt) as Scale;
+      const updated = change.transform(oldScale, attempt) as Scale;
       const { uid } = updated.metadata;
       ensureNamespace(updated, kind, target.namespace);
       checkNameOnly(updated, target);
@@ -107,11 +107,11 @@ export async function writeScale(
         operation: "UPDATE",
         kind,
         subresource,
-        type: SCALE_KIND,
+        objectType: SCALE_KIND,
         namespace,
         name: target.name,
         object: scale,
-        old: oldScale,
+        oldObject: oldScale,
       };
       attempt.admission.admit(attributes, ctx, attempt);
       dedupOwnerReferences(scale, ctx, true);
@@ -179,7 +179,11 @@ export function putScale(
   ensureNamespace(scale, target.kind, target.namespace);
   checkName(scale, target);
   dedupOwnerReferences(scale, ctx, false);
-  return writeScale(services, ctx, target, { isApply: false, uid: scale.metadata.uid, next: () => cloneJson(scale) });
+  return writeScale(services, ctx, target, {
+    isApply: false,
+    uid: scale.metadata.uid,
+    transform: () => cloneJson(scale),
+  });
 }
 
 /**
@@ -205,6 +209,6 @@ const updateScaleManagers = (services: ReadServices, ctx: RequestContext, live: 
     manager: getFieldManager(ctx),
     subresource: "scale",
     apiVersion: "autoscaling/v1",
-    nowIso: timestamp(services.now()),
+    nowIso: formatTimestamp(services.now()),
     resetFields: [],
   });

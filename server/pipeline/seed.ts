@@ -1,17 +1,17 @@
 import type { ApiObject, ManagedFieldsEntry } from "../../api/kinds/object.js";
 import type { ObjectMeta } from "../../api/kinds/schema/api/meta.v1.js";
-import { encodeAt, timestamp } from "./objects.js";
+import { encodeAtRevision, formatTimestamp } from "./objects.js";
 import type { Services } from "./types.js";
 
 /**
  * Stores a bootstrap object unless it exists, bypassing defaulting, admission and validation. Concurrent calls share
  * one commit, which keeps startup fast.
  */
-export function seed<T extends ApiObject>(services: Services, key: string, object: T): Promise<unknown> {
+export function seedObject<T extends ApiObject>(services: Services, key: string, object: T): Promise<unknown> {
   return services.store.write(key, (current) =>
     current
       ? { action: "none" }
-      : { action: "put", encode: (revision) => ({ bytes: encodeAt(object, revision).bytes }) },
+      : { action: "put", encode: (revision) => ({ bytes: encodeAtRevision(object, revision).bytes }) },
   );
 }
 
@@ -19,12 +19,12 @@ export function seed<T extends ApiObject>(services: Services, key: string, objec
 export const seedMetadata = (services: Services, name: string, rest: Partial<ObjectMeta> = {}): ObjectMeta => ({
   name,
   uid: services.uid(),
-  creationTimestamp: timestamp(services.now()),
+  creationTimestamp: formatTimestamp(services.now()),
   ...rest,
 });
 
 /** Builds a managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. */
-export function seedManager(
+export function seedManagedFieldsEntry(
   services: Services,
   manager: string,
   apiVersion: string,
@@ -39,7 +39,7 @@ export function seedManager(
       node = node[part] as Record<string, unknown>;
     }
   }
-  const time = timestamp(services.now());
+  const time = formatTimestamp(services.now());
   return {
     manager,
     operation: statusOperation ?? "Update",

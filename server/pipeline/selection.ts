@@ -8,7 +8,7 @@ import { badRequest } from "../errors.js";
 /** Which objects a list, a watch or a deletecollection selects. */
 export interface Selection {
   /** True when all objects match: then stored bytes can be sent without parsing. */
-  readonly everything: boolean;
+  readonly matchesEverything: boolean;
   /** The only name that can match, if a selector requires one. */
   readonly name?: string;
   matches(object: ApiObject): boolean;
@@ -22,7 +22,7 @@ export interface SelectedCollection {
   readonly selection: Selection;
 }
 
-export const EVERYTHING: Selection = { everything: true, matches: () => true };
+export const EVERYTHING: Selection = { matchesEverything: true, matches: () => true };
 
 /**
  * Parses label and field selectors. Throws a 400 for invalid syntax or an unsupported field. `name` restricts a watch
@@ -31,12 +31,12 @@ export const EVERYTHING: Selection = { everything: true, matches: () => true };
 export function parseSelection(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {
   const [labels, fields] = parseSelectors(labelSelector, fieldSelector);
   for (const { field } of fields.terms) if (!isSupported(kind, field)) throw badRequest(unsupportedText(kind, field));
-  if (name && !fields.empty && fields.exact("metadata.name") !== name)
+  if (name && !fields.isEmpty && fields.exactValueOf("metadata.name") !== name)
     throw badRequest("fieldSelector metadata.name doesn't match requested name");
-  if (labels.empty && fields.empty && !name) return EVERYTHING;
+  if (labels.isEmpty && fields.isEmpty && !name) return EVERYTHING;
   return {
-    everything: false,
-    name: fields.exact("metadata.name"),
+    matchesEverything: false,
+    name: fields.exactValueOf("metadata.name"),
     matches: (object) =>
       (name === "" || object.metadata.name === name) &&
       fields.matches((field) => getFieldValue(kind, object, field)) &&

@@ -9,8 +9,8 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { goJson } from "../../api/machinery/go-json.js";
 import type { EncodedValue } from "../../storage/store.js";
 import { loadOnce } from "../codec/lazy.js";
-import { type ApiError, bareError } from "../errors.js";
-import { encodeAt } from "./objects.js";
+import { type ApiError, bareInternalError } from "../errors.js";
+import { encodeAtRevision } from "./objects.js";
 
 const MAX_ETCD_REQUEST_BYTES = 1.5 * 1024 * 1024;
 const MAX_GRPC_MESSAGE_BYTES = 2 * 1024 * 1024;
@@ -29,7 +29,7 @@ let measure: typeof import("../codec/protobuf/response.js").measureProtobuf | un
 /**
  * Whether a body is large enough to need a size check. The measuring code is loaded only then, to keep startup fast.
  */
-export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURE_THRESHOLD / 4;
+export const needsSizeCheck = (bodyBytes: number): boolean => bodyBytes > MEASURE_THRESHOLD / 4;
 
 export async function loadSizeMeasurer(): Promise<void> {
   measure ??= (await loadEncoder()).measureProtobuf;
@@ -78,10 +78,12 @@ function findSizeError(
 
   const messageBytes = transactionBytes(key, bytes, previousRevision);
   if (messageBytes > MAX_GRPC_MESSAGE_BYTES)
-    return bareError(
+    return bareInternalError(
       `rpc error: code = ResourceExhausted desc = trying to send message larger than max (${messageBytes} vs. ${MAX_GRPC_MESSAGE_BYTES})`,
     );
-  return messageBytes + RAFT_BYTES > MAX_ETCD_REQUEST_BYTES ? bareError("etcdserver: request is too large") : undefined;
+  return messageBytes + RAFT_BYTES > MAX_ETCD_REQUEST_BYTES
+    ? bareInternalError("etcdserver: request is too large")
+    : undefined;
 }
 
 /**
@@ -95,7 +97,7 @@ export function encodeWithinLimit(
   revision: number,
   previousRevision: number,
 ): EncodedValue {
-  const full = encodeAt(object, revision, kind.schema);
+  const full = encodeAtRevision(object, revision, kind.schema);
   // `full.bytes` may be a string, in which each character takes at most three bytes of UTF-8. If even that worst case
   // is below the threshold, there is no need to count the bytes.
   if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
@@ -109,7 +111,7 @@ export function encodeWithinLimit(
   const fits = findSizeError(kind, key, object, size, previousRevision) === undefined;
   if (fits) return full;
 
-  const encoded = encodeAt(withoutManagedFields, revision, kind.schema);
+  const encoded = encodeAtRevision(withoutManagedFields, revision, kind.schema);
   const error = findSizeError(kind, key, withoutManagedFields, Buffer.byteLength(encoded.bytes), previousRevision);
   if (error) throw error;
   return encoded;

@@ -4,7 +4,7 @@ type SharedMembers = Record<string, unknown>;
  * Deduplicates memory by replacing subtrees of `value` with equal subtrees of `neighbour`. This is safe because parsed
  * objects are immutable. Non-JSON values are skipped. Returns whether the two values are deeply equal.
  */
-export function shareParts(value: unknown, neighbour: unknown): boolean {
+export function shareEqualSubtrees(value: unknown, neighbour: unknown): boolean {
   if (value === neighbour) return true;
   if (typeof value !== "object" || typeof neighbour !== "object" || value === null || neighbour === null) return false;
   const type = Object.getPrototypeOf(value);
@@ -17,7 +17,7 @@ function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
   const isMutable = !Object.isFrozen(list);
   let isEqual = list.length === neighbour.length;
   for (let i = 0; i < list.length && i < neighbour.length; i++) {
-    if (!shareParts(list[i], neighbour[i])) isEqual = false;
+    if (!shareEqualSubtrees(list[i], neighbour[i])) isEqual = false;
     else if (isMutable) list[i] = neighbour[i];
   }
   return isEqual;
@@ -39,7 +39,7 @@ function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean 
       if (!Object.hasOwn(neighbour, key)) continue;
     }
     // equal strings are also replaced, because they are usually separate copies
-    if (!shareParts(object[key], neighbour[key])) isEqual = false;
+    if (!shareEqualSubtrees(object[key], neighbour[key])) isEqual = false;
     else if (isMutable) object[key] = neighbour[key];
   }
   return isEqual;

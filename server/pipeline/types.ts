@@ -20,10 +20,10 @@ export interface ReadServices {
   readonly store: StoreView;
   readonly kinds: KindCatalogue;
   readonly admission: Admission;
-  readonly resources: ResourceHooks;
+  readonly resourceHooks: ResourceHooks;
   readonly authorizer: Authorizer;
   /** Authenticates a bearer token. This may call a webhook, so use it only within `callExternal`. */
-  readonly authenticateToken: Authenticator["token"];
+  readonly authenticateToken: Authenticator["authenticateToken"];
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
   uid(): string;
@@ -34,9 +34,9 @@ export interface ReadServices {
 /** Objects that are refreshed only when a client reads or watches them. */
 export interface LazyObjects {
   /** Refreshes the objects before a read (`namespace` "" means all). Returns undefined if they are up to date. */
-  read(kind: Kind, namespace: string): Promise<void> | undefined;
+  refreshForRead(kind: Kind, namespace: string): Promise<void> | undefined;
   /** Keeps the objects up to date for a watch, until the returned function is called. */
-  watch(kind: Kind, namespace: string): (() => void) | undefined;
+  keepFreshForWatch(kind: Kind, namespace: string): (() => void) | undefined;
 }
 
 /** The per-cluster dependencies of all verbs. */
@@ -59,10 +59,10 @@ export interface OffloadedWrite {
   readonly method: "POST" | "PATCH" | "DELETE";
   readonly url: string;
   /** The media type of the body. */
-  readonly type: string;
+  readonly contentType: string;
   readonly body: string;
   /** Whether the replica must return the full response, because it cannot be read from the store. */
-  readonly isWhole?: boolean;
+  readonly needsFullResponse?: boolean;
   readonly user: UserInfo;
   readonly userAgent: string;
   readonly annotate?: RequestContext["annotate"];
@@ -75,7 +75,7 @@ export interface PipelineReplicas {
   /** Whether an object or patch that a client is about to send is large enough that a replica should write it. */
   isLargeObject(object: unknown): boolean;
   /**
-   * Runs a write in a replica. Resolves to the whole object if `isWhole` is set, and otherwise to at least its type and
+   * Runs a write in a replica. Resolves to the whole object if `needsFullResponse` is set, and otherwise to at least its type and
    * metadata. Rejects with an ApiError.
    */
   write(write: OffloadedWrite): Promise<ApiObject>;
@@ -100,7 +100,7 @@ export interface ExternalCall<T = unknown> {
    * The key under which the result is cached. It must include every input of the call, because the cluster's state may
    * change before the write is retried.
    */
-  readonly text: string;
+  readonly cacheKey: string;
   /**
    * Makes the call. The implementation must enforce its own timeout. If it rejects, `callExternal` throws the error.
    */
@@ -111,7 +111,7 @@ export type FieldValidation = "Strict" | "Warn" | "Ignore";
 
 /** A request's deadline in `performance.now()` time, and the error to return when it passes. */
 export interface RequestDeadline {
-  readonly until: number;
+  readonly expiresAt: number;
   timeoutError(): Error;
 }
 
@@ -136,7 +136,7 @@ export interface RequestContext {
   /** If absent, the request waits without a limit. */
   readonly deadline?: RequestDeadline;
   /** Marks a bootstrap request. These skip webhooks, which may depend on the server being up. */
-  readonly starting?: true;
+  readonly isBootstrap?: true;
   /**
    * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be retried.
    * `level` is the lowest audit level at which the annotation is recorded. The default is Metadata.

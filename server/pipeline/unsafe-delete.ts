@@ -6,10 +6,10 @@ import { storageKey } from "../../api/kinds/kind.js";
 import { invalid as invalidField, quote } from "../../api/machinery/field.js";
 import { conflict, forbidden, internalError, invalid, notFound } from "../errors.js";
 import type { DeleteParameters } from "./delete.js";
-import { resourceName } from "./objects.js";
+import { groupResourceOf } from "./objects.js";
 import type { RequestContext, RequestTarget, Services } from "./types.js";
 
-export const UNSAFE_DELETE = "ignoreStoreReadErrorWithClusterBreakingPotential";
+export const UNSAFE_DELETE_OPTION = "ignoreStoreReadErrorWithClusterBreakingPotential";
 const VERB = "unsafe-delete-ignore-read-errors";
 const INCOMPATIBLE_OPTIONS = ["propagationPolicy", "orphanDependents", "gracePeriodSeconds", "preconditions"] as const;
 
@@ -17,7 +17,7 @@ const invalidOption = (details: readonly string[]): Error =>
   invalid(
     { group: "meta.k8s.io", kind: "DeleteOptions" },
     "",
-    details.map((detail) => invalidField(UNSAFE_DELETE, true, detail)),
+    details.map((detail) => invalidField(UNSAFE_DELETE_OPTION, true, detail)),
   );
 
 /** Throws if the options request an unsafe deletion. The deletion of a collection has no `target`. */
@@ -27,16 +27,16 @@ export function rejectUnsafeDelete(
   options: DeleteParameters,
   target?: RequestTarget,
 ): void {
-  if (!options[UNSAFE_DELETE] || !services.kinds.release.features.AllowUnsafeMalformedObjectDeletion) return;
+  if (!options[UNSAFE_DELETE_OPTION] || !services.kinds.release.features.AllowUnsafeMalformedObjectDeletion) return;
   const incompatible = INCOMPATIBLE_OPTIONS.filter((name) => options[name] !== undefined);
   if (incompatible.length > 0) throw invalidOption(incompatible.map((name) => `cannot be set together with .${name}`));
   if (!target) throw invalidOption(["is not allowed with DELETECOLLECTION, try again after removing the option"]);
   ctx.annotate?.("apiserver.k8s.io/unsafe-delete-ignore-read-error", "");
   const { kind, namespace, name } = target;
-  const resource = resourceName(kind);
+  const resource = groupResourceOf(kind);
   // Upstream wraps the storage of RBAC resources and Namespaces, and the wrappers do not support unsafe deletion.
   if (kind.group === "rbac.authorization.k8s.io" || (kind.group === "" && kind.resource === "namespaces"))
-    throw internalError(`no unsafe deleter provided, can not honor ${UNSAFE_DELETE}`);
+    throw internalError(`no unsafe deleter provided, can not honor ${UNSAFE_DELETE_OPTION}`);
   const { allowed, reason = "" } = services.authorizer.authorize({
     user: ctx.user,
     verb: VERB,

@@ -15,7 +15,7 @@ interface WatchStep {
 /** Callbacks that the watch's connection provides to the queue. */
 export interface WatchReader {
   /** Resolves after this many milliseconds of real time. */
-  pause(ms: number): Promise<void>;
+  sleep(ms: number): Promise<void>;
   /** Ends the watch. */
   disconnect(): void;
 }
@@ -61,9 +61,9 @@ export class WatchConversionQueue {
         this.#bytes -= step.bytes;
         backoffMs = INITIAL_BACKOFF_MS;
       } catch (error) {
-        const converted = error instanceof PendingDecision && (await succeeds(error.until()));
+        const converted = error instanceof PendingDecision && (await succeeds(error.waitUntilReady()));
         if (converted || this.#stopped) continue;
-        await this.reader.pause(backoffMs);
+        await this.reader.sleep(backoffMs);
         backoffMs = Math.min(backoffMs * 2, MAX_BACKOFF_MS);
       }
     }

@@ -1,7 +1,7 @@
 import { type Kind, storagePrefix, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import { CompactedError, type KeyValue, type StoreEvent, type Watcher } from "../../storage/store.js";
-import { type ApiError, bareError, expired, tooLargeResourceVersion } from "../errors.js";
-import { decodeEntry, encodeAt, ensureConverted, toServedEntry } from "./objects.js";
+import { type ApiError, bareInternalError, expired, tooLargeResourceVersion } from "../errors.js";
+import { decodeEntry, encodeAtRevision, ensureConverted, toServedEntry } from "./objects.js";
 import { parseResourceVersion } from "./resource-version.js";
 import type { SelectedCollection, Selection } from "./selection.js";
 import type { Services } from "./types.js";
@@ -30,9 +30,9 @@ export interface WatchSink {
    * Receives a batch of events. The initial state comes as a lazy iterable, and later events as arrays. The iterable
    * yields `undefined` for each unselected object, so that the consumer can also pause while objects are being skipped.
    */
-  items(items: Iterable<WatchItem | undefined>): void;
+  onItems(items: Iterable<WatchItem | undefined>): void;
   /** Signals that the initial state at `revision` has been sent. Called only if the client requested it. */
-  initialEventsEnd(revision: number): void;
+  onInitialEventsEnd(revision: number): void;
   /** Needed only for kinds with a conversion webhook, whose events are delivered asynchronously but in order. */
   readonly reader?: WatchReader;
 }
@@ -61,7 +61,7 @@ export function watch(
 ): ActiveWatch {
   const prefix = collectionPrefix(kind, namespace);
   const { resourceVersion } = parameters;
-  const requestedRevision = parseResourceVersion(resourceVersion, bareError);
+  const requestedRevision = parseResourceVersion(resourceVersion, bareInternalError);
   const sendsInitialState = parameters.sendInitialEvents ?? requestedRevision === 0;
   if (parameters.sendInitialEvents && requestedRevision > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
@@ -70,19 +70,19 @@ export function watch(
   const queue = sink.reader && usesConversionWebhook(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const runInOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
 
-  let after = requestedRevision;
+  let afterRevision = requestedRevision;
   if (sendsInitialState || requestedRevision === 0) {
     const snapshot = services.store.list(prefix);
-    after = snapshot.revision;
+    afterRevision = snapshot.revision;
     if (sendsInitialState) runInOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
-    if (parameters.sendInitialEvents) runInOrder(() => sink.initialEventsEnd(snapshot.revision));
+    if (parameters.sendInitialEvents) runInOrder(() => sink.onInitialEventsEnd(snapshot.revision));
   }
 
   try {
     const onEvents = (events: readonly StoreEvent[]): void =>
       runInOrder(() => deliver(kind, selection, events, sink), queue && eventsSize(events));
-    const watcher = services.store.watch({ prefix, after, onEvents });
-    const unwatchLazy = services.lazyObjects?.watch(kind, namespace);
+    const watcher = services.store.watch({ prefix, afterRevision, onEvents });
+    const unwatchLazy = services.lazyObjects?.keepFreshForWatch(kind, namespace);
     return {
       stop() {
         unwatchLazy?.();
@@ -106,7 +106,7 @@ function sendInitialState(kind: Kind, selection: Selection, entries: readonly Ke
   ensureConverted(entries, kind);
   const items = initialEvents(kind, selection, entries);
   // Evaluate eagerly, because converted objects may later be evicted from the cache.
-  sink.items(usesConversionWebhook(kind) ? [...items].values() : items);
+  sink.onItems(usesConversionWebhook(kind) ? [...items].values() : items);
 }
 
 function* initialEvents(
@@ -115,7 +115,7 @@ function* initialEvents(
   entries: readonly KeyValue[],
 ): Iterable<WatchItem | undefined> {
   for (const entry of entries) {
-    const isSelected = selection.everything || selection.matches(decodeEntry(entry, kind));
+    const isSelected = selection.matchesEverything || selection.matches(decodeEntry(entry, kind));
     yield isSelected ? { type: "ADDED", entry: toServedEntry(entry, kind), encoded: undefined } : undefined;
   }
 }
@@ -137,10 +137,10 @@ function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[]
   if (usesConversionWebhook(kind)) ensureConverted(entriesToConvert(events, selection), kind);
   const items: WatchItem[] = [];
   for (const event of events) {
-    const item = selection.everything ? toWatchItem(kind, event) : selectEvent(kind, selection, event);
+    const item = selection.matchesEverything ? toWatchItem(kind, event) : selectEvent(kind, selection, event);
     if (item) items.push(item);
   }
-  if (items.length) sink.items(items);
+  if (items.length) sink.onItems(items);
 }
 
 /**
@@ -148,7 +148,7 @@ function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[]
  * object's previous state.
  */
 const entriesToConvert = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
-  events.flatMap(({ entry, previous }) => (selection.everything || !previous ? [entry] : [entry, previous]));
+  events.flatMap(({ entry, previous }) => (selection.matchesEverything || !previous ? [entry] : [entry, previous]));
 
 function watchTypeOf(event: StoreEvent): WatchItem["type"] {
   if (event.type === "delete") return "DELETED";
@@ -158,7 +158,7 @@ function watchTypeOf(event: StoreEvent): WatchItem["type"] {
 const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
   type: watchTypeOf(event),
   entry: toServedEntry(event.entry, kind),
-  encoded: event.encoded,
+  encoded: event.encodingCache,
 });
 
 /** Converts a store event for a watch with a selector. Returns undefined if the watch should not see the event. */
@@ -179,7 +179,7 @@ function leftSelectionItem(kind: Kind, last: KeyValue, revision: number): WatchI
   // Built-in objects are re-encoded in their storage version. A stored custom object may have any version, so the
   // watched version is used.
   const encodingKind = kind.schema.builtIn ? storedKind(kind) : kind;
-  const { bytes, memo } = encodeAt(decodeEntry(last, encodingKind), revision, encodingKind.schema);
+  const { bytes, memo } = encodeAtRevision(decodeEntry(last, encodingKind), revision, encodingKind.schema);
   const entry: KeyValue = {
     ...last,
     revision,

@@ -1,5 +1,5 @@
 /** Calls conversion webhooks on behalf of requests. Callers cache the results. */
-import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../api/kinds/kind.js";
+import { apiVersionOf, type Conversion, type CustomKindVersions, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { storedText } from "../codec/encode.js";
 import type { DecisionServices } from "./types.js";
@@ -30,7 +30,7 @@ const isEmpty = (object: Unstructured): boolean =>
  * resourceVersion, because upstream's stored objects have none.
  */
 export async function convertByWebhook(object: ApiObject, to: Kind): Promise<ApiObject> {
-  const { convert } = to.versions as Versions & { readonly convert: Conversion };
+  const { convert } = to.versions as CustomKindVersions & { readonly convert: Conversion };
   const apiVersion = apiVersionOf(to);
   // The metadata can be missing, because field management also converts partial objects.
   if (object.metadata === undefined) return isEmpty(object) ? { ...object, apiVersion } : convert(object, apiVersion);
@@ -47,6 +47,6 @@ export function convertInDecision(
   object: ApiObject,
   to: Kind,
 ): ApiObject {
-  const text = `${apiVersionOf(to)} ${storedText(object)}`;
-  return services.callExternal([{ text, run: () => convertByWebhook(object, to) }])[0];
+  const cacheKey = `${apiVersionOf(to)} ${storedText(object)}`;
+  return services.callExternal([{ cacheKey, run: () => convertByWebhook(object, to) }])[0];
 }

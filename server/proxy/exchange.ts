@@ -63,7 +63,7 @@ interface UpgradedResponse {
 export interface ProxyExchange {
   /** The outgoing request. The caller must write the body and end it. */
   readonly request: ClientRequest;
-  readonly answer: Promise<IncomingMessage | UpgradedResponse>;
+  readonly response: Promise<IncomingMessage | UpgradedResponse>;
 }
 
 export function sendProxyRequest(
@@ -88,5 +88,5 @@ export function sendProxyRequest(
     outgoing.on("error", reject);
     outgoing.on("close", () => reject(Object.assign(new Error("EOF"), { code: "ECONNRESET" })));
   });
-  return { request: outgoing, answer: response };
+  return { request: outgoing, response };
 }

@@ -63,7 +63,7 @@ export async function forward(
   const timer =
     transport.timeoutMs &&
     setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
-  const response = (await exchange.answer
+  const response = (await exchange.response
     .catch(throwUnreachable)
     .finally(() => clearTimeout(timer))) as IncomingMessage;
   const { statusCode = 0 } = response;

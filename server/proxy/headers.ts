@@ -18,7 +18,7 @@ export const canonicalHeaderName = (name: string): string =>
  */
 const ILLEGAL = /[^A-Za-z0-9!#$&'*+.^_`|~-]/g;
 /** Percent-encodes a key of the user's extra data for use in a header name. */
-export const escapedKey = (key: string): string =>
+export const escapeExtraKey = (key: string): string =>
   Buffer.from(key)
     .toString("latin1")
     .replace(ILLEGAL, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);

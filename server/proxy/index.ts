@@ -10,7 +10,7 @@ import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
 import { resolveProxyLocation } from "./location.js";
 import { normalizeProxyPath } from "./names.js";
-import { upgrade } from "./upgrade.js";
+import { proxyUpgrade } from "./upgrade.js";
 
 /**
  * The response for a port that is neither a number nor a known name. Upstream panics on such a port, because net/url
@@ -27,10 +27,10 @@ export async function serveProxy(call: PodCall, resource: string, subpath: strin
   const location = resolveProxyLocation(services, resource, namespace, name);
   if (!/^\d*$/.test(location.port)) return sendKubeletError(call, 500, PANIC);
   const path = normalizeProxyPath(subpath);
-  const transport = createTransport(call.pods, location);
+  const transport = createTransport(call.streamingRuntime, location);
   const connection = getUpgradeConnection(request.raw);
   // As upstream, an upgrade request is forwarded without its query string.
-  if (connection) return upgrade(call, transport, connection, escapePath(path) || "/");
+  if (connection) return proxyUpgrade(call, transport, connection, escapePath(path) || "/");
   const queryStart = request.url.indexOf("?");
   const query = queryStart < 0 ? "" : request.url.slice(queryStart);
   const pathname = decodeURIComponent(queryStart < 0 ? request.url : request.url.slice(0, queryStart));

@@ -20,7 +20,7 @@ import type {
 } from "../../api/kinds/schema/api/core.v1.js";
 import { isGlobalUnicast } from "../../api/machinery/addresses.js";
 import { quote } from "../../api/machinery/field.js";
-import { type ApiError, badRequest, bareError, customError } from "../errors.js";
+import { type ApiError, badRequest, bareInternalError, customError } from "../errors.js";
 import { get } from "../pipeline/get.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { Services } from "../pipeline/types.js";
@@ -117,7 +117,7 @@ const KUBELET_PORT = 10250;
 const locateNode: Locate = (services, _, { scheme, name, port }) => {
   const { status } = getObject<Node>(services, NODE, "", name);
   const addresses = status?.addresses ?? [];
-  if (addresses.length === 0) throw bareError("no preferred addresses found; known addresses: []");
+  if (addresses.length === 0) throw bareInternalError("no preferred addresses found; known addresses: []");
   // Use the node's IP address directly. Upstream prefers its host name, which resolves to the same address.
   const { address } = addresses.find(({ type }) => type === "InternalIP") ?? addresses[0];
   const kubeletPort = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);

@@ -9,7 +9,7 @@ import { type ProxyOrigin, rewriteUrl } from "./links.js";
 import { canRewrite, rewriteBody } from "./page.js";
 
 /** A request that is passed on to another server. */
-export type ProxyCall = Pick<PodCall, "request" | "reply" | "open">;
+export type ProxyCall = Pick<PodCall, "request" | "reply" | "openStreams">;
 
 interface ProxiedResponse {
   readonly status: number;
@@ -46,7 +46,7 @@ export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, or
 }
 
 export function sendProxyResponse(
-  { reply, open }: ProxyCall,
+  { reply, openStreams }: ProxyCall,
   { status, headers, body, trailers }: ProxiedResponse,
 ): void {
   const response = reply.raw;
@@ -57,9 +57,9 @@ export function sendProxyResponse(
   for (const [name, values] of headers) response.appendHeader(name, values);
   reply.hijack();
   const stop = (): void => void response.destroy();
-  open.add(stop);
+  openStreams.add(stop);
   response.on("close", () => {
-    open.delete(stop);
+    openStreams.delete(stop);
     body.destroy();
   });
   response.writeHead(status);

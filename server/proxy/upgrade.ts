@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { bareError } from "../errors.js";
+import { bareInternalError } from "../errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import { responseError } from "./errors.js";
 import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchange.js";
@@ -12,28 +12,30 @@ import { parseRawHeaders, readRequestHeaders, removeHopByHop } from "./headers.j
 import type { ProxyCall } from "./response.js";
 
 const throwBackendError = (error: Error): never => {
-  throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error));
+  throw bareInternalError(
+    error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error),
+  );
 };
 
-export async function upgrade(
+export async function proxyUpgrade(
   call: ProxyCall,
   transport: ProxyTransport,
   { socket, head }: UpgradeConnection,
   target: string,
 ): Promise<void> {
-  const { request, reply, open } = call;
+  const { request, reply, openStreams } = call;
   const headers = readRequestHeaders(request.raw);
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);
   transport.addHeaders?.(headers);
   const connection = await transport.connect().catch(throwBackendError);
   const exchange = sendProxyRequest(connection, { method: request.method, target, headers });
   exchange.request.end();
-  const result = await exchange.answer.catch(throwBackendError);
+  const result = await exchange.response.catch(throwBackendError);
   const response = "response" in result ? result.response : result;
   const { statusCode = 0 } = response;
   if (statusCode !== 101 && statusCode < 400) {
     connection.destroy();
-    throw bareError(`invalid upgrade response: status code ${statusCode}`);
+    throw bareInternalError(`invalid upgrade response: status code ${statusCode}`);
   }
   reply.hijack();
   reply.raw.detachSocket(socket);
@@ -41,9 +43,9 @@ export async function upgrade(
     socket.destroy();
     connection.destroy();
   };
-  open.add(stop);
+  openStreams.add(stop);
   socket.on("close", () => {
-    open.delete(stop);
+    openStreams.delete(stop);
     connection.destroy();
   });
   // If the backend switched protocols, pipe both directions. Otherwise, relay its error response.

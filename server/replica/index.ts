@@ -75,10 +75,19 @@ export class ReplicaPool implements PipelineReplicas {
   }
 
   /** Runs a write of one of the cluster's own components in a replica. Throws an ApiError if it fails. */
-  async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<ApiObject> {
+  async write({
+    method,
+    url,
+    contentType,
+    body,
+    needsFullResponse,
+    user,
+    userAgent,
+    annotate,
+  }: OffloadedWrite): Promise<ApiObject> {
     const headers = {
-      accept: isWhole ? "application/json" : ACCEPT_METADATA_ONLY,
-      "content-type": type,
+      accept: needsFullResponse ? "application/json" : ACCEPT_METADATA_ONLY,
+      "content-type": contentType,
       "user-agent": userAgent,
     };
     const request: ReplicaRequest = {
@@ -111,14 +120,14 @@ export class ReplicaPool implements PipelineReplicas {
    * run for a very long time.
    */
   async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
-    const { until, timeoutError } = getRequestDeadline(query);
+    const { expiresAt, timeoutError } = getRequestDeadline(query);
     const thread = await this.#acquire();
     let timer: NodeJS.Timeout | undefined;
     const timedOut = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
         reject(timeoutError());
         void thread.end();
-      }, until - performance.now());
+      }, expiresAt - performance.now());
     });
     try {
       return await Promise.race([thread.send(request), timedOut]);

@@ -19,9 +19,9 @@ import { textAtRevision } from "./store.js";
 
 export interface OriginOptions {
   readonly services: Services;
-  readonly webhooks: WebhookClient;
+  readonly webhookClient: WebhookClient;
   readonly tokens?: TokenIssuer;
-  readonly admission: AdmissionMetrics;
+  readonly admissionMetrics: AdmissionMetrics;
 }
 
 const serializeEntry = (entry: KeyValue): SerializedEntry => {
@@ -39,7 +39,7 @@ const STALE_READ = Symbol("changed");
  * returned `stop` method ends those watches.
  */
 export function createOrigin(
-  { services, webhooks, tokens, admission }: OriginOptions,
+  { services, webhookClient, tokens, admissionMetrics }: OriginOptions,
   onWatchMessage: (message: WatchMessage) => void,
 ): ReplicaOrigin & { stop(): void } {
   const { store } = services;
@@ -62,7 +62,7 @@ export function createOrigin(
     },
     count: (prefix) => store.count(prefix),
     commit: (proposal) => commit(services, proposal),
-    watch(id, prefix, after) {
+    watch(id, prefix, afterRevision) {
       const missedEvents: SerializedEvent[] = [];
       // `store.watch` replays past events synchronously. Collect those as this call's result, and send later events as
       // messages.
@@ -72,7 +72,7 @@ export function createOrigin(
         if (isReplaying) missedEvents.push(...serialized);
         else onWatchMessage({ watch: id, events: serialized });
       };
-      watchers.set(id, store.watch({ prefix, after, onEvents }));
+      watchers.set(id, store.watch({ prefix, afterRevision, onEvents }));
       isReplaying = false;
       return missedEvents;
     },
@@ -83,14 +83,14 @@ export function createOrigin(
     now: () => services.now(),
     uid: () => services.uid(),
     random: () => services.random(),
-    post: (...args) => webhooks.post(...args),
+    post: (...args) => webhookClient.post(...args),
     token: (token, audiences) => services.authenticateToken(token, audiences),
     grant(...args) {
       if (!tokens) throw new Error("this cluster makes no tokens");
       return tokens.grant(...args);
     },
-    admitted: (...args) => admission.endStep(...args),
-    asked: (...args) => admission.webhook(...args),
+    admitted: (...args) => admissionMetrics.endStep(...args),
+    asked: (...args) => admissionMetrics.webhook(...args),
     stop() {
       for (const watcher of watchers.values()) watcher.stop();
       watchers.clear();

@@ -27,7 +27,10 @@ export function createReplicaServer(
     clock,
     random: () => channel.callSync("random"),
     uid: () => channel.callSync("uid"),
-    authenticator: { request: () => undefined, token: (token, audiences) => channel.call("token", token, audiences) },
+    authenticator: {
+      authenticateRequest: () => undefined,
+      authenticateToken: (token, audiences) => channel.call("token", token, audiences),
+    },
     tokens: tokens && { ...tokens, grant: (...args) => channel.callSync("grant", ...args) },
     webhookClient: { post: (...args) => channel.call("post", ...args), close() {} },
     admissionMetrics: {
@@ -55,7 +58,7 @@ export function createReplicaServer(
       await routes.ready();
       const auditMessages: AuditMessage[] = [];
       // The main server has already authenticated and authorized the request, so both steps are bypassed here.
-      const preauthenticated = { ...authenticator, request: () => user };
+      const preauthenticated = { ...authenticator, authenticateRequest: () => user };
       const options = {
         ...context.options,
         authenticator: preauthenticated,
@@ -102,11 +105,11 @@ function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLev
   const ignore = (): void => {};
   return {
     level: auditLevel,
-    authenticated: ignore,
-    impersonating: ignore,
-    authorized: ignore,
-    started: ignore,
-    ended: ignore,
+    logUser: ignore,
+    logImpersonatedUser: ignore,
+    logAuthorization: ignore,
+    onResponseStarted: ignore,
+    onResponseComplete: ignore,
     annotate: (...args) => void auditMessages.push({ type: "annotate", args }),
     logRequestObject(metadata, text) {
       // Send only the identifying fields, because the remaining metadata can be large.

@@ -116,9 +116,9 @@ export class RemoteStore implements Store {
     }
   }
 
-  watch({ prefix, after, onEvents }: WatchOptions): Watcher {
+  watch({ prefix, afterRevision, onEvents }: WatchOptions): Watcher {
     const id = ++this.#lastWatchId;
-    const missedEvents = this.channel.callSync("watch", id, prefix, after);
+    const missedEvents = this.channel.callSync("watch", id, prefix, afterRevision);
     if (missedEvents.length > 0) onEvents(missedEvents.map(deserializeEvent));
     this.#watchers.set(id, onEvents);
     return {

@@ -42,7 +42,7 @@ function selectObjects<T extends ApiObject>(
   }
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const objects = decodeAll(store.list(prefix).entries);
-  return selection.everything ? objects : objects.filter((object) => selection.matches(object));
+  return selection.matchesEverything ? objects : objects.filter((object) => selection.matches(object));
 }
 
 /**
@@ -60,7 +60,7 @@ function sortOrThrowNotFound(
 }
 
 const podMetrics = (source: UsageSource): ResourceHook => ({
-  computed(query) {
+  listComputed(query) {
     const { store, now } = query.services;
     const reachabilityByNode = new Map<string, boolean>();
     const isReachable = (name: string): boolean => {
@@ -103,7 +103,7 @@ function sumPodUsage(
 }
 
 const nodeMetrics = (source: UsageSource): ResourceHook => ({
-  computed(query) {
+  listComputed(query) {
     const { store, now } = query.services;
     const nodes = selectObjects(node, query);
     const usageByNode = sumPodUsage(nodes, store.list(storagePrefix(pod)).entries, source);

@@ -1,7 +1,7 @@
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storageKey } from "../../api/kinds/kind.js";
-import { METRICS_API, METRICS_KINDS } from "../../api/kinds/metrics/index.js";
+import { METRICS_API_SERVICE_NAME, METRICS_KINDS } from "../../api/kinds/metrics/index.js";
 import type { KeyValue, Store, Watcher } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -10,10 +10,10 @@ import { decodeEntry } from "../pipeline/objects.js";
  * Whether this server should serve metrics.k8s.io. The APIService must exist, and must be available if it refers to a
  * Service. If that Service leads outside the cluster, the external server provides the metrics instead.
  */
-function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
+function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isExternal">): boolean {
   if (!entry) return false;
   const { spec, status } = decodeEntry(entry, apiService);
-  if (servers.isOutside(spec)) return false;
+  if (servers.isExternal(spec)) return false;
   return (
     !spec?.service ||
     (status?.conditions ?? []).some(
@@ -26,8 +26,8 @@ function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "is
  * Adds and removes the kinds of metrics.k8s.io as their APIService comes and goes. Deleting the APIService therefore
  * simulates a cluster without metrics-server.
  */
-export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isOutside">): Watcher {
-  const key = storageKey(apiService, "", METRICS_API);
+export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isExternal">): Watcher {
+  const key = storageKey(apiService, "", METRICS_API_SERVICE_NAME);
   let served = false;
   const sync = (entry: KeyValue | undefined): void => {
     const shouldServe = isRegistered(entry, servers);
@@ -39,7 +39,7 @@ export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pi
   sync(store.get(key));
   return store.watch({
     prefix: key,
-    after: revision,
+    afterRevision: revision,
     onEvents: (events) => {
       for (const event of events) if (event.key === key) sync(event.type === "put" ? event.entry : undefined);
     },

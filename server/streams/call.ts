@@ -24,10 +24,10 @@ export interface StreamReply {
 
 /** A client's request for a stream from a pod, at the API server or at a kubelet. */
 export interface StreamCall {
-  readonly pods: StreamingRuntime;
+  readonly streamingRuntime: StreamingRuntime;
   readonly clock: WireClock;
   /** Functions that end open streams, called when the server closes. */
-  readonly open: Set<() => void>;
+  readonly openStreams: Set<() => void>;
   readonly request: { readonly raw: IncomingMessage };
   readonly reply: StreamReply;
 }

@@ -9,11 +9,11 @@ import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
-import { attachOptions, execOptions } from "./options.js";
+import { parseAttachOptions, parseExecOptions } from "./options.js";
 import type { CommandStreams, ContainerReference, ContainerSession } from "./pods.js";
-import { run } from "./run.js";
-import { type StreamOptions, socketClient } from "./socket-client.js";
-import { spdyClient } from "./spdy-client.js";
+import { runSession } from "./run.js";
+import { acceptWebSocketClient, type StreamOptions } from "./socket-client.js";
+import { acceptSpdyClient } from "./spdy-client.js";
 import { TerminalSizes } from "./terminal-sizes.js";
 
 /** Checks that the pod has a node that can be reached. */
@@ -24,21 +24,21 @@ export function checkPodHost({ services, name }: PodCall, pod: Pod): void {
 }
 
 export function exec(call: PodCall): Promise<void> {
-  const { command, ...options } = execOptions(call.query);
+  const { command, ...options } = parseExecOptions(call.query);
   const { pod, target } = resolveTarget(call, options.container);
   checkUpgrade(call);
-  return execIn(call, pod, target, options, command);
+  return serveKubeletExec(call, pod, target, options, command);
 }
 
 export function attach(call: PodCall): Promise<void> {
-  const options = attachOptions(call.query);
+  const options = parseAttachOptions(call.query);
   const { pod, target } = resolveTarget(call, options.container);
   checkUpgrade(call);
-  return attachTo(call, pod, target, options);
+  return serveKubeletAttach(call, pod, target, options);
 }
 
 /** The kubelet's implementation of `/exec`. */
-export function execIn(
+export function serveKubeletExec(
   call: StreamCall,
   pod: Pod,
   target: ContainerReference,
@@ -50,8 +50,8 @@ export function execIn(
     command,
     errorPrefix: "error executing command in container",
     start: async (streams, terminal) => {
-      const initialSize = await terminal?.first;
-      const session = await call.pods.exec(target, command, streams, initialSize);
+      const initialSize = await terminal?.firstSize;
+      const session = await call.streamingRuntime.exec(target, command, streams, initialSize);
       if (session.refusal) throw new Error(session.refusal);
       return session;
     },
@@ -68,7 +68,7 @@ function containerHasTty({ spec }: Pod, container: string): boolean {
 }
 
 /** The kubelet's implementation of `/attach`. */
-export function attachTo(
+export function serveKubeletAttach(
   call: StreamCall,
   pod: Pod,
   target: ContainerReference,
@@ -87,9 +87,13 @@ export function attachTo(
       : undefined;
 
   const start = async (streams: CommandStreams): Promise<ContainerSession> => {
-    const session = await call.pods.attach(target, streams);
+    const session = await call.streamingRuntime.attach(target, streams);
     // An attached session always ends with code 0. The container's own exit code is reported in its status.
-    return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
+    return {
+      resize: (size) => session.resize(size),
+      disconnect: () => session.disconnect(),
+      exited: session.exited.then(() => 0),
+    };
   };
   return serveSession(call, { ...streamOptions, tty }, notRunningError ?? ttyError, {
     command: [],
@@ -135,9 +139,9 @@ async function serveSession(
   const connection = getUpgradeConnection(request);
   if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
   const client = getWebSocketConnection(request)
-    ? await socketClient(call, connection, streamOptions, command)
-    : await spdyClient(call, connection, streamOptions, command);
+    ? await acceptWebSocketClient(call, connection, streamOptions, command)
+    : await acceptSpdyClient(call, connection, streamOptions, command);
   if (!client) return;
   const terminal = options.tty ? new TerminalSizes(call.clock) : undefined;
-  await run(client, (streams) => start(streams, terminal), errorPrefix, call.clock, terminal);
+  await runSession(client, (streams) => start(streams, terminal), errorPrefix, call.clock, terminal);
 }

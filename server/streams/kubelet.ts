@@ -6,12 +6,12 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { StreamCall, StreamReply } from "./call.js";
-import { attachTo, execIn } from "./command.js";
+import { serveKubeletAttach, serveKubeletExec } from "./command.js";
 import { isRunning } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { collectOutput } from "./output.js";
 import type { ContainerReference } from "./pods.js";
-import { forwardTo, isChannelRequest } from "./portforward.js";
+import { isChannelRequest, serveKubeletPortForward } from "./portforward.js";
 import type { StreamOptions } from "./socket-client.js";
 
 interface NodeCall extends StreamCall {
@@ -104,15 +104,20 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Runs a command to its end, and returns its output. Sources: getRun, RunInContainer, cri-client ExecSync. */
 const run: Serve = async (call, { pod, target, query }) => {
-  const { request, reply, pods } = call;
+  const { request, reply, streamingRuntime } = call;
   const command = (await formValue(request.raw, query, "cmd")).split(" ");
   if (!isRunning(pod, target.container))
     return sendKubeletError(call, 500, `container not found ("${target.container}")`);
 
   const stdout = collectOutput(MAX_OUTPUT_BYTES);
   const stderr = collectOutput(MAX_OUTPUT_BYTES);
-  const session = await pods.exec(target, command, { stdout: stdout.stream, stderr: stderr.stream }, undefined);
-  reply.raw.once("close", () => session.end());
+  const session = await streamingRuntime.exec(
+    target,
+    command,
+    { stdout: stdout.stream, stderr: stderr.stream },
+    undefined,
+  );
+  reply.raw.once("close", () => session.disconnect());
   const code = await session.exited;
   if (session.refusal) return sendKubeletError(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
   if (code !== 0)
@@ -130,13 +135,14 @@ const validateStreamOptions: StreamCheck = (_, query) => {
 };
 
 const exec: Serve = (call, { pod, target, query }) =>
-  execIn(call, pod, target, parseStreamOptions(query), query.getAll("command"));
-const attach: Serve = (call, { pod, target, query }) => attachTo(call, pod, target, parseStreamOptions(query));
+  serveKubeletExec(call, pod, target, parseStreamOptions(query), query.getAll("command"));
+const attach: Serve = (call, { pod, target, query }) =>
+  serveKubeletAttach(call, pod, target, parseStreamOptions(query));
 
 const validatePortOptions: StreamCheck = (call, query) =>
   isChannelRequest(call) ? validatePorts(query.getAll("port")) : undefined;
 const portForward: Serve = (call, { pod, query }) =>
-  forwardTo(
+  serveKubeletPortForward(
     call,
     pod,
     query.getAll("port").flatMap((ports) => ports.split(",").map(Number)),

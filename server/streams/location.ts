@@ -3,7 +3,7 @@
  * streamLocation.
  */
 import type { Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
-import { badRequest, bareError } from "../errors.js";
+import { badRequest, bareInternalError } from "../errors.js";
 import { get } from "../pipeline/get.js";
 import type { Services } from "../pipeline/types.js";
 
@@ -43,5 +43,5 @@ export function checkNode(services: Services, name: string): void {
   const kind = services.kinds.find("", "v1", "nodes");
   if (!kind) throw new Error("nodes are not served");
   const node = get(services, { kind, namespace: "", name, subresource: "" }).object as unknown as Node;
-  if (!node.status?.addresses?.length) throw bareError("no preferred addresses found; known addresses: []");
+  if (!node.status?.addresses?.length) throw bareInternalError("no preferred addresses found; known addresses: []");
 }

@@ -9,7 +9,7 @@ import { splitChunks } from "./chunks.js";
 import { validateContainerLogStatus } from "./containers.js";
 import { toLogError } from "./errors.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
-import { logOptions } from "./options.js";
+import { parseLogOptions } from "./options.js";
 import type { LogStream } from "./pods.js";
 import { openWebSocket } from "./websocket.js";
 
@@ -18,7 +18,7 @@ const MESSAGE_BYTES = 2048;
 
 export async function sendLog(call: PodCall): Promise<void> {
   const { services, namespace, name, reply, request } = call;
-  const options = logOptions(call.query, name);
+  const options = parseLogOptions(call.query, name);
   const pod = getPod(services, namespace, name);
   const container = resolveContainer(pod, options.container ?? "");
   const node = pod.spec?.nodeName;
@@ -27,7 +27,7 @@ export async function sendLog(call: PodCall): Promise<void> {
   const reason = validateContainerLogStatus(pod, container, options.previous === true);
   if (reason) throw badRequest(reason);
   const target = { namespace, pod: name, uid: pod.metadata?.uid ?? "", container };
-  const log = await call.pods.logs(target, { ...options, container }).catch((error) => {
+  const log = await call.streamingRuntime.logs(target, { ...options, container }).catch((error) => {
     throw toLogError(error, name);
   });
   const connection = getWebSocketConnection(request.raw);
@@ -37,9 +37,9 @@ export async function sendLog(call: PodCall): Promise<void> {
   if (!opened) return log.end();
   const { socket, messages, protocol } = opened;
   const stop = (): void => socket.terminate();
-  call.open.add(stop);
+  call.openStreams.add(stop);
   socket.on("close", () => {
-    call.open.delete(stop);
+    call.openStreams.delete(stop);
     log.end();
   });
   const encode = protocol.startsWith("base64.")
@@ -58,16 +58,16 @@ export async function sendLog(call: PodCall): Promise<void> {
   messages.close();
 }
 
-async function sendBody({ reply, open }: PodCall, log: LogStream): Promise<void> {
+async function sendBody({ reply, openStreams }: PodCall, log: LogStream): Promise<void> {
   const response = reply.raw;
   reply.hijack();
   response.writeHead(200, { ...(reply.getHeaders() as Record<string, string>), "content-type": "text/plain" });
   response.flushHeaders();
   const stop = (): void => void response.destroy();
-  open.add(stop);
+  openStreams.add(stop);
   const closed = new Promise<void>((resolve) => {
     response.on("close", () => {
-      open.delete(stop);
+      openStreams.delete(stop);
       log.end();
       resolve();
     });

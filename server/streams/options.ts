@@ -19,7 +19,7 @@ function parseTimeParameter(query: URLSearchParams, name: string): string | unde
 }
 
 /** Parses and validates PodLogOptions from the URL. Source: ValidatePodLogOptions. */
-export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
+export function parseLogOptions(query: URLSearchParams, pod: string): PodLogOptions {
   const options: PodLogOptions = {
     container: query.get("container") ?? "",
     follow: booleanParameter(query, "follow") === true,
@@ -57,7 +57,7 @@ function validateLogOptions(
 type AttachOptions = Required<Omit<PodAttachOptions, "kind" | "apiVersion">>;
 type ExecParameters = AttachOptions & { readonly command: readonly string[] };
 
-export const attachOptions = (query: URLSearchParams): AttachOptions => ({
+export const parseAttachOptions = (query: URLSearchParams): AttachOptions => ({
   stdin: booleanParameter(query, "stdin") === true,
   stdout: booleanParameter(query, "stdout") === true,
   stderr: booleanParameter(query, "stderr") === true,
@@ -65,8 +65,8 @@ export const attachOptions = (query: URLSearchParams): AttachOptions => ({
   container: query.get("container") ?? "",
 });
 
-export const execOptions = (query: URLSearchParams): ExecParameters => ({
-  ...attachOptions(query),
+export const parseExecOptions = (query: URLSearchParams): ExecParameters => ({
+  ...parseAttachOptions(query),
   command: query.getAll("command"),
 });
 

@@ -33,7 +33,7 @@ function exitCodeStatus(code: number, reason: string): { message: string } {
 }
 
 /** Formats the message for the error channel. Returns undefined if none is sent. */
-export function outcomeText(
+export function formatOutcome(
   outcome: CommandOutcome,
   version: StreamVersion,
   command: readonly string[],

@@ -29,7 +29,7 @@ export interface ContainerSession {
   readonly exited: Promise<number>;
   resize(size: TerminalSize): void;
   /** Called when the client has disconnected. */
-  end(): void;
+  disconnect(): void;
   /** The runtime's error for a command that could not start. `exited` then has the code that a shell would give. */
   readonly refusal?: string;
 }
@@ -55,7 +55,7 @@ export interface StreamingRuntime {
   ): Promise<ContainerSession>;
   attach(target: ContainerReference, streams: CommandStreams): Promise<ContainerSession>;
   /** Connects to a port of the pod. */
-  forward(target: Omit<ContainerReference, "container">, port: number): Promise<Duplex>;
+  portForward(target: Omit<ContainerReference, "container">, port: number): Promise<Duplex>;
   /**
    * Connects to a pod or Service address in the simulated network, never to a host socket. Rejects with ECONNREFUSED,
    * EHOSTUNREACH or an immediate ETIMEDOUT. `isSimulated` means that no real program is behind the connection.

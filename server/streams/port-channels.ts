@@ -2,7 +2,7 @@ import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
-import { flush } from "./flush.js";
+import { endAndFlush } from "./flush.js";
 import type { PodReference } from "./port-streams.js";
 import { pump } from "./pump.js";
 import { openWebSocket } from "./websocket.js";
@@ -14,7 +14,7 @@ const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
  * channels start with the port number. Source: portforward handleWebSocketStreams.
  */
 export async function forwardChannels(
-  { pods, clock, open, reply }: StreamCall,
+  { streamingRuntime, clock, openStreams, reply }: StreamCall,
   connection: UpgradeConnection,
   pod: PodReference,
   ports: readonly number[],
@@ -24,8 +24,8 @@ export async function forwardChannels(
   if (!opened) return;
   const { socket, messages } = opened;
   const stop = (): void => socket.terminate();
-  open.add(stop);
-  socket.on("close", () => open.delete(stop));
+  openStreams.add(stop);
+  socket.on("close", () => openStreams.delete(stop));
   const channels = new Channels(opened, 2 * ports.length, clock);
   const forward = async (port: number, index: number): Promise<void> => {
     const dataChannel = 2 * index;
@@ -37,13 +37,13 @@ export async function forwardChannels(
     channels.send(dataChannel, portBytes);
     channels.send(errorChannel, portBytes);
     try {
-      await pump({ source, sink }, await pods.forward(pod, port), clock);
+      await pump({ source, sink }, await streamingRuntime.portForward(pod, port), clock);
     } catch (failure) {
       channels.send(errorChannel, Buffer.from(publicMessage(failure)));
     }
     // Wait until the output is sent, because the pod can close its connection while data is still buffered for a slow
     // client.
-    await flush(sink);
+    await endAndFlush(sink);
   };
   await Promise.all(ports.map(forward));
   messages.close();

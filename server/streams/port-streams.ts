@@ -41,7 +41,7 @@ export class PortStreams implements SpdyHandler {
     );
   }
 
-  open(stream: SpdyStream): void {
+  onStream(stream: SpdyStream): void {
     const type = stream.headers.get("streamtype") as "data" | "error";
     // Old clients send no request ID, so the error stream's ID is used instead. For a data stream that is its own ID
     // minus 2, because it is opened right after the error stream and client stream IDs go up by 2.
@@ -59,7 +59,7 @@ export class PortStreams implements SpdyHandler {
     void this.forward(data, error);
   }
 
-  close(): void {
+  onClose(): void {
     for (const requestId of this.pendingPairs.keys()) this.removePendingPair(requestId);
   }
 
@@ -82,7 +82,7 @@ export class PortStreams implements SpdyHandler {
   private async forward(data: SpdyStream, error: SpdyStream): Promise<void> {
     const port = Number(data.headers.get("port"));
     try {
-      await pump({ source: data, sink: data }, await this.pods.forward(this.pod, port), this.clock);
+      await pump({ source: data, sink: data }, await this.pods.portForward(this.pod, port), this.clock);
       data.end();
       error.end();
     } catch (failure) {

@@ -39,7 +39,7 @@ export async function portForward(call: PodCall): Promise<void> {
     if (requestedPorts.includes(0))
       return sendKubeletError(call, 400, `port "${requestedPorts.join(",")}" must be > 0`);
   }
-  return forwardTo(call, pod, requestedPorts);
+  return serveKubeletPortForward(call, pod, requestedPorts);
 }
 
 const isTunnelRequest = ({ reply }: StreamCall): boolean =>
@@ -50,7 +50,11 @@ export const isChannelRequest = (call: StreamCall): boolean =>
   isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
 
 /** Serves the kubelet's `/portForward`. `requestedPorts` applies only to the WebSocket channel protocol. */
-export async function forwardTo(call: StreamCall, pod: Pod, requestedPorts: readonly number[]): Promise<void> {
+export async function serveKubeletPortForward(
+  call: StreamCall,
+  pod: Pod,
+  requestedPorts: readonly number[],
+): Promise<void> {
   const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
   if (!hasSandbox(pod)) return sendKubeletError(call, 500, `pod not found ("${name}_${namespace}")`);
   const connection = getUpgradeConnection(call.request.raw);
@@ -58,7 +62,7 @@ export async function forwardTo(call: StreamCall, pod: Pod, requestedPorts: read
   const target = { namespace, pod: name, uid };
   if (isChannelRequest(call)) return forwardChannels(call, connection, target, requestedPorts);
   const isTunnel = getWebSocketConnection(call.request.raw) !== undefined;
-  const wire = isTunnel ? await openTunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.wire;
+  const wire = isTunnel ? await openTunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.socket;
   if (wire) forwardStreams(call, wire, target);
 }
 
@@ -69,13 +73,13 @@ async function openTunnel({ reply }: StreamCall, connection: UpgradeConnection):
 }
 
 function forwardStreams(
-  { pods, clock, open }: StreamCall,
+  { streamingRuntime, clock, openStreams }: StreamCall,
   wire: Duplex,
   target: Omit<ContainerReference, "container">,
 ): void {
-  const streams = new PortStreams(pods, target, clock);
+  const streams = new PortStreams(streamingRuntime, target, clock);
   const stop = (): void => void wire.destroy();
-  open.add(stop);
-  wire.on("close", () => open.delete(stop));
+  openStreams.add(stop);
+  wire.on("close", () => openStreams.delete(stop));
   new SpdyConnection(wire, streams, clock);
 }

@@ -2,7 +2,7 @@
 import type { Readable } from "node:stream";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { WireClock } from "./call.js";
-import { flush } from "./flush.js";
+import { endAndFlush } from "./flush.js";
 import type { CommandOutcome } from "./outcome.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "./pods.js";
 import type { TerminalSizes } from "./terminal-sizes.js";
@@ -40,7 +40,7 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
  * Runs a session, and reports its outcome to the client. `errorPrefix` prefixes the error if the session cannot start.
  * `terminal` is set only with a TTY.
  */
-export async function run(
+export async function runSession(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,
   errorPrefix: string,
@@ -52,12 +52,12 @@ export async function run(
   if (terminal) client.onResize(terminal.onResize);
   client.onClose(() => {
     isClosed = true;
-    session?.end();
+    session?.disconnect();
   });
   let outcome: CommandOutcome;
   try {
     session = await start(client.streams);
-    if (isClosed) session.end();
+    if (isClosed) session.disconnect();
     else terminal?.attach(session);
     outcome = { code: await session.exited };
   } catch (error) {
@@ -66,6 +66,6 @@ export async function run(
   if (isClosed) return;
   const { stdin, stdout, stderr } = client.streams;
   // also wait for the initial terminal size, because the client reports an error if it cannot send it
-  await Promise.all([flush(stdout), flush(stderr), terminal ? terminal.first : drain(stdin, clock)]);
+  await Promise.all([endAndFlush(stdout), endAndFlush(stderr), terminal ? terminal.firstSize : drain(stdin, clock)]);
   client.finish(outcome);
 }

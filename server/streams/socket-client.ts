@@ -2,7 +2,7 @@ import type { Writable } from "node:stream";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
-import { outcomeText, type StreamVersion } from "./outcome.js";
+import { formatOutcome, type StreamVersion } from "./outcome.js";
 import { createResizeDecoder } from "./resize-decoder.js";
 import type { StreamClient } from "./run.js";
 import { openWebSocket, requestedProtocols } from "./websocket.js";
@@ -45,8 +45,8 @@ function firstOutputChannel({ stdout, stderr }: StreamOptions): number {
  * Accepts a WebSocket client. Returns undefined if the handshake is rejected. Source: remotecommand
  * createWebSocketStreams.
  */
-export async function socketClient(
-  { reply, open: openStreams, clock }: StreamCall,
+export async function acceptWebSocketClient(
+  { reply, openStreams, clock }: StreamCall,
   connection: UpgradeConnection,
   options: StreamOptions,
   command: readonly string[],
@@ -80,7 +80,7 @@ export async function socketClient(
     onResize: (run) => channels.listen(RESIZE, createResizeDecoder(run)),
     onClose: (run) => void socket.on("close", run),
     finish(outcome) {
-      const text = outcomeText(outcome, version, command);
+      const text = formatOutcome(outcome, version, command);
       if (text !== undefined) channels.send(ERROR, Buffer.from(text));
       messages.close();
     },

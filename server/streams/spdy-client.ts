@@ -1,6 +1,6 @@
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
-import { outcomeText, type StreamVersion } from "./outcome.js";
+import { formatOutcome, type StreamVersion } from "./outcome.js";
 import { createResizeDecoder } from "./resize-decoder.js";
 import type { StreamClient } from "./run.js";
 import type { StreamOptions } from "./socket-client.js";
@@ -15,7 +15,7 @@ type StreamType = (typeof TYPES)[number];
 const CREATION_TIMEOUT_MS = 30_000;
 
 /** Accepts a SPDY client and waits for its streams. Returns undefined on rejection, disconnect or timeout. */
-export function spdyClient(
+export function acceptSpdyClient(
   call: StreamCall,
   connection: UpgradeConnection,
   options: StreamOptions,
@@ -23,7 +23,7 @@ export function spdyClient(
 ): Promise<StreamClient | undefined> {
   const opened = openSpdy(call, connection, PROTOCOLS);
   if (!opened) return Promise.resolve(undefined);
-  const { wire, protocol } = opened;
+  const { socket, protocol } = opened;
   // `PROTOCOLS` lists the versions from 4 down to 1.
   const version = (PROTOCOLS.length - PROTOCOLS.indexOf(protocol)) as StreamVersion;
   const needed: Readonly<Record<StreamType, boolean>> = {
@@ -33,21 +33,21 @@ export function spdyClient(
   };
   const streams = new Map<string, SpdyStream>();
   const closeListeners: (() => void)[] = [];
-  const { clock, open } = call;
+  const { clock, openStreams } = call;
   return new Promise((resolve) => {
     const timer = clock.setTimeout(() => spdy.close(), CREATION_TIMEOUT_MS);
-    const stop = (): void => void wire.destroy();
-    open.add(stop);
-    wire.on("close", () => {
-      open.delete(stop);
+    const stop = (): void => void socket.destroy();
+    openStreams.add(stop);
+    socket.on("close", () => {
+      openStreams.delete(stop);
       clock.clearTimeout(timer);
       resolve(undefined);
     });
     const spdy = new SpdyConnection(
-      wire,
+      socket,
       {
         accepts: () => true,
-        open(stream) {
+        onStream(stream) {
           const type = stream.headers.get("streamtype") ?? "";
           // the client's data on all other streams is discarded
           if (type !== "stdin" && type !== "resize") stream.resume();
@@ -57,7 +57,7 @@ export function spdyClient(
           clock.clearTimeout(timer);
           resolve(client);
         },
-        close: () => {
+        onClose: () => {
           for (const run of closeListeners) run();
         },
       },
@@ -71,7 +71,7 @@ export function spdyClient(
       onResize: (run) => void streamIfNeeded("resize")?.on("data", createResizeDecoder(run)),
       onClose: (run) => void closeListeners.push(run),
       finish: (outcome) =>
-        void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
+        void streams.get("error")?.end(formatOutcome(outcome, version, command) ?? "", () => spdy.close()),
     };
   });
 }

@@ -8,13 +8,13 @@ const DEFAULT_SIZE: TerminalSize = { columns: 80, rows: 24 };
 /** Forwards a client's terminal sizes to its session, and buffers those that arrive before the session exists. */
 export class TerminalSizes {
   /** The first size, or the default when the client sends none. */
-  readonly first: Promise<TerminalSize>;
+  readonly firstSize: Promise<TerminalSize>;
   private readonly pendingSizes: TerminalSize[] = [];
   private session: { resize(size: TerminalSize): void } | undefined;
   private resolveFirst: (size: TerminalSize) => void = () => {};
 
   constructor(clock: WireClock) {
-    this.first = new Promise((resolve) => {
+    this.firstSize = new Promise((resolve) => {
       const timer = clock.setTimeout(() => resolve(DEFAULT_SIZE), INITIAL_SIZE_TIMEOUT_MS);
       this.resolveFirst = (size) => {
         clock.clearTimeout(timer);

@@ -14,9 +14,9 @@ import {
   type Target,
 } from "../egress/proxy.js";
 import { formatUrl, resolveRedirect, type UrlParts, type WebhookAddress, webhookUrl } from "./address.js";
-import { type ConnectionPeer, dial, unreachable, WebhookAgent } from "./connections.js";
+import { type ConnectionPeer, dial, networkUnreachableError, WebhookAgent } from "./connections.js";
 import { SimulatedServiceError, WebhookError } from "./errors.js";
-import { type Deadline, exchange, HEADERS, type WebhookCall, type WebhookReply } from "./exchange.js";
+import { type Deadline, HEADERS, sendWebhookRequest, type WebhookCall, type WebhookReply } from "./exchange.js";
 import { canRetryOverHttp2, exchangeOverHttp2 } from "./http2.js";
 import { responseErrorText } from "./status.js";
 import { TrustCache, type WebhookTrust } from "./trust.js";
@@ -67,7 +67,7 @@ export function createWebhookClient(
       const trust = trustCache.forBundle(to.caBundle);
       const location = webhookUrl(to, timeoutSeconds);
       const deadline = {
-        at: performance.now() + timeoutSeconds * 1000,
+        expiresAt: performance.now() + timeoutSeconds * 1000,
         isClientTimeout: timeoutSeconds >= CLIENT_TIMEOUT_SECONDS,
       };
       const { service } = to;
@@ -129,7 +129,7 @@ class RetryingWebhookRequest {
       const { host, path } = location;
       const to = this.resolvePeer(location);
       const isService = serviceAddress !== undefined && host === this.initialUrl.host;
-      if (this.transports.servicesOnly && !isService) throw unreachable(to.host, to.port);
+      if (this.transports.servicesOnly && !isService) throw networkUnreachableError(to.host, to.port);
       const route = isService ? { peer: { ...to, ...serviceAddress } } : this.applyProxy(to, location);
       const response = await this.exchange({ ...call, host, path, ...route });
 
@@ -148,7 +148,7 @@ class RetryingWebhookRequest {
 
   private async exchange(call: WebhookCall): Promise<WebhookReply> {
     try {
-      return await exchange(this.transports.agent, call, this.deadline);
+      return await sendWebhookRequest(this.transports.agent, call, this.deadline);
     } catch (error) {
       if (canRetryOverHttp2(error, call)) return exchangeOverHttp2(call, this.deadline);
       throw error;
@@ -180,9 +180,9 @@ class RetryingWebhookRequest {
   }
 
   private async sleepWithinDeadline(ms: number): Promise<void> {
-    const remainingMs = this.deadline.at - performance.now();
+    const remainingMs = this.deadline.expiresAt - performance.now();
     await new Promise((resolve) => setTimeout(resolve, Math.min(ms, remainingMs)).unref());
-    if (performance.now() >= this.deadline.at) throw new Error("context deadline exceeded");
+    if (performance.now() >= this.deadline.expiresAt) throw new Error("context deadline exceeded");
   }
 }
 

@@ -3,7 +3,7 @@ import { Agent, type ClientRequestArgs } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
-import { formatSocketAddresses, goError } from "./go-errors.js";
+import { formatGoNetworkError, formatSocketAddresses } from "./go-errors.js";
 import { verifyServerCertificate, type WebhookTrust } from "./trust.js";
 
 /** The server to connect to. */
@@ -55,9 +55,13 @@ export class WebhookAgent extends Agent {
 export class GoDialError extends Error {}
 
 /** Builds Go's "network is unreachable" error, for clusters that may not connect to other hosts. */
-export const unreachable = (address: string, port: number): GoDialError =>
+export const networkUnreachableError = (address: string, port: number): GoDialError =>
   new GoDialError(
-    goError(Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }), address, ""),
+    formatGoNetworkError(
+      Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }),
+      address,
+      "",
+    ),
   );
 
 /** Connects to a webhook. `protocol` is the ALPN protocol. */
@@ -78,7 +82,7 @@ export async function dial(
       socket.off("error", onError);
       resolve(socket);
     };
-    const onError = (error: Error): void => fail(goError(error, host, socketAddresses));
+    const onError = (error: Error): void => fail(formatGoNetworkError(error, host, socketAddresses));
 
     // This timer first limits the time to connect. `onConnected` replaces it with a timer for the TLS handshake.
     let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_TIMEOUT_MS);

@@ -3,17 +3,17 @@ import { readConvertedObject } from "../../api/kinds/apiextensions/conversion/co
 import {
   ConversionReviewError,
   convertedObjects,
-  reviewText,
   reviewVersion,
+  serializeConversionReview,
 } from "../../api/kinds/apiextensions/conversion/review.js";
 import type { Conversion } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { kindText } from "../../api/kinds/reviews.js";
+import { formatGroupVersionKind } from "../../api/kinds/reviews.js";
 import type { WebhookConversion } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
-import { bareError } from "../errors.js";
+import { bareInternalError } from "../errors.js";
 import { SimulatedServiceError, type WebhookClient, WebhookError } from "./client.js";
 import { parseWebhookResponse } from "./response.js";
 
@@ -31,7 +31,7 @@ export function createWebhookConverter(
   const callWebhook = async (object: ApiObject, apiVersion: string): Promise<readonly unknown[]> => {
     const version = reviewVersion(conversionReviewVersions);
     const id = uid();
-    const review = reviewText(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
+    const review = serializeConversionReview(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
     try {
       return convertedObjects(
         await parseWebhookResponse(await client.post(clientConfig ?? {}, review, TIMEOUT_SECONDS)),
@@ -44,7 +44,7 @@ export function createWebhookConverter(
       // the explanatory warning instead.
       const reason = error instanceof SimulatedServiceError ? error.warning : error.message;
       throw new ConversionReviewError(
-        `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${reason}`,
+        `conversion webhook for ${formatGroupVersionKind(object.apiVersion ?? "", object.kind ?? "")} failed: ${reason}`,
       );
     }
   };
@@ -52,7 +52,9 @@ export function createWebhookConverter(
     try {
       return readConvertedObject(object, await callWebhook(object, apiVersion), apiVersion);
     } catch (error) {
-      throw error instanceof ConversionReviewError || error instanceof DecodeError ? bareError(error.message) : error;
+      throw error instanceof ConversionReviewError || error instanceof DecodeError
+        ? bareInternalError(error.message)
+        : error;
     }
   };
 }

@@ -7,7 +7,7 @@ import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { type ConnectionPeer, GoDialError, type WebhookAgent } from "./connections.js";
 import { WebhookError } from "./errors.js";
-import { formatSocketAddresses, goError, MAX_HEADER_BYTES } from "./go-errors.js";
+import { formatGoNetworkError, formatSocketAddresses, MAX_HEADER_BYTES } from "./go-errors.js";
 
 export interface WebhookCall {
   readonly method: "POST" | "GET";
@@ -31,7 +31,7 @@ export interface WebhookReply {
  * timeout, for which Go has different error messages.
  */
 export interface Deadline {
-  readonly at: number;
+  readonly expiresAt: number;
   readonly isClientTimeout: boolean;
 }
 
@@ -88,11 +88,11 @@ function createRequest(agent: WebhookAgent, call: WebhookCall): ClientRequest {
 /** Gives a connection error Go's wording, unless it already has that. */
 function toGoError(error: NodeJS.ErrnoException, host: string, socketAddresses: string): Error {
   if (error instanceof GoDialError || error instanceof WebhookError) return error;
-  return new Error(goError(error, host, socketAddresses));
+  return new Error(formatGoNetworkError(error, host, socketAddresses));
 }
 
 /** Sends a request, retrying if a reused idle connection was closed. Errors use Go's wording. */
-export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
+export function sendWebhookRequest(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   return new Promise((resolve, reject) => {
     let hasResponse = false;
     let socketAddresses = "";
@@ -107,11 +107,11 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
     };
     const retry = (): void => {
       clearTimeout(timer);
-      exchange(agent, call, deadline).then(resolve, reject);
+      sendWebhookRequest(agent, call, deadline).then(resolve, reject);
     };
     const timer = setTimeout(
       () => fail(createTimeoutError(deadline, hasResponse)),
-      Math.max(deadline.at - performance.now(), 0),
+      Math.max(deadline.expiresAt - performance.now(), 0),
     );
 
     const clientRequest = createRequest(agent, call);

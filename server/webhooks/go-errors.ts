@@ -41,7 +41,7 @@ const formatAddress = (address = "", port = 0): string => `${address.includes(":
  * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and `socketAddresses`
  * has the local and remote addresses.
  */
-export function goError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
+export function formatGoNetworkError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
   // If the host had several addresses, report the error of the first.
   const first = (failure as SocketFailure).errors?.[0] ?? (failure as SocketFailure);
   return socketErrorText(first, host, socketAddresses) ?? tlsErrorText(first) ?? httpErrorText(first) ?? first.message;

@@ -33,7 +33,7 @@ export async function exchangeOverHttp2(
   let hasResponse = false;
   const timer = setTimeout(
     () => session.destroy(createTimeoutError(deadline, hasResponse)),
-    Math.max(deadline.at - performance.now(), 0),
+    Math.max(deadline.expiresAt - performance.now(), 0),
   );
   try {
     const stream = session

@@ -10,7 +10,7 @@ export interface ProgramAddress {
  * The Service annotation that points to a local program. Unlike the cluster options, it accepts only local addresses,
  * so that API users cannot make mockube connect to other hosts.
  */
-export const SERVED_AT = "mockube.dev/served-at";
+export const SERVED_AT_ANNOTATION = "mockube.dev/served-at";
 
 /** Parses `127.0.0.1:9443`, `[::1]:9443` or `localhost:9443`; undefined for other text. */
 export function parseProgramAddress(text: string): ProgramAddress | undefined {

@@ -1,6 +1,6 @@
 /** Decodes the responses of webhooks. Source: the decoder of apiserver pkg/util/webhook ClientManager. */
 
-import { expectedMessage } from "../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../api/machinery/engine-errors.js";
 import { parseJson } from "../codec/json.js";
 import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./client.js";
@@ -12,6 +12,6 @@ export async function parseWebhookResponse(text: string): Promise<unknown> {
   try {
     return /^\s*\{/.test(text) ? parseJson(text) : ((await yamlToJson(text)).value ?? {});
   } catch (error) {
-    throw new WebhookError(`couldn't get version/kind; json parse error: ${expectedMessage(error)}`);
+    throw new WebhookError(`couldn't get version/kind; json parse error: ${messageOrRethrow(error)}`);
   }
 }

@@ -9,10 +9,10 @@ import type { StoreView } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import type { FindService } from "./client.js";
-import { GoDialError, unreachable } from "./connections.js";
+import { GoDialError, networkUnreachableError } from "./connections.js";
 import { SimulatedServiceError } from "./errors.js";
-import { goError } from "./go-errors.js";
-import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT } from "./programs.js";
+import { formatGoNetworkError } from "./go-errors.js";
+import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT_ANNOTATION } from "./programs.js";
 
 const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
@@ -22,16 +22,16 @@ export interface ServiceRouting {
    * The addresses of programs outside the cluster that act as Service backends. The key is `NAME.NAMESPACE`, or
    * `NAME.NAMESPACE:PORT` for one port.
    */
-  readonly programs?: ReadonlyMap<string, ProgramAddress>;
+  readonly externalServices?: ReadonlyMap<string, ProgramAddress>;
   /** Whether simulated pods refuse connections. By default, callers get a SimulatedServiceError instead. */
-  readonly strict?: boolean;
+  readonly refusesSimulatedPods?: boolean;
   /**
    * Blocks all external addresses except `programs`, for clusters whose administrators must not reach the host's
    * network.
    */
-  readonly isClosed?: boolean;
+  readonly blocksExternalAddresses?: boolean;
   /** Returns the runtime that connects to running pods, or undefined if the cluster runs no pods. */
-  pods?(): Pick<StreamingRuntime, "connect"> | undefined;
+  streamingRuntime?(): Pick<StreamingRuntime, "connect"> | undefined;
 }
 
 /**
@@ -39,7 +39,7 @@ export interface ServiceRouting {
  * Service's served-at annotation is not a loopback address.
  */
 export function findServiceProgram(
-  programs: ServiceRouting["programs"],
+  programs: ServiceRouting["externalServices"],
   namespace: string,
   name: string,
   port: number,
@@ -47,7 +47,9 @@ export function findServiceProgram(
 ): ProgramAddress | undefined {
   const serviceName = `${name}.${namespace}`;
   return (
-    programs?.get(`${serviceName}:${port}`) ?? programs?.get(serviceName) ?? parseServedAt(name, annotations[SERVED_AT])
+    programs?.get(`${serviceName}:${port}`) ??
+    programs?.get(serviceName) ??
+    parseServedAt(name, annotations[SERVED_AT_ANNOTATION])
   );
 }
 
@@ -79,24 +81,35 @@ export function resolveService(store: StoreView, namespace: string, name: string
  */
 export function createServiceResolver(
   store: StoreView,
-  { programs, strict = false, isClosed = false, pods }: ServiceRouting = {},
+  {
+    externalServices,
+    refusesSimulatedPods = false,
+    blocksExternalAddresses = false,
+    streamingRuntime,
+  }: ServiceRouting = {},
 ): FindService {
   return (namespace, name, port) => {
     const { host, isExternal, annotations } = resolveService(store, namespace, name, port);
     // A cluster that must not reach the host's network ignores the served-at annotation.
-    const program = findServiceProgram(programs, namespace, name, port, isClosed ? {} : annotations);
+    const program = findServiceProgram(
+      externalServices,
+      namespace,
+      name,
+      port,
+      blocksExternalAddresses ? {} : annotations,
+    );
     if (program) return program;
-    if (isExternal && isClosed) throw unreachable(host, port);
+    if (isExternal && blocksExternalAddresses) throw networkUnreachableError(host, port);
     if (isExternal) return { host, port };
 
     if (!hasReadyEndpoint(store, namespace, name)) throw new GoDialError(dialErrorMessage("ECONNREFUSED", host, port));
     const noBackendError = (): Error => {
       const refusedMessage = dialErrorMessage("ECONNREFUSED", host, port);
-      return strict
+      return refusesSimulatedPods
         ? new GoDialError(refusedMessage)
         : new SimulatedServiceError(refusedMessage, simulatedWarning(`${name}.${namespace}`));
     };
-    const podRuntime = pods?.();
+    const podRuntime = streamingRuntime?.();
     if (!podRuntime) throw noBackendError();
     return { host, port, connect: () => connectToPod(podRuntime, host, port, noBackendError) };
   };
@@ -121,7 +134,7 @@ async function connectToPod(
 /** Returns Go's message for a connection that failed with the Node error code `code`. */
 function dialErrorMessage(code: string | undefined, address: string, port: number): string {
   const nodeError = Object.assign(new Error(code), { code, syscall: "connect", address, port });
-  return goError(nodeError, address, "");
+  return formatGoNetworkError(nodeError, address, "");
 }
 
 function parseServedAt(name: string, text: string | undefined): ProgramAddress | undefined {
@@ -129,7 +142,7 @@ function parseServedAt(name: string, text: string | undefined): ProgramAddress |
   const program = parseProgramAddress(text);
   if (program && isLoopbackAddress(program)) return program;
   throw new Error(
-    `annotation ${SERVED_AT} of service ${quote(name)} must be an address of this machine, such as 127.0.0.1:9443, not ${quote(text)}`,
+    `annotation ${SERVED_AT_ANNOTATION} of service ${quote(name)} must be an address of this machine, such as 127.0.0.1:9443, not ${quote(text)}`,
   );
 }
 

@@ -6,14 +6,14 @@ import { createClusterService, createMaintenanceService } from "./maintenance.js
 import type { EtcdOptions } from "./types.js";
 import { createWatchHandler } from "./watch.js";
 
-export { invalidValue } from "./errors.js";
+export { invalidValueError } from "./errors.js";
 export { readSnapshot } from "./snapshot.js";
 export type { ValueCodec } from "./types.js";
 
 /** Creates the etcd server. Clients must authenticate with a certificate. */
 export const createEtcd = (
   options: EtcdOptions & { readonly tls: GrpcTls },
-): { enter(socket: Socket): void; stop(): void } =>
+): { accept(socket: Socket): void; stop(): void } =>
   createGrpcInjector({
     services: [
       createKvService(options),
@@ -21,6 +21,6 @@ export const createEtcd = (
       createClusterService(options),
       createMaintenanceService(options),
     ],
-    serving: () => true,
+    isServing: () => true,
     tls: options.tls,
   });

@@ -1,7 +1,7 @@
 /** Resolves etcd key ranges against the store. */
 import { isUtf8 } from "node:buffer";
 import type { KeyValue, ListResult, StoreListOptions } from "../store.js";
-import { emptyKey, invalidUtf8Key } from "./errors.js";
+import { emptyKeyError, invalidUtf8KeyError } from "./errors.js";
 
 /** A single key or, if `rangeEnd` is set, all keys in [key, rangeEnd). */
 interface KeyRange {
@@ -16,8 +16,8 @@ interface RangeSource {
 }
 
 export function decodeKey(key: Uint8Array): string {
-  if (key.length === 0) throw emptyKey();
-  if (!isUtf8(key)) throw invalidUtf8Key();
+  if (key.length === 0) throw emptyKeyError();
+  if (!isUtf8(key)) throw invalidUtf8KeyError();
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString();
 }
 

@@ -7,8 +7,8 @@ import {
   TxnResponseSchema,
 } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { handleUnaryCall } from "../../api/grpc/server.js";
-import { type GrpcService, implement } from "../../api/grpc/service.js";
-import { asEtcdError, compacted, leaseNotFound, leasesUnsupported, tooManyOperations } from "./errors.js";
+import { type GrpcService, implementService } from "../../api/grpc/service.js";
+import { asEtcdError, compactedError, leaseNotFound, leasesUnsupportedError, tooManyOperations } from "./errors.js";
 import { responseHeader, toKeyValueMessage } from "./header.js";
 import { decodeKey } from "./key-range.js";
 import { collectPuts, type OperationPlan, type PutValues, planTxn, type TxnOperation, type TxnPlan } from "./plan.js";
@@ -19,7 +19,7 @@ import type { EtcdOptions } from "./types.js";
 const MAX_TXN_OPS = 128;
 
 /** Creates a gRPC method from a function that returns a promise. */
-export const unary =
+export const unaryHandler =
   <Input, Output>(run: (request: Input) => Promise<Output> | Output): handleUnaryCall<Input, Output> =>
   async (call, callback) => {
     try {
@@ -34,7 +34,7 @@ async function decodePutValues({ codec }: EtcdOptions, operation: TxnOperation):
   const puts = collectPuts(operation);
   for (const { lease, ignoreLease, ignoreValue } of puts) {
     if (lease !== 0n) throw leaseNotFound();
-    if (ignoreLease || ignoreValue) throw leasesUnsupported();
+    if (ignoreLease || ignoreValue) throw leasesUnsupportedError();
   }
   const decodings = puts.map(async (put) => {
     const value = await codec.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value));
@@ -125,17 +125,17 @@ export function createKvService(options: EtcdOptions): GrpcService {
     return buildResponse(options, step, revision - writes.length, revision).value as Output;
   };
 
-  return implement(KV, {
-    range: unary((request) => executeRange(store, codec, request)),
-    put: unary((value) => run({ case: "requestPut", value })),
-    deleteRange: unary((value) => run({ case: "requestDeleteRange", value })),
-    txn: unary((value) => {
+  return implementService(KV, {
+    range: unaryHandler((request) => executeRange(store, codec, request)),
+    put: unaryHandler((value) => run({ case: "requestPut", value })),
+    deleteRange: unaryHandler((value) => run({ case: "requestDeleteRange", value })),
+    txn: unaryHandler((value) => {
       if (Math.max(value.compare.length, value.success.length, value.failure.length) > MAX_TXN_OPS)
         throw tooManyOperations();
       return run({ case: "requestTxn", value });
     }),
-    compact: unary(async ({ revision }) => {
-      if (Number(revision) <= store.compacted) throw compacted();
+    compact: unaryHandler(async ({ revision }) => {
+      if (Number(revision) <= store.compacted) throw compactedError();
       await store.compact(Number(revision));
       return { header: responseHeader(store.revision) };
     }),

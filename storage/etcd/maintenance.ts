@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { Cluster, Maintenance } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
-import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
+import { type GrpcHandler, type GrpcService, implementService } from "../../api/grpc/service.js";
 import { asEtcdError } from "./errors.js";
 import { ETCD_VERSION, MEMBER, responseHeader } from "./header.js";
-import { unary } from "./kv.js";
+import { unaryHandler } from "./kv.js";
 import { STORAGE_VERSION, snapshotChecksum, writeSnapshot } from "./snapshot.js";
 import type { EtcdOptions } from "./types.js";
 
@@ -12,7 +12,7 @@ const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
 /** etcd's default backend quota. Source: server/storage/quota.go DefaultQuotaBytes. */
 const QUOTA_BYTES = 2n * 1024n ** 3n;
 
-export function createMaintenanceService({ store, codec, size }: EtcdOptions): GrpcService {
+export function createMaintenanceService({ store, codec, dbSizeBytes }: EtcdOptions): GrpcService {
   const header = () => responseHeader(store.revision);
   const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
     try {
@@ -35,12 +35,12 @@ export function createMaintenanceService({ store, codec, size }: EtcdOptions): G
     }
   };
 
-  return implement(Maintenance, {
+  return implementService(Maintenance, {
     // Never report alarms. etcd raises them for an exhausted quota or a corrupt member.
-    alarm: unary(() => ({ header: header() })),
-    defragment: unary(() => ({ header: header() })),
-    status: unary(() => {
-      const bytes = BigInt(size());
+    alarm: unaryHandler(() => ({ header: header() })),
+    defragment: unaryHandler(() => ({ header: header() })),
+    status: unaryHandler(() => {
+      const bytes = BigInt(dbSizeBytes());
       const index = BigInt(store.revision);
       return {
         header: header(),
@@ -60,8 +60,8 @@ export function createMaintenanceService({ store, codec, size }: EtcdOptions): G
 }
 
 export const createClusterService = ({ store, url }: EtcdOptions): GrpcService =>
-  implement(Cluster, {
-    memberList: unary(() => {
+  implementService(Cluster, {
+    memberList: unaryHandler(() => {
       const member = {
         ID: MEMBER.memberId,
         name: MEMBER.name,

@@ -10,7 +10,7 @@ import type {
   TxnRequest,
 } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { EncodedValue, KeyValue, StoreView, WriteDecision } from "../store.js";
-import { duplicateKey, keyNotFound } from "./errors.js";
+import { duplicateKeyError, keyNotFound } from "./errors.js";
 import { keyVersion } from "./header.js";
 import { decodeKey, readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
@@ -88,7 +88,7 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
   const writes: TxnWrite[] = [];
   const writtenKeys = new Set<string>();
   const write = (key: string, decision: WriteDecision): void => {
-    if (writtenKeys.has(key)) throw duplicateKey();
+    if (writtenKeys.has(key)) throw duplicateKeyError();
     writtenKeys.add(key);
     writes.push({ key, decision });
   };
@@ -105,7 +105,7 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
       case "requestDeleteRange": {
         const deleted = readRange(view, op.value);
         for (const entry of deleted)
-          write(entry.key, { action: "delete", encode: (revision) => codec.tombstone(entry, revision) });
+          write(entry.key, { action: "delete", encode: (revision) => codec.encodeTombstone(entry, revision) });
         return { op: "delete", deleted, includesPrevKvs: op.value.prevKv };
       }
       case "requestTxn": {

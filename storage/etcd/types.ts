@@ -13,7 +13,7 @@ export interface ValueCodec {
    */
   fromEtcdValue(key: string, value: Buffer): Promise<(revision: number) => EncodedValue>;
   /** Encodes the value that watchers receive when an entry is deleted. */
-  tombstone(entry: KeyValue, revision: number): EncodedValue;
+  encodeTombstone(entry: KeyValue, revision: number): EncodedValue;
 }
 
 export interface EtcdOptions {
@@ -22,5 +22,5 @@ export interface EtcdOptions {
   /** The URL for clients: https://127.0.0.1:2379. */
   readonly url: () => string;
   /** The size of the data on the disk in bytes. */
-  readonly size: () => number;
+  readonly dbSizeBytes: () => number;
 }

@@ -6,7 +6,7 @@ import {
   type WatchResponseSchema,
 } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import { Event_EventType as EventType } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.js";
-import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
+import { type GrpcHandler, type GrpcService, implementService } from "../../api/grpc/service.js";
 import { CompactedError, type StoreEvent, type Watcher } from "../store.js";
 import { asEtcdError, EtcdError } from "./errors.js";
 import { responseHeader, toKeyValueMessage } from "./header.js";
@@ -80,10 +80,10 @@ const watchHandler =
       const onEvents = createEventSender(request, watchId, codec, send);
       try {
         const prefix = rangePrefix(request);
-        const after = request.startRevision > 0n ? Number(request.startRevision) - 1 : store.revision;
-        if (after < store.compacted) throw new CompactedError(after, store.compacted);
+        const afterRevision = request.startRevision > 0n ? Number(request.startRevision) - 1 : store.revision;
+        if (afterRevision < store.compacted) throw new CompactedError(afterRevision, store.compacted);
         send({ watchId, created: true });
-        watches.set(watchId, store.watch({ prefix, after, onEvents }));
+        watches.set(watchId, store.watch({ prefix, afterRevision, onEvents }));
       } catch (error) {
         if (error instanceof CompactedError) cancel({ compactRevision: BigInt(store.compacted + 1) });
         else cancel({ cancelReason: asEtcdError(error).details });
@@ -110,4 +110,4 @@ const watchHandler =
   };
 
 export const createWatchHandler = (options: EtcdOptions): GrpcService =>
-  implement(Watch, { watch: watchHandler(options) });
+  implementService(Watch, { watch: watchHandler(options) });

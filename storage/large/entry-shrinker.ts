@@ -41,7 +41,7 @@ interface ShrinkCandidate {
 async function shrinkAll(candidates: readonly ShrinkCandidate[]): Promise<void> {
   for (const [i, { entry, neighbour }] of candidates.entries()) {
     if (i % ENTRIES_PER_TURN === 0) await new Promise<void>((resolve) => setImmediate(resolve));
-    entry.shrink(neighbour?.memo);
+    entry.dropBytes(neighbour?.memo);
   }
 }
 
@@ -106,7 +106,7 @@ export class EntryShrinker {
       const size = type === "put" ? shrinkableBytes(entry) : 0;
       if (size === 0) continue;
       const bucket = `${resourcePrefix(entry.key)}${Math.floor(size / SIZE_BUCKET_BYTES)}`;
-      (entry as StoredEntry).shrink(this.#lastShrunk.get(bucket));
+      (entry as StoredEntry).dropBytes(this.#lastShrunk.get(bucket));
       this.#lastShrunk.set(bucket, entry.memo);
     }
   }

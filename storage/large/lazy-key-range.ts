@@ -9,7 +9,7 @@ export class LazyKeyRange {
   constructor(
     readonly length: number,
     /** The range's upper bound, which may be a deleted key. */
-    readonly last: string,
+    readonly lastKey: string,
     /** Loads the range's entries, sorted by key. */
     readonly read: () => readonly KeyValue[],
   ) {}

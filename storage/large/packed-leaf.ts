@@ -42,8 +42,8 @@ export interface PackedEntry {
 export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
   if (!(entry instanceof StoredEntry) || !entry.seldomRead) return undefined;
   if (entry.revision >= UINT32_RANGE || entry.key.length >= UINT16_RANGE) return undefined;
-  const { packed } = entry;
-  return packed && { entry, packed };
+  const { packLocation } = entry;
+  return packLocation && { entry, packed: packLocation };
 }
 
 /**
@@ -53,7 +53,7 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
 export class PackedLeaf {
   readonly length: number;
   /** The greatest key. */
-  readonly last: string;
+  readonly lastKey: string;
   /** The suffixes of all keys, concatenated. */
   readonly #keySuffixes: string;
   readonly #numbers: Uint32Array;
@@ -62,7 +62,7 @@ export class PackedLeaf {
   /** `packedEntries` must be non-empty and sorted by key. */
   constructor(packedEntries: readonly PackedEntry[]) {
     this.length = packedEntries.length;
-    this.last = packedEntries[packedEntries.length - 1].entry.key;
+    this.lastKey = packedEntries[packedEntries.length - 1].entry.key;
     this.#numbers = new Uint32Array(packedEntries.length * WORDS_PER_ENTRY);
     const packs = new Map<EntryBytes, number>();
     let suffixes = "";

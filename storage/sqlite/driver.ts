@@ -74,7 +74,7 @@ export function chooseDriver(choices: readonly DriverCandidate[] = candidates): 
 let chosen: SqliteDriver | undefined;
 
 /** The driver of this process, chosen once, because the installed packages do not change while it runs. */
-export function driver(): SqliteDriver {
+export function defaultSqliteDriver(): SqliteDriver {
   chosen ??= chooseDriver();
   return chosen;
 }

@@ -18,7 +18,7 @@ const MAX_PAGE_BYTES = 65536;
 const SCHEMA_VERSION_AT = 40;
 
 /** The size of a WAL that contains only a seal. */
-export const sealedBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAME_HEADER_BYTES + pageSize;
+export const sealOnlyWalBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAME_HEADER_BYTES + pageSize;
 
 export interface WalStatus {
   /** Whether there is a WAL that belongs to the file. It may be empty. */

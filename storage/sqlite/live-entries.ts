@@ -22,9 +22,9 @@ export interface LiveOptions {
    * The key prefix of rarely read entries, whose values are loaded lazily. If the prefix covers exactly one resource,
    * keys are loaded lazily too.
    */
-  readonly seldomRead?: string | undefined;
+  readonly seldomReadPrefix?: string | undefined;
   /**
-   * Values are loaded at startup only if there are at most this many entries outside `seldomRead`. Default: 20,000,
+   * Values are loaded at startup only if there are at most this many entries outside `seldomReadPrefix`. Default: 20,000,
    * which take half a second to read and parse.
    */
   readonly readAtOnce?: number | undefined;
@@ -41,9 +41,9 @@ interface LiveState {
 export function readLiveEntries(
   db: Database,
   reader: RowReader,
-  { seldomRead, readAtOnce = 20_000 }: LiveOptions,
+  { seldomReadPrefix, readAtOnce = 20_000 }: LiveOptions,
 ): LiveState {
-  const keyReader = new LiveKeyReader(db, reader, seldomRead);
+  const keyReader = new LiveKeyReader(db, reader, seldomReadPrefix);
   const entries = keyReader.readAll();
   const frequentEntries = entries.filter(
     (entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead,

@@ -32,7 +32,7 @@ export function retryWhileLocked<T>(action: () => T): T {
  * Acquires mockube's own lock on a database file (see guard.ts), and verifies that no process holds SQLite's lock.
  * Throws a StorageError with the code `locked` otherwise.
  */
-export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
+export const lockDatabaseFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
   retryWhileLocked(() => {
     const release = acquireGuard(file);
     if (!isOpenHere(file) && !isLockedBySqlite(file, sqlite)) return release;

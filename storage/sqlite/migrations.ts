@@ -2,7 +2,7 @@ import type { Database } from "./driver.js";
 
 /** Migrates the schema from version `to - 1` to version `to`. */
 export interface Migration {
-  readonly to: number;
+  readonly toVersion: number;
   /** Runs in one transaction with all other migrations, so that a file is migrated completely or not at all. */
   up(db: Database): void;
 }
@@ -16,7 +16,7 @@ export const migrations: readonly Migration[] = [
     // Adds `deleted` to the index on (key, revision). Without it, a read at an old revision had to open every row to
     // find the deletions. Also adds the `swept` counter, which version 1 lacked because it removed old rows at once.
     // Starting that counter at 0 is harmless.
-    to: 2,
+    toVersion: 2,
     up(db) {
       db.exec(`
         DROP INDEX log_by_key;

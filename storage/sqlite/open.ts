@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
 import { readAhead } from "../large/read-ahead.js";
 import { checkCopiedFile } from "./copy-check.js";
-import { type Database, driver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
+import { type Database, defaultSqliteDriver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
 import {
   checkVersion,
   fileIdentity,
@@ -47,7 +47,7 @@ export interface OpenOptions {
   /** Called once if the open file or its WAL is found to be removed, moved or replaced. All later writes fail. */
   onLost?(error: StorageError): void;
   /** Set if the caller has already taken the guard lock (guard.ts) through `claimStore`. */
-  readonly isClaimed?: boolean;
+  readonly isLockedByCaller?: boolean;
 }
 
 /** The page size. Objects are a few KB of JSON, so several fit into a page of 8 KB with little waste. */
@@ -64,7 +64,7 @@ const CACHE_KIB = 4096;
  * not-ours, unwritable, corrupt, no-sqlite.
  */
 export function openDatabase(name: string, schema: SqliteSchema, options: OpenOptions = {}): OpenDatabase {
-  const sqlite = options.sqlite ?? driver();
+  const sqlite = options.sqlite ?? defaultSqliteDriver();
   if (name === ":memory:") {
     const db = sqlite.open(name);
     initializeSchema(db, name, schema);
@@ -79,7 +79,7 @@ function openUnderGuard(file: string, schema: SqliteSchema, sqlite: SqliteDriver
   // Each attempt prepares the file again, because the previous holder of the lock may have removed it.
   prepareFile(file);
   const identity = fileIdentity(file);
-  const releaseGuard = options.isClaimed ? undefined : acquireGuard(file);
+  const releaseGuard = options.isLockedByCaller ? undefined : acquireGuard(file);
   try {
     // The file may have been replaced while the lock was being taken.
     if (fileIdentity(file) !== identity) throw lockedError(file);
@@ -226,7 +226,7 @@ function migrate(db: Database, from: number, schema: SqliteSchema): void {
   db.pragma("journal_mode = DELETE");
   db.exec("BEGIN EXCLUSIVE");
   for (const step of schema.migrations) {
-    if (step.to > from) step.up(db);
+    if (step.toVersion > from) step.up(db);
   }
   writeSchemaVersion(db, schema.version);
   db.exec("COMMIT");

@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
-import { sealedBytes } from "./inspect-wal.js";
+import { sealOnlyWalBytes } from "./inspect-wal.js";
 import { newSealId, readSeal, writeSeal } from "./seal.js";
 
 /**
@@ -136,7 +136,7 @@ export class Wal {
 
   #holdsOnlySeal(): boolean {
     const size = statSync(this.options.walFile, { throwIfNoEntry: false })?.size ?? 0;
-    return size <= sealedBytes(this.#pageSize);
+    return size <= sealOnlyWalBytes(this.#pageSize);
   }
 
   /** Runs a checkpoint. Returns true if the entire WAL was copied to the database file, so that the WAL restarts. */

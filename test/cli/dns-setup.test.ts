@@ -4,15 +4,21 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { detectMethod, detectResolver, type MachineFiles } from "../../cli/dns/detect.js";
-import { findInstalled, install, machineAt, type ResolverMachine, remove } from "../../cli/dns/install.js";
+import {
+  createResolverMachine,
+  findInstalled,
+  installResolverSetup,
+  type ResolverMachine,
+  removeResolverSetup,
+} from "../../cli/dns/install.js";
 import {
   installLocations,
-  installScript,
   planSetup,
   RESOLVERS,
   type ResolverMethodName,
   type ResolverName,
   type ResolverRemoval,
+  renderInstallScript,
 } from "../../cli/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
@@ -177,13 +183,13 @@ describe("dns install: resolver configuration", () => {
   it.each(INSTALLED)("prints a script for %s that writes the same files as --yes", (way) => {
     const [byScript, byHand] = [fresh(), fresh()];
     const setup = planSetup({ method: way }, AT);
-    const script = installScript({
+    const script = renderInstallScript({
       ...setup,
       files: setup.files.map(({ file, text }) => ({ file: byScript + file, text })),
       commands: [],
     });
     execFileSync("sh", ["-eu"], { input: script });
-    install(machineAt(byHand), setup, "");
+    installResolverSetup(createResolverMachine(byHand), setup, "");
     for (const { file } of setup.files)
       expect(readFileSync(byScript + file, "utf8")).toBe(readFileSync(byHand + file, "utf8"));
   });
@@ -224,25 +230,25 @@ describe("dns install --yes", () => {
 
   it("writes the file and restarts the resolver, idempotently", () => {
     const m = machine();
-    expect(install(m, setup, "")).toEqual([`wrote ${file}`, "ran systemctl restart systemd-resolved"]);
-    expect(install(m, setup, "")).toEqual([`${file} is up to date`]);
+    expect(installResolverSetup(m, setup, "")).toEqual([`wrote ${file}`, "ran systemctl restart systemd-resolved"]);
+    expect(installResolverSetup(m, setup, "")).toEqual([`${file} is up to date`]);
     expect([m.texts, m.ran]).toEqual([{ [file]: setup.files[0]?.text }, ["systemctl restart systemd-resolved"]]);
   });
   it("replaces its own file when the port changes", () => {
     const m = machine({ [file]: planSetup({ method: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
-    install(m, setup, "");
+    installResolverSetup(m, setup, "");
     expect(m.texts[file]).toBe(setup.files[0]?.text);
   });
   it("does not overwrite a file that it did not create", () => {
     const m = machine({ [file]: "[Delegate]\nDNS=192.0.2.1\n" });
-    expect(() => install(m, setup, "")).toThrow(
+    expect(() => installResolverSetup(m, setup, "")).toThrow(
       `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: [Delegate]; DNS=127.0.0.1:10053; Domains=~cluster.local`,
     );
     expect([m.texts, m.ran]).toEqual([{ [file]: "[Delegate]\nDNS=192.0.2.1\n" }, []]);
   });
   it("removes its file and restarts the resolver", () => {
     const m = machine({ [file]: setup.files[0]?.text ?? "" });
-    expect(remove(m, place as ResolverRemoval, "")).toEqual([
+    expect(removeResolverSetup(m, place as ResolverRemoval, "")).toEqual([
       `removed ${file}`,
       "ran systemctl restart systemd-resolved",
     ]);
@@ -253,7 +259,7 @@ describe("dns install --yes", () => {
     const m = machine(Object.fromEntries(link.map((entry) => [entry.file, entry.text])));
     const [found] = findInstalled(m, installLocations("cluster.local"));
     const gone = link.map((entry) => `removed ${entry.file}`);
-    expect(remove(m, found as ResolverRemoval, "")).toEqual([
+    expect(removeResolverSetup(m, found as ResolverRemoval, "")).toEqual([
       "ran systemctl stop mockube-dns.service",
       ...gone,
       "ran systemctl daemon-reload",
@@ -261,16 +267,16 @@ describe("dns install --yes", () => {
     expect(m.texts).toEqual({});
   });
   it("suggests sudo if permission is denied", () => {
-    expect(() => install(machine({}, { write: denied }), setup, "mockube dns install --yes")).toThrow(
+    expect(() => installResolverSetup(machine({}, { write: denied }), setup, "mockube dns install --yes")).toThrow(
       `cannot write ${file}: permission denied; run with sudo: sudo mockube dns install --yes`,
     );
-    expect(() => remove(machine({}, { remove: denied }), place as ResolverRemoval, "mockube dns remove --yes")).toThrow(
-      `cannot remove ${file}: permission denied; run with sudo: sudo mockube dns remove --yes`,
-    );
+    expect(() =>
+      removeResolverSetup(machine({}, { remove: denied }), place as ResolverRemoval, "mockube dns remove --yes"),
+    ).toThrow(`cannot remove ${file}: permission denied; run with sudo: sudo mockube dns remove --yes`);
   });
   it("reports the written file when a later command fails", () => {
     expect(() =>
-      install(
+      installResolverSetup(
         machine({}, { run: new Error("Unit dnsmasq.service not found.") }),
         planSetup({ method: "dnsmasq" }, AT),
         "",
@@ -280,11 +286,11 @@ describe("dns install --yes", () => {
     );
   });
   it("reports command failures, and runs no commands under another root", () => {
-    const here = machineAt("/");
+    const here = createResolverMachine("/");
     expect(() => here.run(["sh", "-c", "echo no such unit >&2; exit 5"])).toThrow("no such unit");
     expect(() => here.run(["sh", "-c", "exit 5"])).toThrow("it exited with code 5");
     expect(() => here.run(["mockube-has-no-such-command"])).toThrow("command not found");
-    expect(() => machineAt(dir).run(["sh", "-c", "exit 5"])).not.toThrow();
+    expect(() => createResolverMachine(dir).run(["sh", "-c", "exit 5"])).not.toThrow();
   });
 });
 

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandsFor } from "../../cli/commands.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import { STOPPED } from "../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import { clearLabState } from "../../labs/engine/forget.js";
 
 let home: string;
@@ -82,7 +82,11 @@ it.each(
     message,
   );
   const nodes = await cluster.list("nodes");
-  expect(nodes.map(({ metadata }) => metadata.annotations?.[STOPPED])).toEqual([undefined, undefined, undefined]);
+  expect(nodes.map(({ metadata }) => metadata.annotations?.[STOPPED_ANNOTATION])).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });
 
 it.each([

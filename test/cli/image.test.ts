@@ -28,9 +28,15 @@ const image = (...args: string[]): Promise<Ended> =>
 /** Creates a pod that does not pull its image, and returns why it waits. */
 async function waits(name: string, nodeName: string, of: string): Promise<string | undefined> {
   const spec = { nodeName, containers: [{ name: "c", image: of, imagePullPolicy: "Never" }] };
-  await api.ask("POST", "/api/v1/namespaces/default/pods", { apiVersion: "v1", kind: "Pod", metadata: { name }, spec });
+  await api.request("POST", "/api/v1/namespaces/default/pods", {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name },
+    spec,
+  });
   const state = async () =>
-    (await api.ask("GET", `/api/v1/namespaces/default/pods/${name}`)).body.status?.containerStatuses?.[0].state ?? {};
+    (await api.request("GET", `/api/v1/namespaces/default/pods/${name}`)).body.status?.containerStatuses?.[0].state ??
+    {};
   const { waiting } = await until(state, (now) => now.running !== undefined || /^Err/.test(now.waiting?.reason));
   return waiting && `${waiting.reason}: ${waiting.message}`;
 }
@@ -59,7 +65,7 @@ describe("mockube image", () => {
       { name: "docker.io/library/my-app:1", nodes: ["node-0", "node-1"] },
       { name: "example.com/worker:latest", nodes: ["node-0", "node-1"] },
     ]);
-    const { images } = (await api.ask("GET", "/api/v1/nodes/node-1")).body.status;
+    const { images } = (await api.request("GET", "/api/v1/nodes/node-1")).body.status;
     expect(images).toHaveLength(2);
     expect(images[0]).toEqual({
       names: [expect.stringMatching(/^docker\.io\/library\/my-app@sha256:/), "docker.io/library/my-app:1"],

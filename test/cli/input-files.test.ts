@@ -8,9 +8,9 @@ import { warn } from "../../cli/print.js";
 import { describeError } from "../../client/user-error.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { createClientCaProvider } from "../../cluster/identity/client-ca.js";
-import { tokenSettings } from "../../cluster/identity/service-accounts.js";
+import { loadTokenSettings } from "../../cluster/identity/service-accounts.js";
 import { startCluster } from "../../cluster/index.js";
-import { admissionSettings } from "../../cluster/options/admission-config.js";
+import { loadAdmissionSettings } from "../../cluster/options/admission-config.js";
 import { readNodePools } from "../../cluster/options/node-pools.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { readDescription } from "../../testing/load/description.js";
@@ -38,12 +38,12 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
     "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n",
     (auditPolicyFile) => openAuditLog({ auditPolicyFile } as never, warn),
   ],
-  ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => admissionSettings(file, warn)],
+  ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => loadAdmissionSettings(file, warn)],
   [
     "the configuration of an admission plugin",
     "apiVersion: pod-security.admission.config.k8s.io/v1\nkind: PodSecurityConfiguration\n",
     async (file) =>
-      admissionSettings(
+      loadAdmissionSettings(
         await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`),
         warn,
       ),
@@ -102,7 +102,7 @@ describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
     expect(createClientCaProvider("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
   });
   it("are accepted by --service-account-signing-key-file", async () => {
-    await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty(
+    await expect(loadTokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty(
       "keys",
     );
   });

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { quote } from "../../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
 
 const MINE = `apiVersion: v1
@@ -124,7 +124,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     ["it's $HOME", "'it'\\''s $HOME'"],
     ["", "''"],
   ])("quotes '%s' for a shell", (word, quoted) => {
-    expect(quote(word)).toBe(quoted);
+    expect(quoteForHostShell(word)).toBe(quoted);
     expect(shell(`printf %s ${quoted}`)).toBe(word);
   });
 });

@@ -72,7 +72,7 @@ describe("a cluster in the background", () => {
     expect(fs.readFileSync(first.log, "utf8")).toContain("mockube is ready");
     await cli("import", path.join(ROOT, "examples/statefulset/corrected.yaml"));
     const api = await connect(first.kubeconfig, true);
-    const web = await requireSuccess(api.ask("POST", "/mockube/wait?object=statefulset/web&for=ready&within=60s"));
+    const web = await requireSuccess(api.request("POST", "/mockube/wait?object=statefulset/web&for=ready&within=60s"));
     await cli("snapshot", "save", "first");
 
     expect(await cli("down")).toEqual({ code: 0, stdout: "mockube has stopped\n", stderr: "" });
@@ -80,7 +80,7 @@ describe("a cluster in the background", () => {
     expect(await cli("down")).toEqual({ code: 0, stdout: "mockube is not running\n", stderr: "" });
 
     const again = await connect((await detach("--etcd-port", "0")).kubeconfig, true);
-    const kept = await requireSuccess(again.ask("GET", "/apis/apps/v1/namespaces/default/statefulsets/web"));
+    const kept = await requireSuccess(again.request("GET", "/apis/apps/v1/namespaces/default/statefulsets/web"));
     expect(kept.metadata.uid).toBe(web.metadata.uid);
     expect((await cli("down", "--delete", "--yes")).stdout).toBe(
       `mockube has stopped\ndeleted the cluster in ${state}\n`,
@@ -121,7 +121,9 @@ describe("a cluster in the background", () => {
 
   it("reports stopped after kill -9, even if its PID was reused", async () => {
     const { pid, url, kubeconfig } = await detach();
-    await requireSuccess((await connect(kubeconfig, true)).ask("POST", CONFIG_MAPS, { metadata: { name: "kept" } }));
+    await requireSuccess(
+      (await connect(kubeconfig, true)).request("POST", CONFIG_MAPS, { metadata: { name: "kept" } }),
+    );
     process.kill(pid, "SIGKILL");
     const bystander = spawn("sleep", ["600"]);
     started.push(bystander.pid as number);
@@ -129,7 +131,7 @@ describe("a cluster in the background", () => {
     await expect.poll(status).toEqual({ status: "stopped", state });
     expect((await cli("down")).stdout).toBe("mockube is not running\n");
     await detach();
-    expect((await (await connect(kubeconfig, true)).ask("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
+    expect((await (await connect(kubeconfig, true)).request("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
     expect([bystander.exitCode, bystander.signalCode]).toEqual([null, null]);
   });
 
@@ -173,7 +175,7 @@ describe("mockube down", () => {
       `deleted the cluster in ${path.join(home, "copy")}\n`,
     );
     const api = await connect(cluster.kubeconfig, true);
-    write(path.join(home, "fork"), (await requireSuccess(api.ask("POST", "/mockube/forks"))).kubeconfig);
+    write(path.join(home, "fork"), (await requireSuccess(api.request("POST", "/mockube/forks"))).kubeconfig);
     expect((await cli("down", "--kubeconfig", "fork")).code).toBe(1);
     expect(await status()).toEqual(cluster);
   });
@@ -222,7 +224,7 @@ describe("mockube down --delete", () => {
     const { kubeconfig } = await detach("--state", "link", "--kubeconfig", "config", "--etcd-port", "0");
     await cli("import", "--state", "link", path.join(ROOT, "examples/statefulset/corrected.yaml"));
     const api = await connect(kubeconfig, true);
-    await requireSuccess(api.ask("POST", "/mockube/wait?object=statefulset/web&for=ready&within=60s"));
+    await requireSuccess(api.request("POST", "/mockube/wait?object=statefulset/web&for=ready&within=60s"));
     // a link in a volume is not followed
     write(path.join(folder, `volumes/pvc-${randomUUID()}/a`));
     fs.symlinkSync(path.join(folder, "logs"), path.join(folder, `volumes/pvc-${randomUUID()}`));

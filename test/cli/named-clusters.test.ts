@@ -74,7 +74,7 @@ describe("named clusters", () => {
       code: 0,
       stderr: expect.stringContaining("started without --strict"),
     });
-    await requireSuccess((await connect(inHome("k"))).ask("GET", "/api/v1/nodes"));
+    await requireSuccess((await connect(inHome("k"))).request("GET", "/api/v1/nodes"));
   });
 
   it.each([

@@ -46,9 +46,9 @@ const complains = async (args: readonly string[], env?: NodeJS.ProcessEnv): Prom
   return end.stderr;
 };
 const annotation = async (name: string): Promise<string | undefined> =>
-  (await api.ask("GET", `/api/v1/nodes/${name}`)).body.metadata.annotations?.[STOPPED];
+  (await api.request("GET", `/api/v1/nodes/${name}`)).body.metadata.annotations?.[STOPPED];
 const pod = async (): Promise<{ code: number; phase: string | undefined }> => {
-  const { code, body } = await api.ask("GET", "/api/v1/namespaces/default/pods/p");
+  const { code, body } = await api.request("GET", "/api/v1/namespaces/default/pods/p");
   return { code, phase: body.status?.phase };
 };
 
@@ -83,7 +83,7 @@ describe("mockube node", () => {
       containers: [{ name: "c", image: "nginx" }],
       tolerations: [{ operator: "Exists" }],
     };
-    const made = await api.ask("POST", "/api/v1/namespaces/default/pods", {
+    const made = await api.request("POST", "/api/v1/namespaces/default/pods", {
       apiVersion: "v1",
       kind: "Pod",
       metadata: { name: "p" },
@@ -99,7 +99,7 @@ describe("mockube node", () => {
     await says(["start", "node-0"]);
     await until(pod, ({ phase }) => phase === "Running");
     await says(["stop", "node-0"]);
-    expect((await api.ask("DELETE", "/api/v1/namespaces/default/pods/p")).code).toBe(200);
+    expect((await api.request("DELETE", "/api/v1/namespaces/default/pods/p")).code).toBe(200);
     cluster.kill("SIGKILL");
     await cluster.ended;
     await up();
@@ -133,13 +133,13 @@ describe("mockube node", () => {
 
   it("refuses to control a real node", async () => {
     const real = { apiVersion: "v1", kind: "Node", metadata: { name: "real", annotations: { [STOPPED]: "true" } } };
-    await api.ask("POST", "/api/v1/nodes", real);
+    await api.request("POST", "/api/v1/nodes", real);
     const status = { status: { nodeInfo: { osImage: "Debian GNU/Linux 12" } } };
-    await api.ask("PATCH", "/api/v1/nodes/real/status", status, "application/merge-patch+json");
+    await api.request("PATCH", "/api/v1/nodes/real/status", status, "application/merge-patch+json");
     expect(await complains(["start", "real"])).toBe(
       "mockube: node real is not simulated by mockube (it runs Debian GNU/Linux 12), so mockube cannot control it\n",
     );
-    await api.ask("DELETE", "/api/v1/nodes/real");
+    await api.request("DELETE", "/api/v1/nodes/real");
   });
 
   it("adds nodes from a pool, with capacity overrides and balanced zones", async () => {
@@ -158,11 +158,11 @@ describe("mockube node", () => {
     // taints that the control plane sets are not those of the pool
     const cordon = { spec: { unschedulable: true } };
     for (const name of ["gpu-0", "gpu-1"])
-      await api.ask("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
+      await api.request("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
     expect(await says(["add", "--pool", "gpu", "--capacity", "cpu=4,memory=16Gi"])).toBe("node/gpu-2 added\n");
     // admission taints each new node as not ready, until the node controller has seen it
     const { metadata, spec, status } = await until(
-      async () => (await api.ask("GET", "/api/v1/nodes/gpu-2")).body,
+      async () => (await api.request("GET", "/api/v1/nodes/gpu-2")).body,
       ({ spec }) => !spec.taints?.some(({ key }: { key: string }) => key === "node.kubernetes.io/not-ready"),
     );
     expect(metadata.labels).toMatchObject({
@@ -181,7 +181,7 @@ describe("mockube node", () => {
     const spec = { nodeName: "node-3", containers: [{ name: "c", image: "nginx" }] };
     expect(
       (
-        await api.ask("POST", "/api/v1/namespaces/default/pods", {
+        await api.request("POST", "/api/v1/namespaces/default/pods", {
           apiVersion: "v1",
           kind: "Pod",
           metadata: { name: "left" },
@@ -191,9 +191,9 @@ describe("mockube node", () => {
     ).toBe(201);
     expect(await complains(["remove", "node-3", "nope"])).toContain("no node nope; there are ");
     expect(await says(["remove", "node-3", "gpu-0", "gpu-0"])).toBe("node/node-3 removed\nnode/gpu-0 removed\n");
-    expect((await api.ask("GET", "/api/v1/nodes/node-3")).code).toBe(404);
+    expect((await api.request("GET", "/api/v1/nodes/node-3")).code).toBe(404);
     expect(await says(["add"])).toBe("node/node-4 added\n");
-    await api.ask("DELETE", "/api/v1/namespaces/default/pods/left?gracePeriodSeconds=0");
+    await api.request("DELETE", "/api/v1/namespaces/default/pods/left?gracePeriodSeconds=0");
     expect(await says(["add"])).toBe("node/node-3 added\n");
     await says(["remove", "node-3", "node-4", "gpu-1", "gpu-2"]);
   });

@@ -55,7 +55,7 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
     await joined.shows(/^2 of 2 simulated nodes run in this process/m);
     // the node lifecycle controller removes the not-ready taint only after the node has reported
     await expect
-      .poll(async () => (await api.ask("GET", "/api/v1/nodes")).body.items)
+      .poll(async () => (await api.request("GET", "/api/v1/nodes")).body.items)
       .toMatchObject([
         {
           metadata: { name: "mockube-0" },
@@ -67,7 +67,7 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
         { metadata: { name: "mockube-1" }, spec: { podCIDR: "10.244.1.0/24" } },
       ]);
     const resources = { requests: { storage: "1Gi" } };
-    await api.ask("POST", "/api/v1/namespaces/default/persistentvolumeclaims", {
+    await api.request("POST", "/api/v1/namespaces/default/persistentvolumeclaims", {
       metadata: { name: "data" },
       spec: { accessModes: ["ReadWriteOnce"], resources },
     });
@@ -82,16 +82,16 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
       tolerations: [{ key: "mockube.dev/node", operator: "Exists" }],
       volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
     };
-    expect((await api.ask("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec })).code).toBe(
+    expect((await api.request("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec })).code).toBe(
       201,
     );
     await until(
-      async () => (await api.ask("GET", POD)).body.status?.phase,
+      async () => (await api.request("GET", POD)).body.status?.phase,
       (phase) => phase === "Running",
     );
 
     const lines: string[] = [];
-    for await (const line of api.lines(`${POD}/log`)) lines.push(line);
+    for await (const line of api.streamLines(`${POD}/log`)) lines.push(line);
     expect(lines).toEqual(["ey"]);
     const { url, ca, token } = api.access;
     const target = { url, ca: String(ca), token } as Cluster;
@@ -101,7 +101,7 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
     await expect(exec(target, "p", ["nope"]).ended).rejects.toThrow(
       /exec: "nope": executable file not found in \$PATH$/,
     );
-    expect((await api.ask("GET", "/api/v1/nodes/mockube-0/proxy/stats/summary")).body).toMatchObject({
+    expect((await api.request("GET", "/api/v1/nodes/mockube-0/proxy/stats/summary")).body).toMatchObject({
       node: { nodeName: "mockube-0" },
     });
   } finally {
@@ -109,19 +109,20 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
   }
   expect((await joined.ended).code).toBe(0);
   // the Node objects stay, and any process may take them
-  const lease = (await api.ask("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/mockube-0")).body;
+  const lease = (await api.request("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/mockube-0"))
+    .body;
   expect(lease.spec.holderIdentity).toBeUndefined();
 });
 
 it("does not write to a cluster with real nodes unless the user agrees, and removes only its own", async () => {
-  await api.ask("POST", "/api/v1/nodes", { apiVersion: "v1", kind: "Node", metadata: { name: "real" } });
+  await api.request("POST", "/api/v1/nodes", { apiVersion: "v1", kind: "Node", metadata: { name: "real" } });
   const refused = await nodes("--count", "5");
   expect(refused).toMatchObject({ code: 1, stdout: "" });
   expect(refused.stderr).toMatch(
     /^mockube: https:\S+ has a node that is not simulated: real\. Add --yes to join simulated nodes to it\n$/,
   );
   expect(await nodes("--remove")).toMatchObject({ code: 0, stdout: "2 simulated nodes removed\n" });
-  const { items } = (await api.ask("GET", "/api/v1/nodes")).body;
+  const { items } = (await api.request("GET", "/api/v1/nodes")).body;
   expect(items.map(({ metadata }: { metadata: { name: string } }) => metadata.name)).toEqual(["real"]);
 });
 

@@ -113,8 +113,8 @@ describe("mockube requests", () => {
       sourceIPs: [],
       getAttributes: () => ({ attributes, version: "" }),
     });
-    request.authenticated(attributes.user);
-    request.started(200);
+    request.logUser(attributes.user);
+    request.onResponseStarted(200);
     const [line] = await once(lines, "data");
     expect(JSON.parse(line)).toMatchObject({
       requestURI: "/version",

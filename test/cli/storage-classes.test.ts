@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { missingClasses } from "../../cli/data/storage-classes.js";
+import { describeMissingClasses } from "../../cli/data/storage-classes.js";
 import type { Fixture } from "../support/fixture.js";
 
 const claim = (name: string, storageClassName?: string) => ({
@@ -24,12 +24,12 @@ it("lists the available StorageClasses for imported claims whose class is missin
     { metadata: { namespace: "shop", name: "db" }, spec: { volumeClaimTemplates: [claim("data", "ssd")] } },
   ];
   const volumes = [{ metadata: { name: "own" }, spec: { storageClassName: "manual" } }];
-  expect(missingClasses({ claims, sets, volumes, classes: [gp2, standard] } as Fixture)).toEqual([
+  expect(describeMissingClasses({ claims, sets, volumes, classes: [gp2, standard] } as Fixture)).toEqual([
     "claim shop/c is waiting for storage class fast, which does not exist: there are gp2, standard (default). Use --environment for other classes",
     "StatefulSet shop/db is waiting for storage class ssd, which does not exist: there are gp2, standard (default). Use --environment for other classes",
   ]);
-  expect(missingClasses({ claims, sets: [], volumes, classes: [standard] } as Fixture)).toHaveLength(1);
-  expect(missingClasses({ claims: [claim("c", "fast")], sets: [], volumes, classes: [] })[0]).toMatch(
+  expect(describeMissingClasses({ claims, sets: [], volumes, classes: [standard] } as Fixture)).toHaveLength(1);
+  expect(describeMissingClasses({ claims: [claim("c", "fast")], sets: [], volumes, classes: [] })[0]).toMatch(
     /: there are none\./,
   );
 });

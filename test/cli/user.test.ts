@@ -19,7 +19,7 @@ const user = (...args: string[]): Promise<Ended> =>
 /** The user name and groups that the server sees for a kubeconfig. */
 async function whoIs(file: string): Promise<string> {
   const api = await connect(file);
-  const { body } = await api.ask("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {});
+  const { body } = await api.request("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {});
   const { username, groups } = body.status.userInfo;
   return `${username}: ${groups.join(" ")}; ${api.namespace}`;
 }
@@ -61,7 +61,7 @@ describe("mockube user", () => {
       subjects: [{ kind: "Group", name: "ops" }],
     };
     expect(
-      (await api.ask("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", binding)).code,
+      (await api.request("POST", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", binding)).code,
     ).toBe(201);
     expect((await user("jane", "-g", "ops")).stdout).toContain("jane has these roles: view in default\n");
   });
@@ -72,7 +72,7 @@ describe("mockube user", () => {
     for (const { stdout } of [await add(), await add()])
       expect(stdout).toContain("rose has these roles: edit in kube-public\n");
     expect(
-      (await (await connect(here("rose.kubeconfig"))).ask("GET", "/api/v1/namespaces/kube-public/configmaps")).code,
+      (await (await connect(here("rose.kubeconfig"))).request("GET", "/api/v1/namespaces/kube-public/configmaps")).code,
     ).toBe(200);
   });
 

@@ -12,7 +12,7 @@ function clientOf(made: World, accepted: string[] = []) {
   const replicas: PipelineReplicas = {
     isLargeEntry: () => true,
     isLargeObject: () => true,
-    async write({ method, url, type, body, isWhole, user, userAgent }) {
+    async write({ method, url, contentType: type, body, needsFullResponse: isWhole, user, userAgent }) {
       accepted.push(isWhole ? "all" : "metadata");
       const headers = { "content-type": type, "user-agent": userAgent };
       const answer = await replica.handle({ method, url, headers, body: Buffer.from(body), user, trusted: true });

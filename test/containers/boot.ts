@@ -8,7 +8,7 @@ import { FileTreeView } from "../../containers/files/view.js";
 import { type Descriptor, readableDescriptor, writableDescriptor } from "../../containers/kernel/descriptor.js";
 import { Kernel } from "../../containers/kernel/kernel.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "../../containers/kernel/network.js";
-import { ProgramTurns } from "../../containers/kernel/turns.js";
+import { TimeSlicer } from "../../containers/kernel/turns.js";
 import type { Child, Program } from "../../containers/program.js";
 import { COMMANDS } from "../../containers/shell/commands.js";
 
@@ -84,16 +84,20 @@ export function boot({
     dev: folder({}),
     root: folder({}, { mode: 0o700 }),
   });
-  const volume = memoryVolume({ layer: mergeFolders(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
+  const volume = memoryVolume({
+    layer: mergeFolders(system, layer),
+    capacityBytes: 64 * 1024 * 1024,
+    now: () => clock.now(),
+  });
   const tree = new FileTree(volume, mounts);
   const wires = new VirtualNetwork(route ? { route } : {});
   let working = 0;
   const kernel = new Kernel({
     hostname: "web-0",
-    network: wires.at("10.244.1.2", ask),
-    time: clock,
-    turns: new ProgramTurns(),
-    work: { begin: () => void working++, end: () => void working-- },
+    network: wires.createStack("10.244.1.2", ask),
+    clock,
+    turns: new TimeSlicer(),
+    activity: { begin: () => void working++, end: () => void working-- },
   });
   const files = new FileTreeView(tree, user);
   const variables = new Map(Object.entries({ PATH: "/bin", HOME: "/root", ...env }));

@@ -25,7 +25,7 @@ export interface Page {
 /** `state`: a folder of the machine, for tests that mount folders. */
 export function cluster(state = "/nowhere", options = {}) {
   const clock = manualClock(START);
-  const containers = createContainers({ time: clock, state, ask: async () => new Uint8Array(), ...options });
+  const containers = createContainers({ clock, stateFolder: state, ask: async () => new Uint8Array(), ...options });
   return {
     clock,
     containers,

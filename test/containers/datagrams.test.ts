@@ -104,9 +104,9 @@ describe("UDP and services", () => {
   function world(options: VirtualNetworkOptions = {}) {
     let turn = 0;
     const route: VirtualNetworkOptions["route"] = ({ address }) =>
-      address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
+      address === SERVICE.address ? { endpoints: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
     const wires = new VirtualNetwork({ route, ...options });
-    const at = (address: string) => wires.at(address, async () => undefined);
+    const at = (address: string) => wires.createStack(address, async () => undefined);
     const heard: string[] = [];
     for (const { address, port } of ENDS) {
       const own = at(address).bind(port, (message, from) => {
@@ -133,7 +133,10 @@ describe("UDP and services", () => {
     expect(answers).toEqual(["a 10.96.0.9:53", "b 10.96.0.9:53", "c 10.96.0.9:53"]);
   });
   it("silently drops datagrams that a policy denies, but not replies", async () => {
-    const [stopped, open] = [world({ lets: () => false }), world({ lets: (from) => from === "10.244.1.2" })];
+    const [stopped, open] = [
+      world({ isAllowedByPolicy: () => false }),
+      world({ isAllowedByPolicy: (from) => from === "10.244.1.2" }),
+    ];
     expect([await stopped.send("a"), stopped.heard, stopped.answers]).toEqual([true, [], []]);
     expect([await open.send("a"), open.heard.length, open.answers.length]).toEqual([true, 1, 1]);
   });

@@ -15,7 +15,7 @@ describe("an exec whose client disconnects", () => {
     const stdin = new PassThrough();
     const command = container.exec(["sh", "-c", "cat > /tmp/file; echo done > /tmp/state"], { stdin });
     stdin.end("sent");
-    command.end();
+    command.disconnect();
     expect(await command.exited).toBe(0);
     expect((await execute(container, ["cat", "/tmp/file", "/tmp/state"])).out).toBe("sentdone\n");
   });
@@ -23,17 +23,17 @@ describe("an exec whose client disconnects", () => {
     const stdout = new Writable({ write: () => {} });
     const command = started().exec(["sh", "-c", "while true; do echo line; done"], { stdout });
     stdout.destroy();
-    command.end();
+    command.disconnect();
     expect(await command.exited).toBe(PIPE);
   });
   it("gets SIGHUP if it has a terminal", async () => {
     const command = started().exec(["sleep", "100000"], { stdin: new PassThrough(), stdout: new PassThrough() }, SIZE);
-    command.end();
+    command.disconnect();
     expect(await command.exited).toBe(HANGUP);
   });
   it("can still be killed", async () => {
     const command = started().exec(["sleep", "100000"], {});
-    command.end();
+    command.disconnect();
     command.kill();
     expect(await command.exited).toBe(KILLED);
   });

@@ -3,7 +3,7 @@ import { basename, dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Disks } from "../../containers/files/disks.js";
 import type { ProcessFiles } from "../../containers/files/files.js";
-import { type HostFileSystem, THIS_HOST, withExactInode } from "../../containers/files/host.js";
+import { type HostFileSystem, LOCAL_FILE_SYSTEM, withExactInode } from "../../containers/files/host.js";
 import { escapeName, isPortableName, unescapeName } from "../../containers/files/stored-name.js";
 import { createFolders } from "../../kubelet/programs/folders.js";
 import { nodeFolder } from "../../kubelet/programs/launch-config/folders.js";
@@ -130,7 +130,10 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
         expect(folders.read(folder, `${part}/f`)).toBe(name + part);
         expect([folders.contains(folder, part), folders.contains(folder, `${part}/f/x`)]).toEqual([true, false]);
       }
-    expect(["/srv/a:b", "/srv/DATA"].map((path) => folders.onNode("n", path))).toEqual(["directory", undefined]);
+    expect(["/srv/a:b", "/srv/DATA"].map((path) => folders.fileKindOnNode("n", path))).toEqual([
+      "directory",
+      undefined,
+    ]);
     expect(impossiblePaths(host, join(state, "nodes", "n"))).toEqual([]);
   });
 
@@ -180,7 +183,7 @@ describe("a volume on Windows", () => {
 
 describe.runIf(process.platform === "linux")("a volume on Linux", () => {
   it("stores names unescaped, without extra files", () => {
-    const { files, folder, state } = on(THIS_HOST);
+    const { files, folder, state } = on(LOCAL_FILE_SYSTEM);
     const names = NAMES.filter((name) => name !== escapeName("X"));
     for (const name of names) files.write(`/data/${name}`, name);
     expect(readdirSync(folder).sort()).toEqual(names.sort());
@@ -189,8 +192,8 @@ describe.runIf(process.platform === "linux")("a volume on Linux", () => {
 
   it("detects no file name restrictions", () => {
     const folder = scratch();
-    expect(THIS_HOST.nameRules(folder)).toEqual({ hasAliases: false, changesNames: false });
-    expect(THIS_HOST.nameRules(join(folder, "missing"))).toBeUndefined();
+    expect(LOCAL_FILE_SYSTEM.nameRules(folder)).toEqual({ hasAliases: false, changesNames: false });
+    expect(LOCAL_FILE_SYSTEM.nameRules(join(folder, "missing"))).toBeUndefined();
     expect(readdirSync(folder)).toEqual([]);
   });
 });

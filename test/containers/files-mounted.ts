@@ -30,7 +30,7 @@ export function mounted(
   mounts: readonly Mount[],
   { disks = new Disks(scratch(), () => 0), user = ROOT, layer = folder({}), now = () => 0 }: Setting = {},
 ): FileTreeView {
-  const root = memoryVolume({ layer, size: 1e6, now });
+  const root = memoryVolume({ layer, capacityBytes: 1e6, now });
   return new FileTreeView(new FileTree(root, createMounts(mounts, { root, disks, now })), user);
 }
 

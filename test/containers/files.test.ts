@@ -24,7 +24,7 @@ describe("container file system", () => {
     expect(() => files.read("/loop")).toThrow("Too many levels of symbolic links");
   });
   it("rejects writes to a read-only mount", () => {
-    const volume = memoryVolume({ layer: folder({ key: file("secret") }), size: 100, now: () => 0 });
+    const volume = memoryVolume({ layer: folder({ key: file("secret") }), capacityBytes: 100, now: () => 0 });
     const { files } = boot({
       mounts: [{ path: "/etc/keys", volume, readOnly: true }],
       layer: folder({ etc: folder({ keys: folder({}) }) }),
@@ -45,7 +45,7 @@ describe("container file system", () => {
     expect(() => files.write("/note", "y")).toThrow("Permission denied");
   });
   it("fails with ENOSPC when full and frees space on delete", () => {
-    const volume = memoryVolume({ size: 10, now: () => 0 });
+    const volume = memoryVolume({ capacityBytes: 10, now: () => 0 });
     const { files } = boot({ mounts: [{ path: "/tmp", volume }] });
     files.write("/tmp/a", "123456");
     expect(() => files.write("/tmp/b", "12345")).toThrow("No space left on device");
@@ -54,7 +54,7 @@ describe("container file system", () => {
     expect(text(files.read("/tmp/b"))).toBe("12345");
   });
   it("frees a deleted file's space only after it is closed", () => {
-    const { files } = boot({ mounts: [{ path: "/tmp", volume: memoryVolume({ size: 10, now: () => 0 }) }] });
+    const { files } = boot({ mounts: [{ path: "/tmp", volume: memoryVolume({ capacityBytes: 10, now: () => 0 }) }] });
     files.write("/tmp/a", "123456");
     const handle = files.open("/tmp/a", { read: true });
     files.remove("/tmp/a");

@@ -92,7 +92,7 @@ describe("the network of pods", () => {
   it("connects programs by address and port", async () => {
     const { kernel, wires } = boot();
     const stop = kernel.network.listen(80, (peer) => peer.on("data", (bytes) => peer.end(`you said ${bytes}`)));
-    const peer = await wires.at("10.244.1.3", async () => new Uint8Array()).connect("10.244.1.2", 80);
+    const peer = await wires.createStack("10.244.1.3", async () => new Uint8Array()).connect("10.244.1.2", 80);
     peer.write("hello");
     const chunks = await peer.toArray();
     expect(Buffer.concat(chunks).toString()).toBe("you said hello");

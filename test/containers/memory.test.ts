@@ -4,7 +4,7 @@ import { cluster, execute } from "./containers.js";
 const MIB = 1024 * 1024;
 const DEBIAN = "docker.io/library/debian:12";
 const idle = { command: ["sleep", "infinity"] };
-const limited = (memory: number) => ({ limits: () => ({ memory }) });
+const limited = (memoryBytes: number) => ({ limits: () => ({ memoryBytes }) });
 
 describe("a program that buffers without bound", () => {
   it.each([

@@ -53,7 +53,9 @@ describe("a process that has ended", () => {
   it("closes a connection that was being opened when its container ended", async () => {
     const { own, kernel, wires } = await startIdle();
     const closed = new Promise((resolve) =>
-      wires.at("10.244.1.3", async () => undefined).listen(80, (connection) => connection.on("close", resolve)),
+      wires
+        .createStack("10.244.1.3", async () => undefined)
+        .listen(80, (connection) => connection.on("close", resolve)),
     );
     const connecting = own.machine.network.connect("10.244.1.3", 80);
     kernel.kill();
@@ -93,7 +95,7 @@ describe.each([
       "a datagram handler",
       ({ own, wires }) => {
         own.machine.network.bind(53, bug);
-        return wires.bind("10.244.1.3", () => {}).send(Buffer.from("query"), "10.244.1.2", 53);
+        return wires.bindUdp("10.244.1.3", () => {}).send(Buffer.from("query"), "10.244.1.2", 53);
       },
     ],
   ])("ends only its container, with a message, in %s", async (_, trigger) => {

@@ -58,7 +58,10 @@ describe("container runtime", () => {
   });
   it("shares a process namespace between containers", async () => {
     const { start } = cluster();
-    const share = (isPod: boolean) => ({ command: ["sleep", "9"], processes: { name: `${isPod}`, isPod } });
+    const share = (isPod: boolean) => ({
+      command: ["sleep", "9"],
+      pidNamespace: { name: `${isPod}`, hasPauseProcess: isPod },
+    });
     const [first, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
     const debugger_ = start({ ...share(false), command: ["sleep", "8"] }).container;
     const ps = async (container: typeof first) =>
@@ -298,7 +301,7 @@ describe("classifyCommand", () => {
   for (const [nature, image, command, args] of cases) {
     const line = [...(command ?? []), ...(args ?? [])].join(" ").replaceAll("\n", " ");
     it(`returns '${nature}' for ${image} with ${line || "its default command"}`, () => {
-      expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
+      expect(containers.classifyCommand(image, command, args, { volumeMounts: [] })).toBe(nature);
     });
   }
 });

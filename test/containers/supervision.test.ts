@@ -39,7 +39,7 @@ function launch(image: string, command: string[], config: Partial<Omit<Container
     image,
     command,
     mounts: [CONFIG, RESOLVER],
-    skipped: (name) => skipped.add(name),
+    onSkipped: (name) => skipped.add(name),
     ...config,
   });
   onTestFinished(() => {
@@ -134,12 +134,12 @@ const REAL_RESULTS: [image: string, script: string, outcome: number | "running"]
 
 describe("a command whose result is unknown", () => {
   it.each(UNKNOWN_CASES)("succeeds in an init container, and is reported: %s", async (_, image, command, missing) => {
-    const { outcome, skipped } = launch(image, command, { mustEnd: true });
+    const { outcome, skipped } = launch(image, command, { isExpectedToExit: true });
     expect([await outcome(), [...skipped][0]]).toEqual([0, missing]);
   });
 
   it.each(UNKNOWN_CASES)("leaves a server running and answering: %s", async (_, image, command) => {
-    const { outcome, get } = launch(image, command, { isRoutine: true });
+    const { outcome, get } = launch(image, command, { isBackgroundWork: true });
     expect(await outcome()).toBe("running");
     expect((await get("/", 9000)).body).toContain("mockube simulates this container");
   });
@@ -191,17 +191,17 @@ describe("a command whose result is unknown", () => {
     ["until tool; do sleep 1; done", 127],
     ["cat /opt/shop/version", 1],
   ])("fails in strict mode: %s", async (script, code) => {
-    expect(await launch(UNKNOWN, sh(script), { mustEnd: true }, true).outcome()).toBe(code);
+    expect(await launch(UNKNOWN, sh(script), { isExpectedToExit: true }, true).outcome()).toBe(code);
   });
 });
 
 describe("a command whose result does not depend on what is missing", () => {
   it.each(REAL_RESULTS)("ends as on a real node: %s %s", async (image, script, expected) => {
-    expect(await launch(image, sh(script), { mustEnd: true }).outcome()).toBe(expected);
+    expect(await launch(image, sh(script), { isExpectedToExit: true }).outcome()).toBe(expected);
   });
 
   it("is not reported for a request that a placeholder answers", async () => {
-    const { outcome, skipped } = launch(BUSYBOX, sh(`cd /tmp; wget -q ${PEER}`), { mustEnd: true });
+    const { outcome, skipped } = launch(BUSYBOX, sh(`cd /tmp; wget -q ${PEER}`), { isExpectedToExit: true });
     expect([await outcome(), skipped.size]).toEqual([0, 0]);
   });
 });
@@ -209,7 +209,7 @@ describe("a command whose result does not depend on what is missing", () => {
 describe("tail -F in a container that must end", () => {
   it("is abandoned when a pipeline waits for the log of a skipped daemon", async () => {
     const { outcome, skipped } = launch(UNKNOWN, sh("tool --daemon; tail -F /tmp/log | grep -m1 up"), {
-      mustEnd: true,
+      isExpectedToExit: true,
     });
     expect([await outcome(), [...skipped][0]]).toEqual([0, "tool"]);
   });
@@ -220,7 +220,7 @@ describe("tail -F in a container that must end", () => {
     ["it runs in the background", "tool; tail -F /tmp/log | cat & sleep 5; exit 3", 3],
     ["it runs in a background subshell", "tool; (tail -F /tmp/log | cat) & sleep 5; exit 3", 3],
   ])("keeps following when %s", async (_, script, expected) => {
-    expect(await launch(UNKNOWN, sh(script), { mustEnd: true }).outcome()).toBe(expected);
+    expect(await launch(UNKNOWN, sh(script), { isExpectedToExit: true }).outcome()).toBe(expected);
   });
 });
 
@@ -236,11 +236,15 @@ describe("programs that come from packages", () => {
     ["alpine", "apk add bind-tools; nsupdate zone"],
     ["mysql:8", "microdnf install -y jq; jq --version"],
   ])("do not fail a script in %s: %s", async (image, script) => {
-    expect(await launch(`docker.io/library/${image}`, sh(`set -e; ${script}`), { mustEnd: true }).outcome()).toBe(0);
+    expect(
+      await launch(`docker.io/library/${image}`, sh(`set -e; ${script}`), { isExpectedToExit: true }).outcome(),
+    ).toBe(0);
   });
 
   it("are not found if their package is known and was not installed", async () => {
-    expect(await launch("docker.io/library/alpine", sh("apk add curl; jq ."), { mustEnd: true }).outcome()).toBe(127);
+    expect(
+      await launch("docker.io/library/alpine", sh("apk add curl; jq ."), { isExpectedToExit: true }).outcome(),
+    ).toBe(127);
   });
 });
 
@@ -261,6 +265,6 @@ describe("other waits for a skipped daemon", () => {
     ["abandons a recursive poll", "f() { curl -sf localhost || { sleep 1; f; }; }; tool -d; f", 0],
     ["keeps polling recursively if nothing was skipped", "f() { false || { sleep 9; f; }; }; f", "running"],
   ])("%s", async (_, script, expected) => {
-    expect(await launch(UNKNOWN, sh(script), { mustEnd: true }).outcome()).toBe(expected);
+    expect(await launch(UNKNOWN, sh(script), { isExpectedToExit: true }).outcome()).toBe(expected);
   });
 });

@@ -1,6 +1,6 @@
 import { PassThrough, Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { Execution, ProcessStreams, RunningContainer, WindowSize } from "../../containers/container.js";
+import type { ProcessSession, ProcessStreams, RunningContainer, WindowSize } from "../../containers/container.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster } from "./containers.js";
 
@@ -11,7 +11,7 @@ const container = (config: object = {}): RunningContainer =>
 /** Types each input once the container is idle. Returns the output, and the exit code if the session has ended. */
 async function converse(
   inside: RunningContainer,
-  start: (streams: ProcessStreams) => Execution,
+  start: (streams: ProcessStreams) => ProcessSession,
   keys: readonly (string | WindowSize)[],
 ): Promise<[string, number | undefined]> {
   const [stdin, stdout] = [new PassThrough(), new PassThrough({ highWaterMark: 1e8 })];
@@ -86,7 +86,7 @@ describe("exec: on a terminal", () => {
   it("sends SIGHUP when the client disconnects", async () => {
     const inside = container();
     const session = inside.exec(["cat"], { stdin: new PassThrough() }, SIZE);
-    session.end();
+    session.disconnect();
     expect(await session.exited).toBe(129);
   });
 });
@@ -123,7 +123,7 @@ describe("attach: the main process", () => {
   it("replays earlier output only to the first client", async () => {
     const inside = container(cat);
     await inside.whenIdle();
-    const attach = (streams: ProcessStreams): Execution => inside.attach(streams);
+    const attach = (streams: ProcessStreams): ProcessSession => inside.attach(streams);
     expect(await converse(inside, attach, ["one\n"])).toEqual(["ready\n> one\n", undefined]);
     expect(await converse(inside, attach, ["two\n"])).toEqual(["two\n", undefined]);
   });

@@ -44,7 +44,7 @@ describe("a placeholder container's ports", () => {
     await expect(containers.connect(SIMULATED.address, 9200)).rejects.toThrow("Connection refused");
     container.signal("TERM");
     await container.exited;
-    expect(containers.listens(SIMULATED.address)).toBe(false);
+    expect(containers.isListening(SIMULATED.address)).toBe(false);
   });
 });
 
@@ -84,12 +84,12 @@ describe("connections from outside of the pods", () => {
     const wires = new VirtualNetwork({
       route: ({ address, port }) => {
         const places = routes.get(`${address}:${port}`);
-        return typeof places === "object" ? { places } : places;
+        return typeof places === "object" ? { endpoints: places } : places;
       },
       wake: async (to) => to === "10.244.1.3",
     });
     wires
-      .at("10.244.1.3", async () => undefined)
+      .createStack("10.244.1.3", async () => undefined)
       .listen(8080, (connection) => void connection.end((connection as Duplex & SocketPeer).remoteAddress));
     const answer = await wires.dial(address, port, "172.18.0.1").then(text, ({ code }) => code);
     expect(answer).toBe(expected);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compareInt64, milliseconds, parseInt64, successor } from "../../api/machinery/int64.js";
+import { compareInt64, incrementInt64, parseInt64, secondsToMs } from "../../api/machinery/int64.js";
 import { deploymentController } from "../../controllers/deployment/index.js";
 import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
 import { until, wire } from "../support/cluster.js";
@@ -10,7 +10,7 @@ const MAX = 9223372036854775807n;
 
 describe("int64 values in controllers", () => {
   it("increments, parses and compares values above 2^53 exactly", () => {
-    expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(successor)).toEqual([
+    expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(incrementInt64)).toEqual([
       2,
       9007199254740992n,
       9007199254740994n,
@@ -23,7 +23,7 @@ describe("int64 values in controllers", () => {
   });
 
   it("overflows the maximum number of seconds to a negative duration, as Go does", () => {
-    expect([30, 9223372036, MAX].map(milliseconds)).toEqual([30_000, 9_223_372_036_000, -1000]);
+    expect([30, 9223372036, MAX].map(secondsToMs)).toEqual([30_000, 9_223_372_036_000, -1000]);
     const pod = (tolerationSeconds: unknown) => ({
       metadata: {},
       spec: { tolerations: [{ operator: "Exists", tolerationSeconds }] },

@@ -58,7 +58,7 @@ function verify(
   before: { revision: number; state: Map<string, string> },
 ): number {
   const events: StoreEvent[] = [];
-  store.watch({ prefix: "", after: store.compacted, onEvents: (run) => events.push(...run) }).stop();
+  store.watch({ prefix: "", afterRevision: store.compacted, onEvents: (run) => events.push(...run) }).stop();
 
   // The log has every revision above the floor, and leads from the state at the floor to the live one.
   // (An empty store is at revision 1 already.)

@@ -36,7 +36,7 @@ function counted(zone: ClusterZone, shuffle = false): { readonly plugins: readon
         name: "kubernetes",
         serve: (request, next) => {
           seen.asked++;
-          return { ...plain.serve(request, next), fixed: true, shuffle };
+          return { ...plain.serve(request, next), isCacheable: true, shuffle };
         },
       } as DnsPlugin,
     ],
@@ -116,7 +116,7 @@ describe("DNS response cache", () => {
       name: "late",
       serve: async (request, next) => {
         asked++;
-        const answer = { ...(await plain.serve(request, next)), fixed: true };
+        const answer = { ...(await plain.serve(request, next)), isCacheable: true };
         await Promise.resolve();
         return answer;
       },
@@ -159,7 +159,7 @@ describe("DNS: before the first sync", () => {
   it("answers known names, and returns SERVFAIL instead of NXDOMAIN", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const blocked = exchangeOf(zone, [
-      kubernetes({ ...DIRECTIVE_DEFAULTS }, { cluster: zone, resolve: () => expect.fail("nothing to look up") }),
+      kubernetes({ ...DIRECTIVE_DEFAULTS }, { clusterZone: zone, resolve: () => expect.fail("nothing to look up") }),
     ]);
     const rcode = (name: string): number => (blocked(query(name, 1), "udp4", PEER) as Buffer)[3] & 15;
     expect([rcode(`web.${D}`), rcode(`gone.${D}`)]).toEqual([0, 2]);

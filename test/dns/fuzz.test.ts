@@ -149,7 +149,7 @@ describe("DNS fuzzing", () => {
     } as const;
     const exchange = exchangeOf(
       zone,
-      [loadbalance(), kubernetes(options, { cluster: zone, resolve: () => expect.fail("nothing to look up") })],
+      [loadbalance(), kubernetes(options, { clusterZone: zone, resolve: () => expect.fail("nothing to look up") })],
       random,
     );
     const next = packets(random);
@@ -205,7 +205,7 @@ describe("DNS fuzzing", () => {
       }
       kubernetes cluster.local in-addr.arpa ip6.arpa
     }`;
-    const plugins = await pluginsOf(lines, { cluster: zone, metrics, random });
+    const plugins = await pluginsOf(lines, { clusterZone: zone, metrics, random });
     const exchange = exchangeOf(zone, plugins, random);
     const next = packets(random);
     const rcodes = new Set<number>();

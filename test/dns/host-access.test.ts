@@ -23,9 +23,9 @@ async function addresses(corefile: string, outside: boolean, names: readonly str
     metadata: { namespace: "kube-system", name: "coredns" },
     data: { Corefile: corefile },
   });
-  const dns = await startDns({ ...contextOf(), informers, host: "127.0.0.1", port: 0, outside });
+  const dns = await startDns({ ...contextOf(), informers, host: "127.0.0.1", port: 0, allowsHostAccess: outside });
   ends.push(() => dns.stop());
-  const answers = await Promise.all(names.map(async (name) => dns.ask(request(`${name} A`))));
+  const answers = await Promise.all(names.map(async (name) => dns.resolve(request(`${name} A`))));
   return answers.map(
     (answer) => (answer.answers[0]?.data as { address?: { text: string } } | undefined)?.address?.text,
   );

@@ -10,7 +10,7 @@ const labels: SeriesLabels = {
   type: 1,
   rcode: 0,
   plugin: "errors",
-  signed: false,
+  dnssecOk: false,
 };
 
 describe("DNS: metrics", () => {
@@ -19,7 +19,7 @@ describe("DNS: metrics", () => {
     metrics.series(labels).observe(60, 120, 0.0003);
     metrics.series(labels).observe(60, 70_000, 9);
     metrics.series({ ...labels, rcode: 3 }).observe(40, 40, 0.1);
-    metrics.series({ ...labels, rcode: 2, plugin: "", signed: true }).observe(40, 40, 0.1);
+    metrics.series({ ...labels, rcode: 2, plugin: "", dnssecOk: true }).observe(40, 40, 0.1);
     const text = metrics.text();
     const place = 'server="dns://:53",view="",zone="cluster.local."';
     for (const line of [

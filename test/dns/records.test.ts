@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { skipData } from "../../dns/wire/layouts.js";
+import { skipRecordData } from "../../dns/wire/layouts.js";
 import { isValidOption } from "../../dns/wire/options.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../dns/wire/reader.js";
-import { OPAQUE, type RecordData, TYPE } from "../../dns/wire/records.js";
-import { recordText } from "../../dns/wire/text.js";
+import { OPAQUE_TYPE, type RecordData, TYPE } from "../../dns/wire/records.js";
+import { formatRecord } from "../../dns/wire/text.js";
 import { typeNumber } from "../../dns/wire/types.js";
 
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(" ", ""), "hex");
@@ -14,7 +14,7 @@ describe("DNS record data", () => {
     // the padding stands for the next record, which a field must not reach into
     const reader = new DnsReader(Buffer.concat([Buffer.alloc(HEADER_SIZE), data, Buffer.alloc(64)]));
     try {
-      skipData(reader, typeNumber(type)!, HEADER_SIZE + data.length);
+      skipRecordData(reader, typeNumber(type)!, HEADER_SIZE + data.length);
       return true;
     } catch (error) {
       if (error instanceof MalformedMessage) return false;
@@ -45,10 +45,10 @@ describe("DNS record data", () => {
       "SRV 0 100 80 web-0.example.org.",
       { type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" },
     ],
-    ["TYPE65280 \\# 3 c0ffee", { type: OPAQUE, actualType: 65280, bytes: bytes("c0ffee") }],
-    ["TYPE65280 \\# 0", { type: OPAQUE, actualType: 65280, bytes: bytes("") }],
+    ["TYPE65280 \\# 3 c0ffee", { type: OPAQUE_TYPE, actualType: 65280, bytes: bytes("c0ffee") }],
+    ["TYPE65280 \\# 0", { type: OPAQUE_TYPE, actualType: 65280, bytes: bytes("") }],
   ])("is printed in zone file format as %s", (text, data) => {
-    expect(recordText({ name: "example.org", ttl: 5, data })).toBe(`example.org. 5 IN ${text}`);
+    expect(formatRecord({ name: "example.org", ttl: 5, data })).toBe(`example.org. 5 IN ${text}`);
   });
 });
 

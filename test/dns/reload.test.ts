@@ -31,7 +31,7 @@ describe("DNS reload plugin", () => {
       print: (level, line) => told.push(`${level} ${line.replace(file, "Corefile")}`),
     });
     ends.push(() => dns.stop());
-    const address = async (): Promise<unknown> => (await dns.ask(request("a.example.org A"))).answers[0].data;
+    const address = async (): Promise<unknown> => (await dns.resolve(request("a.example.org A"))).answers[0].data;
     /** Advances by one reload interval, and returns the resulting log line. */
     const look = async (): Promise<string | undefined> => {
       const before = told.length;

@@ -4,7 +4,7 @@ import type { DnsPlugin } from "../../dns/plugin.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { splitLabels, TYPE } from "../../dns/wire/records.js";
-import { encode } from "../../dns/wire/write.js";
+import { encodeMessage } from "../../dns/wire/write.js";
 import { pluginsOf } from "./corefile/support.js";
 import { exchangeOf, namespace, PEER, put, service, slice } from "./support.js";
 
@@ -27,7 +27,7 @@ async function responder(lines: string) {
   const world = { now: 0, reached: 0, metrics: createMetrics(), lined };
   const clock = { now: () => world.now, setTimeout: () => undefined, clearTimeout: () => undefined };
   const plugins = await pluginsOf(`. {\n${lines}\nkubernetes cluster.local\n}`, {
-    cluster: zone,
+    clusterZone: zone,
     clock,
     metrics: world.metrics,
     print: (_, line) => lined.push(line),
@@ -48,9 +48,9 @@ async function responder(lines: string) {
       id: ++id,
       flags: 0x0100,
       question: { labels: splitLabels(name), type, class: 1 },
-      edns: { size: 1232, ttl: 0 },
+      edns: { udpPayloadSize: 1232, ttl: 0 },
     };
-    const reading = readMessage(exchange(encode(asked, 65_535), "udp4", PEER) as Buffer);
+    const reading = readMessage(exchange(encodeMessage(asked, 65_535), "udp4", PEER) as Buffer);
     if (!reading) throw new Error("the answer cannot be read");
     expect(reading.header.id).toBe(id);
     const records = [...reading.answers, ...reading.authorities, ...reading.additionals];

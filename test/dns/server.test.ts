@@ -14,7 +14,7 @@ it("a Corefile whose plugin cannot start leaves the previous plugins running", a
   const running = new Set<string>();
   const setup: PluginSetup = ({ args: [name] }) => ({
     name,
-    exclusive: true,
+    bindsPort: true,
     serve: (request, next) => next(request),
     async start() {
       if (name === "taken") throw new Error("address already in use");

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
-import { Blocks } from "../../dns/blocks.js";
+import { ServerBlockRouter } from "../../dns/blocks.js";
 import { createExchange, type DnsExchange } from "../../dns/exchange.js";
 import { createMetrics } from "../../dns/metrics.js";
 import type { DnsPlugin } from "../../dns/plugin.js";
@@ -11,7 +11,7 @@ import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { type DnsAddress, formatAddress } from "../../dns/wire/address.js";
 import {
   type DnsQuestion,
-  OPAQUE,
+  OPAQUE_TYPE,
   RCODE,
   type RecordData,
   type ResourceRecord,
@@ -86,7 +86,7 @@ function show(data: RecordData): string {
       return `${data.primary}. ${data.mailbox}. ${data.serial} ${data.refresh} ${data.retry} ${data.expire} ${data.minimum}`;
     case TYPE.MX:
       return `${data.preference} ${data.target}.`;
-    case OPAQUE:
+    case OPAQUE_TYPE:
       return `\\# ${data.bytes.length} ${Buffer.from(data.bytes).toString("hex")}`;
     default:
       return `${data.target}.`;
@@ -124,12 +124,12 @@ export function exchangeOf(
   plugins: readonly DnsPlugin[],
   random: () => number = () => 0,
 ): DnsExchange {
-  const blocks = new Blocks([{ zones: [""], plugins }]);
+  const blocks = new ServerBlockRouter([{ zones: [""], plugins }]);
   return createExchange({
     blocks: () => blocks,
     generation: () => zone.generation,
     metrics: createMetrics(),
-    server: "dns://:53",
+    serverLabel: "dns://:53",
     random,
   });
 }

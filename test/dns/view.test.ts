@@ -59,7 +59,7 @@ const show = ({ data }: ResourceRecord): string =>
 /** Queries "name TYPE". Returns the record data, NODATA, NXDOMAIN, or "next" on fallthrough. */
 function ask(text: string, options: Partial<KubernetesOptions>, zone = cluster()): string {
   const all = { ...DIRECTIVE_DEFAULTS, zones: ["cluster.local", "in-addr.arpa"], ...options };
-  const next: DnsAnswer = { rcode: 5, aa: false, answers: [], authorities: [], additionals: [], by: "next" };
+  const next: DnsAnswer = { rcode: 5, aa: false, answers: [], authorities: [], additionals: [], answeredBy: "next" };
   const q = question(text);
   const request: DnsRequest = {
     question: q,
@@ -72,8 +72,8 @@ function ask(text: string, options: Partial<KubernetesOptions>, zone = cluster()
     size: 50,
     depth: 0,
   };
-  const answer = kubernetes(all, { cluster: zone, resolve: () => next }).serve(request, () => next) as DnsAnswer;
-  if (answer.by === "next") return "next";
+  const answer = kubernetes(all, { clusterZone: zone, resolve: () => next }).serve(request, () => next) as DnsAnswer;
+  if (answer.answeredBy === "next") return "next";
   return answer.answers.map(show).join(" ") || (answer.rcode === 3 ? "NXDOMAIN" : "NODATA");
 }
 
@@ -85,14 +85,14 @@ describe("DNS kubernetes plugin options", () => {
     ["resolves an endpoint's dashed IP by default", `10-0-0-1.web.${D}`, {}, "10.0.0.1"],
     ["does not resolve pod names by default", `pod-0.web.${D}`, {}, "NXDOMAIN"],
     // endpoint_pod_names: a hostname takes precedence over the pod's name
-    ["resolves a pod name with endpoint_pod_names", `pod-0.web.${D}`, { podNames: true }, "10.0.0.1"],
-    ["hides the dashed IP with endpoint_pod_names", `10-0-0-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
-    ["resolves a hostname with endpoint_pod_names", `named.web.${D}`, { podNames: true }, "10.0.0.2"],
-    ["hides the name of a pod that has a hostname", `pod-1.web.${D}`, { podNames: true }, "NXDOMAIN"],
+    ["resolves a pod name with endpoint_pod_names", `pod-0.web.${D}`, { usesEndpointPodNames: true }, "10.0.0.1"],
+    ["hides the dashed IP with endpoint_pod_names", `10-0-0-1.web.${D}`, { usesEndpointPodNames: true }, "NXDOMAIN"],
+    ["resolves a hostname with endpoint_pod_names", `named.web.${D}`, { usesEndpointPodNames: true }, "10.0.0.2"],
+    ["hides the name of a pod that has a hostname", `pod-1.web.${D}`, { usesEndpointPodNames: true }, "NXDOMAIN"],
     [
       "returns the pod name in PTR with endpoint_pod_names",
       "1.0.0.10.in-addr.arpa PTR",
-      { podNames: true },
+      { usesEndpointPodNames: true },
       `pod-0.web.${D}`,
     ],
     ["returns the dashed IP in PTR by default", "1.0.0.10.in-addr.arpa PTR", {}, `10-0-0-1.web.${D}`],
@@ -153,11 +153,16 @@ describe("DNS kubernetes plugin options", () => {
     ],
     ["exposes any verified pod without labels", "10-0-0-2.default.pod.cluster.local", { pods: "verified" }, "10.0.0.2"],
     // ignore empty_service: only of services with an address
-    ["hides a Service without endpoints with ignore empty_service", `api.${D}`, { ignoreEmpty: true }, "NXDOMAIN"],
+    [
+      "hides a Service without endpoints with ignore empty_service",
+      `api.${D}`,
+      { ignoresEmptyServices: true },
+      "NXDOMAIN",
+    ],
     [
       "exposes a Service with endpoints with ignore empty_service",
       `web.${D}`,
-      { ignoreEmpty: true },
+      { ignoresEmptyServices: true },
       "10.0.0.1 10.0.0.2",
     ],
     // noendpoints

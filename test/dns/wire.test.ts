@@ -2,7 +2,7 @@ import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { readMessage } from "../../dns/wire/read.js";
-import { encode } from "../../dns/wire/write.js";
+import { encodeMessage } from "../../dns/wire/write.js";
 import { longRun } from "../support/long.js";
 import { expectSame } from "./support.js";
 
@@ -89,7 +89,7 @@ describe("DNS message parser", () => {
       const hex = sent.toString("hex");
       expectSame(reading?.malformed, false, hex);
       const { header, question, answers, authorities, additionals } = reading!;
-      const again = encode(
+      const again = encodeMessage(
         { id: header.id, flags: header.flags, question, answers, authorities, additionals },
         MAX_MESSAGE,
         n % 2 ? MAX_MESSAGE : 0,

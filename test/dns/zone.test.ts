@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import { formatAddress, parseAddress, reverseAddress } from "../../dns/wire/address.js";
+import { formatAddress, parseAddress, parseReverseName } from "../../dns/wire/address.js";
 import { ask, namespace, put, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";
@@ -147,8 +147,8 @@ describe("IP address parsing", () => {
   });
 
   it("rejects incomplete reverse names", () => {
-    expect(reverseAddress("1.0.0.10.in-addr.arpa".split("."))).toBe("10.0.0.1");
-    expect(reverseAddress("0.0.10.in-addr.arpa".split("."))).toBeUndefined();
-    expect(reverseAddress("1.0.0.0.ip6.arpa".split("."))).toBeUndefined();
+    expect(parseReverseName("1.0.0.10.in-addr.arpa".split("."))).toBe("10.0.0.1");
+    expect(parseReverseName("0.0.10.in-addr.arpa".split("."))).toBeUndefined();
+    expect(parseReverseName("1.0.0.0.ip6.arpa".split("."))).toBeUndefined();
   });
 });

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { transform } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createProgram, withSubcommands } from "../../cli/commands.js";
+import { createProgram, flattenCommands } from "../../cli/commands.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { type Api, readApi } from "../../scripts/reference/api.js";
 import { fullName, helpText, renderCommands } from "../../scripts/reference/commands.js";
@@ -16,7 +16,7 @@ import { ROOT } from "../repository/files.js";
 
 const { emitDeclarations } = await import(new URL("../../scripts/types.mjs", import.meta.url).href);
 
-const commands = withSubcommands(await createProgram());
+const commands = flattenCommands(await createProgram());
 
 describe("the command reference", () => {
   it("is up to date (npm run docs:reference)", async () => {

@@ -72,7 +72,7 @@ async function changesIn(file: string): Promise<Change[]> {
     store
       .watch({
         prefix: PREFIX,
-        after: store.compacted,
+        afterRevision: store.compacted,
         onEvents(events) {
           for (const { type, revision, entry, key } of events)
             changes.push({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readCommand } from "../../kubelet/command.js";
+import { analyzeCommand } from "../../kubelet/command.js";
 import type { Pace } from "../../kubelet/index.js";
 import type { Fixture } from "../support/fixture.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
@@ -40,7 +40,7 @@ describe("predicting a command's exit code and duration", () => {
     ["nginx in the foreground", ["nginx", "-g", "daemon off;"], 0, Number.POSITIVE_INFINITY],
     ["nginx -t", ["nginx", "-t"], 0, 0],
   ])("handles %s", (_title, words, exitCode, seconds) =>
-    expect(readCommand(words)).toMatchObject({ exitCode, seconds }),
+    expect(analyzeCommand(words)).toMatchObject({ exitCode, seconds }),
   );
   it.each([
     ["a script file", ["sh", "script.sh"]],
@@ -52,10 +52,10 @@ describe("predicting a command's exit code and duration", () => {
     ["an unexpanded variable", ["sleep", "$(TIME)"]],
     ["nginx without arguments", ["nginx"]],
     ["env with an unknown program", ["env", "./serve"]],
-  ])("makes no prediction for %s", (_title, words) => expect(readCommand(words).unknown).toBe(true));
+  ])("makes no prediction for %s", (_title, words) => expect(analyzeCommand(words).unknown).toBe(true));
   it("makes no prediction for extremely nested commands", () => {
     for (const words of [["sh", "-c", "(".repeat(10_000)], Array.from({ length: 100_000 }, () => "env")])
-      expect(readCommand(words).unknown).toBe(true);
+      expect(analyzeCommand(words).unknown).toBe(true);
   });
 });
 

@@ -3,7 +3,7 @@ import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
-import { createNetwork } from "../../kubelet/network.js";
+import { createAddressAllocator } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
 import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
 import { podPhase } from "../../kubelet/status-manager/status.js";
@@ -42,7 +42,7 @@ describe("kubelet: image names", () => {
 
 describe("kubelet: IP allocation", () => {
   it("allocates pod IPs from the node's CIDR, and adds a subnet when it is full", () => {
-    const net = createNetwork();
+    const net = createAddressAllocator();
     expect(net.podCIDR("b", "10.244.7.0/24")).toBe("10.244.7.0/24");
     expect(net.allocate("a", "a-1")).toBe("10.244.0.2");
     expect(net.allocate("a", "a-1")).toBe("10.244.0.2");
@@ -52,7 +52,7 @@ describe("kubelet: IP allocation", () => {
     expect(net.allocate("a", "a-300")).toMatch(/^10\.244\.1\./);
   });
   it("reuses a released IP only after wrapping around, and skips adopted IPs", () => {
-    const net = createNetwork();
+    const net = createAddressAllocator();
     net.adopt("old", "10.244.0.2");
     expect(net.allocate("a", "x")).toBe("10.244.0.3");
     net.release("x");
@@ -62,7 +62,7 @@ describe("kubelet: IP allocation", () => {
     expect(taken).toContain("10.244.0.2");
   });
   it("gives 5,000 nodes unique pod CIDRs outside the Service range", () => {
-    const net = createNetwork("10.245.16.0/20");
+    const net = createAddressAllocator("10.245.16.0/20");
     const ranges = Array.from({ length: 5000 }, (_, i) => net.podCIDR(`n-${i}`));
     expect(new Set(ranges).size).toBe(5000);
     expect([ranges[0], ranges[255], ranges[256], ranges[4999]]).toEqual([
@@ -72,16 +72,16 @@ describe("kubelet: IP allocation", () => {
       "10.8.135.0/24",
     ]);
     expect(net.allocate("n-300", "x")).toBe("10.246.44.2");
-    expect(createNetwork("10.245.16.0/20").podCIDR("later", "10.8.135.0/24")).toBe("10.8.135.0/24");
+    expect(createAddressAllocator("10.245.16.0/20").podCIDR("later", "10.8.135.0/24")).toBe("10.8.135.0/24");
   });
   it("reuses the pod CIDR of a deleted node", () => {
-    const net = createNetwork();
+    const net = createAddressAllocator();
     for (const node of ["a", "b", "c"]) net.podCIDR(node);
     net.releaseNode("b");
     expect([net.podCIDR("d"), net.podCIDR("e")]).toEqual(["10.244.1.0/24", "10.244.3.0/24"]);
   });
   it("gives each node a unique, stable IP", () => {
-    const net = createNetwork();
+    const net = createAddressAllocator();
     net.adoptNode("b", "172.18.0.2");
     expect([net.nodeIP("a"), net.nodeIP("b"), net.nodeIP("a")]).toEqual(["172.18.0.3", "172.18.0.2", "172.18.0.3"]);
     const many = new Set(Array.from({ length: 1000 }, (_, i) => net.nodeIP(`n-${i}`)));

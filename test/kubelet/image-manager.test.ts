@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
-import { createImageBehaviour, type Pull } from "../../kubelet/behaviour.js";
+import { createImageBehaviour, type ImagePullResult } from "../../kubelet/behaviour.js";
 import { createImageManager, type ImageRequest } from "../../kubelet/image-manager.js";
 import { newContainer } from "../../kubelet/runtime-manager/runtime.js";
 
@@ -14,18 +14,18 @@ const manager = (areAllPresent = false) =>
     features: DEFAULT_RELEASE.features,
     areAllPresent,
     isLoaded: (node, image) => node === "n" && image === "docker.io/library/loaded:1",
-    lookup: (namespace) => (_, name) => (name === "there" && namespace === "a" ? { metadata: {} } : undefined),
+    configLookup: (namespace) => (_, name) => (name === "there" && namespace === "a" ? { metadata: {} } : undefined),
   });
 /**
  * A request for `app:1`, of a container that has failed to get it `failures` times. `outcome`: what the registry says;
  * by default, that it has the image.
  */
-function request(outcome: Pull = { ok: true }, failures = 0, on: Partial<Pod["spec"]> = {}): ImageRequest {
+function request(outcome: ImagePullResult = { ok: true }, failures = 0, on: Partial<Pod["spec"]> = {}): ImageRequest {
   const needed = { image: "app:1" };
   const of = { ...pod, spec: { ...pod.spec, ...on } };
   const container = newContainer(of, { name: "c", image: "app:1" }, "main");
-  if (failures > 0) container.pull = { failures, retryAt: 0, message: "", needed };
-  return { pod: of, container, needed, behaviour: { pull: () => outcome }, now: 1000 };
+  if (failures > 0) container.pullBackoff = { failures, retryAt: 0, message: "", needed };
+  return { pod: of, container, needed, behaviour: { predictPull: () => outcome }, now: 1000 };
 }
 const reasons = ({ events }: { events: readonly { reason: string; message: string }[] }): string[] =>
   events.map(({ reason }) => reason);
@@ -46,7 +46,7 @@ describe("the image manager", () => {
   });
   it("skips the pull for an adopted image, or if all images count as present", () => {
     const images = manager();
-    images.adopt("n", "app:1");
+    images.markPresent("n", "app:1");
     expect([reasons(images.ensureImageExists(request())), reasons(manager(true).ensureImageExists(request()))]).toEqual(
       [["Pulled"], ["Pulled"]],
     );
@@ -67,7 +67,7 @@ describe("the image manager", () => {
     const { fault, events } = manager().ensureImageExists(request(outcome, before));
     expect(fault).toEqual({
       reason,
-      pull: { failures, retryAt, message: outcome.message, needed: { image: "app:1" } },
+      pullBackoff: { failures, retryAt, message: outcome.message, needed: { image: "app:1" } },
     });
     expect(events.at(-1)?.message).toBe(`Error: ${reason}`);
   });

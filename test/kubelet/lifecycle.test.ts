@@ -259,7 +259,7 @@ describe("kubelet: pod startup", () => {
     let broken = true;
     const w = await world("brisk", {
       ...createImageBehaviour("known"),
-      pull: () => (broken ? { ok: false, message: "no such image" } : { ok: true }),
+      predictPull: () => (broken ? { ok: false, message: "no such image" } : { ok: true }),
     });
     await w.add(PODS, pod("p"));
     await w.pass(1000);
@@ -457,7 +457,7 @@ describe("kubelet: nodes", () => {
       renewTime: "2025-01-01T00:00:00.000000Z",
     });
     await w.pass(10_000);
-    await w.ctx.heartbeats.renew();
+    await w.ctx.heartbeats.renewLeases();
     expect(w.store(LEASES).get("kube-node-lease", "mine")?.spec.renewTime).toBe("2025-01-01T00:00:10.000000Z");
   });
 

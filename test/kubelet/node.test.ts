@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
-import { createNetwork } from "../../kubelet/network.js";
+import { createAddressAllocator } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
-import { STOPPED } from "../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import type { Fixture } from "../support/fixture.js";
 import { World } from "./world.js";
 
@@ -13,7 +13,11 @@ const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases"
 async function clusterWith(node: Partial<Node> & { annotations?: Record<string, string> } = {}) {
   const world = new World();
   const { annotations = {}, ...more } = node;
-  const running = runNodes(world.ctx, { network: createNetwork(), release: DEFAULT_RELEASE, leaseRenewMs: 10_000 });
+  const running = runNodes(world.ctx, {
+    network: createAddressAllocator(),
+    release: DEFAULT_RELEASE,
+    leaseRenewMs: 10_000,
+  });
   await world.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
   await world.settle();
   return {
@@ -44,7 +48,7 @@ describe("a node", () => {
       },
       { capacity: { cpu: "20" }, allocatable: { cpu: "31900m" } },
     ],
-    ["reports nothing while it is stopped", { annotations: { [STOPPED]: "true" } }, undefined],
+    ["reports nothing while it is stopped", { annotations: { [STOPPED_ANNOTATION]: "true" } }, undefined],
   ])("%s", async (_, node, expected) => {
     const { status, running } = await clusterWith(node);
     if (expected) expect(status()).toMatchObject(expected);
@@ -70,7 +74,7 @@ describe("a node", () => {
   const at = (second: number): string => `2025-01-01T00:00:${String(second).padStart(2, "0")}.000000Z`;
   const stop = (now: Fixture): Fixture => ({
     ...now,
-    metadata: { ...now.metadata, annotations: { [STOPPED]: "true" } },
+    metadata: { ...now.metadata, annotations: { [STOPPED_ANNOTATION]: "true" } },
   });
 
   it("renews its Lease when a client reads it, at most every ten seconds", async () => {
@@ -78,10 +82,10 @@ describe("a node", () => {
     expect(lease()).toMatchObject({ holderIdentity: "n", leaseDurationSeconds: 40, renewTime: at(0) });
     await world.pass(20_000);
     expect(lease().renewTime).toBe(at(0));
-    await world.ctx.heartbeats.renew();
+    await world.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(20));
     await world.pass(9000);
-    await world.ctx.heartbeats.renew();
+    await world.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(20));
     expect(new Set(world.writes.filter((w) => w.resource === "leases").map((w) => w.user))).toEqual(
       new Set(["system:node:n"]),
@@ -90,7 +94,7 @@ describe("a node", () => {
   });
   it("renews its lease regularly while a client watches it", async () => {
     const { world, lease, running } = await clusterWith();
-    const leave = world.ctx.heartbeats.watch();
+    const leave = world.ctx.heartbeats.registerWatch();
     for (const second of [10, 20, 30]) {
       await world.pass(10_000);
       expect(lease().renewTime).toBe(at(second));
@@ -106,7 +110,7 @@ describe("a node", () => {
       .resource<Fixture>(LEASES)
       .modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
     await world.pass(10_000);
-    await world.ctx.heartbeats.renew();
+    await world.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(10));
     running.stop();
   });
@@ -116,7 +120,7 @@ describe("a node", () => {
     await world.pass(20_000);
     await world.ctx.client.resource<Fixture>(NODES).modify("", "n", stop);
     await world.pass(20_000);
-    await world.ctx.heartbeats.renew();
+    await world.ctx.heartbeats.renewLeases();
     expect([lease().renewTime, world.ctx.heartbeats.isBeating("n")]).toEqual([at(20), false]);
     running.stop();
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { NODES, PODS } from "../../client/api.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
-import { createNetwork } from "../../kubelet/network.js";
+import { createAddressAllocator } from "../../kubelet/network.js";
 import { World } from "./world.js";
 
 /** Pod IPs in one /24. */
@@ -29,7 +29,7 @@ describe("pod IP allocation", () => {
     await world.add(NODES, defaultNodes(1)[0]);
     await world.settle();
     first.stop();
-    const network = createNetwork();
+    const network = createAddressAllocator();
     for (let i = 0; i < 2 * HOSTS + 1; i++)
       await addPod(world, `old-${i}`, "node-0", { phase: "Succeeded", podIP: network.allocate("node-0", `${i}`) });
 
@@ -41,7 +41,7 @@ describe("pod IP allocation", () => {
   });
 
   it("skips a subnet that a deleted node's pods still fill", () => {
-    const network = createNetwork();
+    const network = createAddressAllocator();
     for (let i = 0; i < 2 * HOSTS; i++) network.allocate("deleted", `${i}`);
     network.releaseNode("deleted");
     expect(network.allocate("new", "pod")).toBe("10.244.2.2");
@@ -61,7 +61,7 @@ describe("pod IP allocation", () => {
 
   it("leaves a pod Pending with a warning until a subnet is free", async () => {
     const world = new World();
-    const kubelet = createKubelet({ pace: "instant", clusterIPs: ALL_OF_TEN }).start(world.ctx);
+    const kubelet = createKubelet({ pace: "instant", serviceCidr: ALL_OF_TEN }).start(world.ctx);
     for (const node of defaultNodes(256, ALL_OF_TEN)) await world.add(NODES, node);
     await world.settle();
     await world.add(NODES, { metadata: { name: "extra" }, spec: {} });

@@ -44,9 +44,9 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       areReady: () => true,
       unprocessed: () => [],
       unattached: () => [],
-      faults: () => [],
+      setUpFailures: () => [],
       setUp: () => [],
-      changed: () => {},
+      onMountsChanged: () => {},
     },
     runtimes: {
       runner: undefined,
@@ -61,14 +61,14 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     },
     statuses: {
       async sync(_, runtime) {
-        if (runtime.dirty)
+        if (runtime.needsStatusWrite)
           calls.push(`status: ${runtime.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
-        runtime.dirty = false;
+        runtime.needsStatusWrite = false;
       },
       reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
     },
     allocations: { admit: () => undefined, release: () => calls.push("released") },
-    resizing: { isDue: () => false, sync: (pod) => ({ pod, events: [] }), next: () => undefined },
+    resizing: { needsSync: () => false, sync: (pod) => ({ pod, events: [] }), nextInterrupt: () => undefined },
     ...neighbours,
   });
   /** Syncs the pod, and returns the recorded calls. */
@@ -90,7 +90,7 @@ describe("a pod worker", () => {
   it("writes intermediate statuses while a step takes time", async () => {
     const { update, workers, world, calls } = workersWith({ pace: "real" });
     expect(await update()).toEqual(["status: waiting"]);
-    expect(workers.due(created)).toBe(world.clock.now() + 1000);
+    expect(workers.stageEndsAt(created)).toBe(world.clock.now() + 1000);
     await world.pass(10_000);
     expect(calls).toEqual(["status: waiting", "status: running, ready"]);
   });
@@ -128,9 +128,9 @@ describe("a pod worker", () => {
       areReady: () => areReady,
       unprocessed: () => [],
       unattached: () => [],
-      faults: () => [],
+      setUpFailures: () => [],
       setUp: () => [],
-      changed: () => {},
+      onMountsChanged: () => {},
     };
     const { update, workers, world, calls } = workersWith({ volumes });
     await update();

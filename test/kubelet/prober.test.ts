@@ -8,13 +8,13 @@ import type { Runner } from "../../kubelet/programs/runner.js";
 import {
   type ContainerRuntime,
   newRuntime,
-  PROBES,
+  PROBE_FIELDS,
   type ProbeType,
   startContainer,
 } from "../../kubelet/runtime-manager/runtime.js";
 
 const START = Date.parse("2025-01-01T00:00:00Z");
-const NEVER_PASSES: ProbeFailureWindow = { from: 0, until: Number.POSITIVE_INFINITY };
+const NEVER_PASSES: ProbeFailureWindow = { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY };
 
 interface Probed {
   readonly type: ProbeType;
@@ -30,7 +30,7 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
   const container = {
     name: "c",
     image: "i",
-    [PROBES[type]]: { tcpSocket: { port: 80 }, periodSeconds: 10, failureThreshold: 2, ...probe },
+    [PROBE_FIELDS[type]]: { tcpSocket: { port: 80 }, periodSeconds: 10, failureThreshold: 2, ...probe },
   };
   const pod: Pod = { metadata: { uid: "u" }, spec: { containers: [container] } };
   const runtime = newRuntime(pod, START);
@@ -45,7 +45,7 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
   for (let now = START; now <= START + seconds * 1000; now += 1000)
     for (;;) {
       const next = nextProbe({ pod, runtime, now, behaviour, pace: "real", runner });
-      if (!next || next.at > now) break;
+      if (!next || next.dueAt > now) break;
       reasons.push(...next.apply().events.map((event) => event.reason));
     }
   return { started: c.started, ready: c.ready, state: c.state.kind, reasons };
@@ -55,13 +55,13 @@ describe("the prober", () => {
   it.each<[string, Probed, number, Partial<ReturnType<typeof probe>>]>([
     [
       "marks a container ready once readiness passes",
-      { type: "readiness", failing: { from: 0, until: 15 } },
+      { type: "readiness", failing: { fromSeconds: 0, untilSeconds: 15 } },
       20,
       { ready: true, reasons: ["Unhealthy", "Unhealthy"] },
     ],
     [
       "keeps a container unready until readiness passes",
-      { type: "readiness", failing: { from: 0, until: 15 } },
+      { type: "readiness", failing: { fromSeconds: 0, untilSeconds: 15 } },
       19,
       { ready: false },
     ],

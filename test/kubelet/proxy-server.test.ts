@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { createInformers } from "../../client/informers.js";
-import { createAddresses } from "../../kubelet/addresses.js";
-import { STOPPED as STOPPED_NODE } from "../../kubelet/node/status.js";
+import { createAddressIndex } from "../../kubelet/addresses.js";
+import { STOPPED_ANNOTATION as STOPPED_NODE } from "../../kubelet/node/status.js";
 import { createProxyPorts, type ProxyPorts } from "../../kubelet/proxy-server.js";
 import { world } from "../server/pipeline/world.js";
 
@@ -51,7 +51,7 @@ beforeAll(async () => {
   const informers = createInformers(made.services);
   ports = createProxyPorts({
     informers,
-    addresses: createAddresses(informers, () => undefined),
+    addresses: createAddressIndex(informers, () => undefined),
     now: () => Date.parse("2026-01-02T03:04:05Z"),
   });
 });

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { createInformers } from "../../client/informers.js";
-import { createAddresses } from "../../kubelet/addresses.js";
+import { createAddressIndex } from "../../kubelet/addresses.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
 import { world } from "../server/pipeline/world.js";
 
@@ -144,7 +144,7 @@ beforeAll(async () => {
   const informers = createInformers(made.services);
   route = createProxy({
     informers,
-    addresses: createAddresses(informers, () => undefined),
+    addresses: createAddressIndex(informers, () => undefined),
     random: Math.random,
     now: () => now,
   });
@@ -162,7 +162,7 @@ const rows = (...all: readonly Row[]) => all.map((row) => ({ what: row[0], row }
 const led = (address: string, port: number, from = ONE, protocol: "TCP" | "UDP" = "TCP") => {
   const found = route({ address, port }, from, protocol);
   return typeof found === "object"
-    ? { as: found.as, places: found.places.map((place) => `${place.address}:${place.port}`) }
+    ? { as: found.as, places: found.endpoints.map((place) => `${place.address}:${place.port}`) }
     : found;
 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Pod } from "../../client/api.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
-import { createNetwork } from "../../kubelet/network.js";
+import { createAddressAllocator } from "../../kubelet/network.js";
 import type { PodView } from "../../kubelet/pod-workers/view.js";
 import type { Runner } from "../../kubelet/programs/runner.js";
 import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
@@ -34,7 +34,13 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
     shortestStopMs: 0,
     images: { ensureImageExists: () => ({ events: [] }), syncWarnings: () => [] },
     devices: { faultOf: () => undefined },
-    volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [] },
+    volumes: {
+      areReady: () => true,
+      unprocessed: () => [],
+      unattached: () => [],
+      setUpFailures: () => [],
+      setUp: () => [],
+    },
     runtimes: {
       checkSandbox: () => undefined,
       checkEnvironment: () => undefined,
@@ -63,7 +69,7 @@ describe("the runtime manager", () => {
           syncWarnings: () => [],
           ensureImageExists: () => ({
             events: [],
-            fault: { reason: "ErrImagePull", pull: { failures: 1, retryAt: 7, message: "no", needed } },
+            fault: { reason: "ErrImagePull", pullBackoff: { failures: 1, retryAt: 7, message: "no", needed } },
           }),
         },
       },
@@ -128,9 +134,9 @@ describe("the runtime manager", () => {
     const world = new World();
     const recovered: string[] = [];
     const manager = createRuntimeManager(world.ctx, {
-      network: createNetwork(),
+      network: createAddressAllocator(),
       behaviourOn: () => createImageBehaviour("any"),
-      lookup: () => () => undefined,
+      configLookup: () => () => undefined,
       onRecovered: ({ metadata }) => recovered.push(metadata.uid ?? ""),
       onChange: () => {},
       recordEvents: () => {},
@@ -153,9 +159,9 @@ describe("the runtime manager", () => {
     };
     expect(manager.find("u")).toBeUndefined();
     expect(manager.getOrCreate(runs)).toMatchObject({
-      mounted: true,
+      areVolumesMounted: true,
       ip: "10.244.0.9",
-      containers: [{ restarts: 4, ready: true, state: { kind: "running", startedAt } }],
+      containers: [{ restartCount: 4, ready: true, state: { kind: "running", startedAt } }],
     });
     expect([manager.getOrCreate(pod) === manager.find("u"), recovered]).toEqual([true, ["u"]]);
     manager.forget(pod);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { SystemError } from "../../containers/errors.js";
-import { createServing, type ServingOptions } from "../../kubelet/serving.js";
+import { createStreamingRuntime, type ServingOptions } from "../../kubelet/serving.js";
 
 const ID = "[0-9a-f]{64}";
 const REFUSED =
@@ -13,9 +13,11 @@ describe("port-forward", () => {
   ])("returns containerd's error for a closed port of %s", async (_what, spec, place) => {
     const pod = { metadata: { name: "web", uid: "1" }, spec, status: { podIP: "10.244.0.5" } };
     const connect = async () => Promise.reject(new SystemError("ECONNREFUSED"));
-    const serving = createServing({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
+    const serving = createStreamingRuntime({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
     const text = `^error forwarding port 81 to pod (${ID}), uid : failed to execute portforward in network namespace "${place}": failed to connect to localhost:81 inside namespace "\\1", ${REFUSED}$`;
-    await expect(serving.forward({ namespace: "default", pod: "web", uid: "1" }, 81)).rejects.toThrow(new RegExp(text));
+    await expect(serving.portForward({ namespace: "default", pod: "web", uid: "1" }, 81)).rejects.toThrow(
+      new RegExp(text),
+    );
   });
 
   it.each([
@@ -26,8 +28,10 @@ describe("port-forward", () => {
     ],
   ])("reports a missing sandbox for a pod that %s", async (_what, pod) => {
     const connect = async () => ({});
-    const serving = createServing({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
+    const serving = createStreamingRuntime({ containers: { connect }, pod: () => pod } as unknown as ServingOptions);
     const text = `^error forwarding port 81 to pod (${ID}), uid : failed to find sandbox "\\1" in store: not found$`;
-    await expect(serving.forward({ namespace: "default", pod: "web", uid: "1" }, 81)).rejects.toThrow(new RegExp(text));
+    await expect(serving.portForward({ namespace: "default", pod: "web", uid: "1" }, 81)).rejects.toThrow(
+      new RegExp(text),
+    );
   });
 });

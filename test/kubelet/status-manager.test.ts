@@ -34,7 +34,7 @@ function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?:
 const dirty = (move: (runtime: PodRuntime) => void = () => {}): PodRuntime => {
   const runtime = newRuntime(pod, 0);
   move(runtime);
-  runtime.dirty = true;
+  runtime.needsStatusWrite = true;
   return runtime;
 };
 const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.containers[0], NOW);
@@ -79,7 +79,7 @@ describe("the status manager", () => {
   it("writes again if the state changed during a write", async () => {
     const runtime = dirty();
     const { manager, writes } = managerOf(pod, () => {
-      runtime.dirty = writes.length === 1;
+      runtime.needsStatusWrite = writes.length === 1;
     });
     for (let i = 0; i < 3; i++) await manager.sync(pod, runtime);
     expect(writes).toHaveLength(2);
@@ -90,7 +90,7 @@ describe("the status manager", () => {
     });
     const runtime = dirty();
     await expect(manager.sync(pod, runtime)).rejects.toThrow("unreachable");
-    expect(runtime.dirty).toBe(true);
+    expect(runtime.needsStatusWrite).toBe(true);
   });
   it("leaves another pod of the same name alone", async () => {
     const { manager, writes } = managerOf({ ...pod, metadata: { ...pod.metadata, uid: "other" } });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
-import { CLAIMS, NODES, type Pod, VOLUMES } from "../../client/api.js";
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Pod } from "../../client/api.js";
 import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
 import { createVolumeManager } from "../../kubelet/volume-manager/index.js";
 import { World } from "./world.js";
@@ -30,18 +30,18 @@ async function managerOf(objects: readonly KubeObject[] = []) {
   const world = new World();
   const woken: string[] = [];
   const refOf = ({ metadata: { namespace }, spec }: KubeObject) =>
-    namespace ? CLAIMS : spec.claimRef ? VOLUMES : NODES;
+    namespace ? PERSISTENT_VOLUME_CLAIMS : spec.claimRef ? PERSISTENT_VOLUMES : NODES;
   for (const object of objects) await world.add(refOf(object), object);
   const manager = createVolumeManager(world.ctx, {
     pace: "instant",
     client: () => world.ctx.client,
     recorder: (node) => world.ctx.recorder("kubelet", node),
-    lookup: (namespace) => (_, name) =>
+    configLookup: (namespace) => (_, name) =>
       namespace === "a" && name === "there" ? { metadata: { name }, data: { key: "1" } } : undefined,
     isPrepared: () => true,
-    onDisk: (_, path) => (path === "/data/file" ? "file" : undefined),
-    runtimeOf: () => ({ mounted: false, terminated: false }),
-    find: () => undefined,
+    fileKindOnNode: (_, path) => (path === "/data/file" ? "file" : undefined),
+    runtimeOf: () => ({ areVolumesMounted: false, terminated: false }),
+    findRuntime: () => undefined,
     wake: (key) => woken.push(key),
   });
   return { manager, world, woken };
@@ -82,7 +82,7 @@ describe("the volume manager", () => {
     ],
   ])("%s", async (_, source, fault) => {
     const { manager } = await managerOf();
-    const faults = manager.faults(podWith(source)).map((f) => f.event.message);
+    const faults = manager.setUpFailures(podWith(source)).map((f) => f.event.message);
     expect(faults).toEqual(fault === undefined ? [] : [`MountVolume.SetUp failed for volume "v" : ${fault}`]);
   });
   it("requeues a waiting pod once its volume is attached", async () => {

@@ -17,7 +17,7 @@ import { createJournal } from "../../client/component/journal.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { createEventNameGenerator } from "../../client/events/names.js";
 import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
-import { manualTime } from "../../cluster/time/settle.js";
+import { createManualTime } from "../../cluster/time/settle.js";
 import type { Fixture } from "../support/fixture.js";
 
 /** An error as the API gives it, for the fake. */
@@ -91,7 +91,7 @@ class Store implements Informer {
 export class World {
   readonly clock: ManualClock = manualClock(Date.parse("2025-01-01T00:00:00Z"));
   readonly activity = createActivity();
-  private readonly time = manualTime(this.clock, this.activity);
+  private readonly time = createManualTime(this.clock, this.activity);
   readonly events: Told[] = [];
   readonly writes: Write[] = [];
   private readonly stores = new Map<string, Store>();
@@ -127,7 +127,7 @@ export class World {
     journal: createJournal(this.clock),
     random: () => 0.5,
     activity: this.activity,
-    queues: new WorkQueueMetrics(),
+    queueMetrics: new WorkQueueMetrics(),
   };
 
   store(ref: ResourceRef): Store {
@@ -142,7 +142,7 @@ export class World {
 
   /** Waits until nothing is queued or running. */
   async settle(): Promise<void> {
-    await this.activity.idle();
+    await this.activity.whenIdle();
   }
 
   /** Moves the clock from timer to timer, settling in between, for so many milliseconds. */

@@ -9,7 +9,7 @@ const labs = await builtInLabs();
 describe("the built-in lessons", () => {
   it("suggest only mockube commands that a class's terminal has, in hints and failure messages", () => {
     const steps = labs.flatMap(({ texts }) => [...texts.values()]).flatMap((translation) => translation.steps);
-    const messages = steps.flatMap(({ missing, hints }) => [...missing.values(), ...hints]);
+    const messages = steps.flatMap(({ failureMessages: missing, hints }) => [...missing.values(), ...hints]);
     expect(messages.filter((message) => /`mockube (?!why|lab reset)/.test(message))).toEqual([]);
   });
   it("do not reveal the password that learners must decode", () => {

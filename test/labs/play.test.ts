@@ -6,7 +6,7 @@ import { findUnsupported } from "../../labs/class/terminal/unsupported.js";
 import { type Lab, readLab } from "../../labs/engine/format.js";
 import { beginStep, waitForStep } from "../../labs/engine/steps.js";
 import { playLab } from "../../labs/play/index.js";
-import { withStage } from "../../labs/play/stage.js";
+import { withLabFixture } from "../../labs/play/stage.js";
 import { prefixesOf } from "../../labs/play/step.js";
 import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
 
@@ -48,7 +48,7 @@ describe("mockube lab test", () => {
   });
   it("warns of a check that reads a file, where a class has no terminals", async () => {
     const lab = await labWith("cat a", "ok", { solution: "echo ok > a" });
-    expect(await playLab(lab, { timeoutMs: 0, inClass: {} })).toEqual({
+    expect(await playLab(lab, { timeoutMs: 0, classConditions: {} })).toEqual({
       problems: [],
       warnings: [expect.stringMatching(/without terminals.*the check "answer" fails/)],
     });
@@ -67,14 +67,14 @@ describe("where a check runs in a class", () => {
 });
 
 describeSandboxed("a check in a class", () => {
-  const inClass = { sandbox: SANDBOX };
-  const options = { timeoutMs: 0, isQuick: true, inClass };
+  const classConditions = { openSandbox: SANDBOX };
+  const options = { timeoutMs: 0, isQuick: true, classConditions };
 
   it("compares a file with the cluster, whatever the learner does to the kubeconfig", async () => {
     const lab = await labWith("kubectl get service kubernetes -o name | grep -cFf answer", "1", {
       before: "mkdir given; echo service/kubernetes > given/name",
     });
-    await withStage(lab, inClass, async ({ session, runAsLearner }) => {
+    await withLabFixture(lab, classConditions, async ({ session, runAsLearner }) => {
       await beginStep(session, 0);
       expect(await waitForStep(session, 0)).toHaveLength(1);
       await runAsLearner("cp given/name answer; rm -r .kube");
@@ -96,7 +96,7 @@ describeSandboxed("a check in a class", () => {
     const [secret, marker] = [path.join(folder, "secret"), path.join(folder, "marker")];
     writeFileSync(secret, "hidden");
     const lab = await labWith("sh script # kubectl", "hidden", { before: "echo new > given" });
-    await withStage(lab, inClass, async ({ session, runAsLearner }) => {
+    await withLabFixture(lab, classConditions, async ({ session, runAsLearner }) => {
       await runAsLearner(
         `ln -s '${secret}' given; ln -s '${secret}' link; echo "touch '${marker}'; cat link" > script`,
       );

@@ -1,6 +1,6 @@
 /** Reads what the actions and the invariants need to know about a cluster. */
 import type { Cluster } from "../../cluster/index.js";
-import { STOPPED } from "../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import type { Doc } from "../support/http.js";
 
 /** Sorted by namespace and name. The objects are shared with the cluster and must not be changed. */
@@ -13,7 +13,7 @@ export const keyOf = ({ metadata }: Doc): string =>
 export const isTerminating = (object: Doc): boolean => object.metadata.deletionTimestamp !== undefined;
 export const isReady = (object: Doc): boolean =>
   object.status?.conditions?.some(({ type, status }: Doc) => type === "Ready" && status === "True") ?? false;
-export const isStopped = (node: Doc): boolean => node.metadata.annotations?.[STOPPED] === "true";
+export const isStopped = (node: Doc): boolean => node.metadata.annotations?.[STOPPED_ANNOTATION] === "true";
 
 /** The pods that `exec` must work in. */
 export async function reachablePods(cluster: Cluster): Promise<Doc[]> {

@@ -4,7 +4,7 @@
  */
 import { isNotFound } from "../../client/index.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
-import { STOPPED } from "../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import type { Doc } from "../support/http.js";
 import {
   CLAIM_PATH,
@@ -186,7 +186,7 @@ export const setCordoned = (instance: Instance, node: string, unschedulable: boo
 
 /** `mockube node stop` and `mockube node start` */
 export const setStopped = (instance: Instance, node: string, stopped: boolean): Promise<void> =>
-  patchNode(instance, node, { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } });
+  patchNode(instance, node, { metadata: { annotations: { [STOPPED_ANNOTATION]: stopped ? "true" : null } } });
 
 export async function drain(instance: Instance, node: string): Promise<void> {
   await setCordoned(instance, node, true);

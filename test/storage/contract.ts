@@ -64,7 +64,7 @@ export function storeContract(name: string, open: () => Store): void {
       });
 
       it("drops the cached parsed value of replaced and unwatched entries", async () => {
-        store.watch({ prefix: "/watched/", after: store.revision, onEvents: () => {} });
+        store.watch({ prefix: "/watched/", afterRevision: store.revision, onEvents: () => {} });
         const put = (key: string) =>
           store.write(key, () => ({ action: "put", encode: () => ({ bytes: Buffer.from("{}"), memo: {} }) }));
         const entries = [await put("/watched/a"), await put("/watched/b"), await put("/other")].map((o) => o.entry);
@@ -115,7 +115,7 @@ export function storeContract(name: string, open: () => Store): void {
         const order: string[] = [];
         store.watch({
           prefix: "/",
-          after: store.revision,
+          afterRevision: store.revision,
           onEvents: (events) => order.push(`watch ${events.map((event) => event.revision)} at ${store.revision}`),
         });
         const answer = (outcome: { revision: number }) => order.push(`answer ${outcome.revision}`);
@@ -243,7 +243,7 @@ export function storeContract(name: string, open: () => Store): void {
         let again: Promise<unknown> | undefined;
         store.watch({
           prefix: "/a",
-          after: store.revision,
+          afterRevision: store.revision,
           onEvents() {
             again ??= put(store, "/b");
           },
@@ -424,15 +424,19 @@ export function storeContract(name: string, open: () => Store): void {
         let begun = false;
         store.watch({
           prefix: "/",
-          after: store.revision,
+          afterRevision: store.revision,
           onEvents() {
             victim?.stop();
             if (begun) return;
             begun = true;
-            store.watch({ prefix: "/", after: 1, onEvents: (events) => inner.push(...events) });
+            store.watch({ prefix: "/", afterRevision: 1, onEvents: (events) => inner.push(...events) });
           },
         });
-        victim = store.watch({ prefix: "/", after: store.revision, onEvents: (events) => doomed.push(...events) });
+        victim = store.watch({
+          prefix: "/",
+          afterRevision: store.revision,
+          onEvents: (events) => doomed.push(...events),
+        });
         await Promise.all([put(store, "/a"), put(store, "/b")]);
         await put(store, "/c");
         expect(lines(inner)).toEqual(["2 put /a v@2<", "3 put /b v@3<", "4 put /c v@4<"]);
@@ -444,8 +448,8 @@ export function storeContract(name: string, open: () => Store): void {
         const second = record(store, "/a");
         await put(store, "/a");
         const event = first.runs[0][0];
-        event.encoded.set("json", Buffer.from("{}"));
-        expect(second.runs[0][0].encoded.get("json")?.toString()).toBe("{}");
+        event.encodingCache.set("json", Buffer.from("{}"));
+        expect(second.runs[0][0].encodingCache.get("json")?.toString()).toBe("{}");
         expect(event.entry).toBe(store.get("/a"));
         // A replayed event also reuses the live entry.
         expect(record(store, "/", 1).runs[0][0].entry).toBe(event.entry);
@@ -526,7 +530,7 @@ export function storeContract(name: string, open: () => Store): void {
         let closed: Promise<void> | undefined;
         store.watch({
           prefix: "/",
-          after: 1,
+          afterRevision: 1,
           onEvents() {
             closed = store.close();
           },

@@ -3,7 +3,7 @@ import {
   chooseDriver,
   type Database,
   type DriverCandidate,
-  driver,
+  defaultSqliteDriver,
   type SqliteDriver,
   sqliteErrorCode,
 } from "../../storage/sqlite/driver.js";
@@ -34,7 +34,7 @@ const imitated: NodeSqlite = {
   DatabaseSync: class {
     readonly #db: Database;
     constructor(file: string, options: object) {
-      this.#db = numbered(() => driver().open(file, options));
+      this.#db = numbered(() => defaultSqliteDriver().open(file, options));
     }
     exec(sql: string): void {
       numbered(() => this.#db.exec(sql));

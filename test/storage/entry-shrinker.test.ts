@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from "vitest";
-import { shareParts } from "../../server/pipeline/structural-sharing.js";
+import { shareEqualSubtrees } from "../../server/pipeline/structural-sharing.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
 import { openStore } from "../../storage/index.js";
 import { EntryShrinker } from "../../storage/large/entry-shrinker.js";
 
-const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
+const FORM = { serialize: (memo: unknown) => JSON.stringify(memo), shareEqualSubtrees };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
 /**
@@ -14,7 +14,7 @@ const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unkno
 function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
   const waiting = { open: new EntryShrinker(100), searches: 0 };
   const memo = "x".repeat(150);
-  const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+  const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, memoFormat: FORM });
   waiting.open.onCommit([new ChangeEvent("put", entry, undefined)], () => {
     waiting.searches++;
     return [entry];
@@ -36,7 +36,7 @@ describe("EntryShrinker", () => {
     for (const [name, form] of Object.entries(forms))
       await store.write(`/registry/pods/${name}`, () => ({
         action: "put",
-        encode: () => ({ bytes: "{}", memo: {}, form }),
+        encode: () => ({ bytes: "{}", memo: {}, memoFormat: form }),
       }));
     expect(["open", "other"].map((name) => store.get(`/registry/pods/${name}`)?.memo)).toEqual([{}, undefined]);
     await store.close();
@@ -50,7 +50,7 @@ describe("EntryShrinker", () => {
       const entry = new StoredEntry(`/registry/pods/${memo.name}`, live.length + 2, 2, {
         bytes: JSON.stringify(memo),
         memo,
-        form: FORM,
+        memoFormat: FORM,
       });
       live.push(entry);
       open.onCommit([new ChangeEvent("put", entry, undefined)], () => live);

@@ -17,7 +17,7 @@ async function filled(
   const store = openStore({ file: ":memory:" });
   let made = 0;
   const form = {
-    text(memo: unknown): string {
+    serialize(memo: unknown): string {
       made++;
       return String(memo);
     },
@@ -27,7 +27,7 @@ async function filled(
       action: "put",
       encode(revision) {
         const text = `${word}@${revision}${KILOBYTE}`;
-        return { bytes: text, memo: text, form };
+        return { bytes: text, memo: text, memoFormat: form };
       },
     }));
   // the parsed values of unwatched entries would be dropped

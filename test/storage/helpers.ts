@@ -43,7 +43,7 @@ export function lines(events: readonly StoreEvent[]): string[] {
 /** Records a watch's events. `runs` has one array for each callback. */
 export function record(store: Store, prefix: string, after = store.revision) {
   const runs: StoreEvent[][] = [];
-  const watcher = store.watch({ prefix, after, onEvents: (events) => runs.push([...events]) });
+  const watcher = store.watch({ prefix, afterRevision: after, onEvents: (events) => runs.push([...events]) });
   return { runs, lines: () => lines(runs.flat()), stop: () => watcher.stop() };
 }
 

@@ -25,7 +25,7 @@ function fragileLog(): { log: RevisionLog; state: { fail: boolean; commits: numb
   return { log, state };
 }
 
-const ring = { events: 8, bytes: 1_000_000 };
+const ring = { maxEvents: 8, maxBytes: 1_000_000 };
 
 describe("LogStore group commit", () => {
   let fragile: ReturnType<typeof fragileLog>;
@@ -34,7 +34,11 @@ describe("LogStore group commit", () => {
   beforeEach(() => {
     fragile = fragileLog();
     strayed = [];
-    store = new LogStore(fragile.log, { name: "a.db", ring, onWatcherError: (error) => strayed.push(error) });
+    store = new LogStore(fragile.log, {
+      name: "a.db",
+      ringLimits: ring,
+      onWatcherError: (error) => strayed.push(error),
+    });
   });
   afterEach(() => store.close());
 
@@ -78,7 +82,7 @@ describe("LogStore group commit", () => {
 
   it("rolls the transaction back when a row of it is refused", async () => {
     const database = openDatabase(":memory:", schema);
-    const other = new LogStore(new SqliteLog(database), { name: "b.db", ring, onWatcherError() {} });
+    const other = new LogStore(new SqliteLog(database), { name: "b.db", ringLimits: ring, onWatcherError() {} });
     database.db.exec(
       "CREATE TRIGGER refuse BEFORE INSERT ON log WHEN NEW.key = '/bad' BEGIN SELECT RAISE(ABORT, 'refused'); END",
     );
@@ -92,7 +96,7 @@ describe("LogStore group commit", () => {
     let calls = 0;
     store.watch({
       prefix: "/",
-      after: 1,
+      afterRevision: 1,
       onEvents() {
         calls++;
         throw new Error("bug");
@@ -108,7 +112,7 @@ describe("LogStore group commit", () => {
 describe("LogStore history", () => {
   it("serves recent events from memory and older ones from the log, with the same results", async () => {
     const { log, state } = fragileLog();
-    const store = new LogStore(log, { name: "a.db", ring, onWatcherError() {} });
+    const store = new LogStore(log, { name: "a.db", ringLimits: ring, onWatcherError() {} });
     for (let i = 0; i < 30; i++) await (i % 5 === 4 ? remove(store, `/k/${(i - 1) % 3}`) : put(store, `/k/${i % 3}`));
     const all = record(store, "/", 1).lines();
     expect(all).toHaveLength(30);
@@ -116,13 +120,13 @@ describe("LogStore history", () => {
     for (let after = 1; after <= store.revision; after++) {
       state.historyReads = 0;
       expect(record(store, "/", after).lines()).toEqual(all.slice(after - 1));
-      expect(state.historyReads).toBe(after < store.revision - ring.events ? 1 : 0);
+      expect(state.historyReads).toBe(after < store.revision - ring.maxEvents ? 1 : 0);
     }
     await store.close();
   });
 
   it("replays a long history in batches of at most 512 events", async () => {
-    const store = openStore({ file: ":memory:", recent: { events: 100 } });
+    const store = openStore({ file: ":memory:", recent: { maxEvents: 100 } });
     for (let i = 0; i < 4; i++)
       await Promise.all(Array.from({ length: 400 }, (_, k) => put(store, `/${k % 2 ? "odd" : "even"}/${k}`)));
     const odd = record(store, "/odd/", 1);
@@ -135,7 +139,11 @@ describe("LogStore history", () => {
 
   it("limits the in-memory history by bytes", async () => {
     const { log, state } = fragileLog();
-    const store = new LogStore(log, { name: "a.db", ring: { events: 100, bytes: 1000 }, onWatcherError() {} });
+    const store = new LogStore(log, {
+      name: "a.db",
+      ringLimits: { maxEvents: 100, maxBytes: 1000 },
+      onWatcherError() {},
+    });
     await put(store, "/a", "x".repeat(2000));
     for (let i = 0; i < 5; i++) await put(store, "/b", "y".repeat(100));
     const reads = (after: number) => {

@@ -15,14 +15,14 @@ describe("storage: contract", () => {
   storeContract("in memory", () => openStore({ file: ":memory:" }));
   // With almost no ring buffer, watches replay from the log. The results must be the same.
   storeContract("in memory, without recent history", () =>
-    openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }),
+    openStore({ file: ":memory:", recent: { maxEvents: 1, maxBytes: 0 } }),
   );
 });
 
 describe.each(drivers)("storage: contract, with $name", (sqlite) => {
   storeContract("in a file", () => openStore({ file: folder.path(`${++files}.db`), sqlite }));
   storeContract("in a file, without recent history", () =>
-    openStore({ file: folder.path(`${++files}.db`), sqlite, recent: { events: 1, bytes: 0 } }),
+    openStore({ file: folder.path(`${++files}.db`), sqlite, recent: { maxEvents: 1, maxBytes: 0 } }),
   );
 });
 
@@ -30,7 +30,7 @@ describe("storage: forks", () => {
   storeContract("a fork of an empty store", () => openStore({ file: ":memory:" }).fork());
   forkContract("in memory", () => openStore({ file: ":memory:" }));
   forkContract("in memory, without recent history", () =>
-    openStore({ file: ":memory:", recent: { events: 1, bytes: 0 } }),
+    openStore({ file: ":memory:", recent: { maxEvents: 1, maxBytes: 0 } }),
   );
   forkContract("in a file", () => openStore({ file: folder.path(`${++files}.db`) }));
 });

@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe } from "vitest";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { get } from "../../labs/engine/get.js";
+import { runGetCommand } from "../../labs/engine/get.js";
 import { findProgram } from "../../scripts/bench/program.js";
 import type { Doc, WatchEvent } from "./http.js";
 import { printed } from "./printed.js";
@@ -34,12 +34,12 @@ function words(line: string): string[] {
 /** Sends requests without kubectl. The list of resources is read only once, because kubectl caches it, too. */
 async function askedOnce(kubeconfig: string, isOwn: boolean): Promise<ClusterApi> {
   const api = await connect(kubeconfig, isOwn);
-  const known = new Map<string, ReturnType<ClusterApi["ask"]>>();
+  const known = new Map<string, ReturnType<ClusterApi["request"]>>();
   return {
     ...api,
-    ask: (method, route, ...rest) => {
-      if (route !== "/api" && route !== "/apis") return api.ask(method, route, ...rest);
-      const answer = known.get(route) ?? api.ask(method, route, ...rest);
+    request: (method, route, ...rest) => {
+      if (route !== "/api" && route !== "/apis") return api.request(method, route, ...rest);
+      const answer = known.get(route) ?? api.request(method, route, ...rest);
       known.set(route, answer);
       return answer;
     },
@@ -134,7 +134,7 @@ export class Kubectl {
   private async look(line: string): Promise<Said | undefined> {
     const [, what, form] = /^get (.+) -o (\S+|'[^']*')$/.exec(line) ?? [];
     if (!what) return undefined;
-    const got = await get(await this.api, what);
+    const got = await runGetCommand(await this.api, what);
     if (!got) return undefined;
     if ("error" in got) return { code: 1, stdout: "", stderr: got.error };
     return printed(got.object as Doc, words(form)[0]);
@@ -192,8 +192,8 @@ export class Kubectl {
   }
 
   async revision(): Promise<string> {
-    return (await requireSuccess((await this.api).ask("GET", "/api/v1/namespaces/default/configmaps?limit=1"))).metadata
-      .resourceVersion;
+    return (await requireSuccess((await this.api).request("GET", "/api/v1/namespaces/default/configmaps?limit=1")))
+      .metadata.resourceVersion;
   }
 
   /**
@@ -281,7 +281,7 @@ export function acceptance(
     tests(async (purpose) => {
       const namespace = `${purpose}-${Math.random().toString(36).slice(2, 7)}`;
       made.push(namespace);
-      await requireSuccess((await root.api).ask("POST", "/api/v1/namespaces", { metadata: { name: namespace } }));
+      await requireSuccess((await root.api).request("POST", "/api/v1/namespaces", { metadata: { name: namespace } }));
       const kubectl = root.within(namespace);
       // pods are refused until the service account exists
       await kubectl.until("get serviceaccount default -o name", "serviceaccount/default");

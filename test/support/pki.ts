@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../api/kinds/certificates/write.js";
 import type { KeyAndCert } from "../../server/auth/ca.js";
-import { type CertificateExtension, parseIssuer, writeCertificate } from "../../server/auth/certificate.js";
+import { type CertificateExtension, encodeSignedCertificate, parseIssuer } from "../../server/auth/certificate.js";
 
 const TYPES: Readonly<Record<string, string>> = {
   CN: "2.5.4.3",
@@ -61,7 +61,7 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
   const subject = nameOf(name);
   const issuer = by ? parseIssuer(by) : { name: subject };
   const path = typeof authority === "number" ? [unsigned(Buffer.from([authority]))] : [];
-  const der = writeCertificate(by?.key ?? key, issuer.name, {
+  const der = encodeSignedCertificate(by?.key ?? key, issuer.name, {
     serial: Buffer.from([1]),
     notBefore: new Date(from),
     notAfter: new Date(until),

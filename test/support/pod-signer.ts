@@ -27,7 +27,11 @@ export function issuedStatus(
   const usages = ["digital signature", "server auth", "client auth"];
   return {
     ...outcome("Issued"),
-    certificateChain: issueCertificate(ca, { subject, key: key!, names }, { usages, seconds, now, backdateMs: 0 }),
+    certificateChain: issueCertificate(
+      ca,
+      { subject, key: key!, alternativeNames: names },
+      { usages, durationSeconds: seconds, now, backdateMs: 0 },
+    ),
     notBefore: formatTime(now),
     beginRefreshAt: formatTime(now + 30 * MINUTE),
     notAfter: formatTime(now + seconds * 1000),

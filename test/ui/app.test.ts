@@ -51,11 +51,11 @@ class FakeServer implements PageApi {
     const answer = [...this.answers].find(([start]) => path.startsWith(start))?.[1];
     return answer ? Promise.resolve(answer as T) : Promise.reject(new PageRequestError("there is nothing here", 404));
   }
-  async text(path: string): Promise<string> {
+  async fetchText(path: string): Promise<string> {
     this.asked.push(path);
     return "metadata:\n  managedFields:\n  - manager: kubectl\n    time: now\n  name: web\n";
   }
-  async *lines(path: string, signal?: AbortSignal): AsyncIterable<string> {
+  async *streamLines(path: string, signal?: AbortSignal): AsyncIterable<string> {
     if (path !== "/film") {
       this.asked.push(path);
       yield `started ${new URLSearchParams(path.split("?")[1]).get("container") ?? ""}`;
@@ -74,7 +74,7 @@ class FakeServer implements PageApi {
       this.#tell = undefined;
     }
   }
-  socket(): never {
+  openSocket(): never {
     throw new Error("there is no terminal");
   }
   async tell(...changes: HistoryChange[]): Promise<void> {
@@ -333,9 +333,9 @@ describe("a lab on the page", () => {
       const state: PageState = {
         language: "en",
         texts: en,
-        terminals: { ids: [1], shown: 1 },
+        terminals: { ids: [1], activeId: 1 },
         history,
-        isLive: true,
+        isConnected: true,
         moment: undefined,
         isPlaying: false,
         speed: 1,

@@ -17,7 +17,7 @@ describe("the recorded timeline", () => {
     const history = new ClusterHistory({ at: 0, scene: [["Node//a", node("a")]], changes: [] });
     history.add([change(10, "b", node("b")), change(20, "a")]);
     history.add([change(30, "c", node("c"))]);
-    expect([0, 9, 10, 20, 29, 30, 99].map((moment) => names(history.at(moment)))).toEqual([
+    expect([0, 9, 10, 20, 29, 30, 99].map((moment) => names(history.snapshotAt(moment)))).toEqual([
       "a",
       "a",
       "a b",
@@ -26,21 +26,22 @@ describe("the recorded timeline", () => {
       "b c",
       "b c",
     ]);
-    expect(names(history.now)).toBe("b c");
+    expect(names(history.currentSnapshot)).toBe("b c");
   });
   it("survives a JSON round trip", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     history.add([change(10, "a", node("a")), change(20, "b", node("b")), change(30, "a")]);
     const copy = new ClusterHistory(JSON.parse(JSON.stringify(history.serialize())));
-    for (const moment of [5, 10, 20, 30]) expect(names(copy.at(moment))).toBe(names(history.at(moment)));
+    for (const moment of [5, 10, 20, 30])
+      expect(names(copy.snapshotAt(moment))).toBe(names(history.snapshotAt(moment)));
   });
   it("drops the oldest changes without corrupting later states", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     for (let i = 1; i <= 20_000; i++) history.add([change(i, `n${i % 7}`, node(`n${i % 7}`, i % 2 === 0))]);
     expect(history.changes.length).toBeLessThanOrEqual(8000);
     expect(history.startTime).toBe(history.changes[0]?.at === undefined ? 0 : history.changes[0].at - 1);
-    expect(history.at(history.startTime).size).toBe(7);
-    expect(history.at(19_999).get(`Node//n${19_999 % 7}`)).toMatchObject({ ready: false });
+    expect(history.snapshotAt(history.startTime).size).toBe(7);
+    expect(history.snapshotAt(19_999).get(`Node//n${19_999 % 7}`)).toMatchObject({ ready: false });
   });
   it("steps through changes, skipping Events and hidden namespaces", () => {
     const event = (at: number): HistoryChange => ({ at, key: "Event/default/x" });

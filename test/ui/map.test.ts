@@ -56,7 +56,7 @@ const mapOf = (...all: ObjectSummary[]) => {
 };
 type DrawnMap = ReturnType<typeof mapOf>;
 /** `from to`, by name. */
-const linesOf = ({ tracks }: DrawnMap): string[] =>
+const linesOf = ({ strokesByGap: tracks }: DrawnMap): string[] =>
   [
     ...new Set(
       tracks
@@ -182,11 +182,9 @@ describe("the map of a namespace", () => {
       pod("done-y", { ...error, status: "Completed", owner: "Job/default/done" }),
       pod("alone", { ready: false, status: "CrashLoopBackOff" }),
     );
-    expect(map.groups.map(({ group, fault }) => `${group.name}: ${fault?.slot.name} ${fault?.name}`)).toEqual([
-      "broken: broken-x error",
-      "done: undefined undefined",
-      ": alone crashes",
-    ]);
+    expect(
+      map.groups.map(({ workload: group, fault }) => `${group.name}: ${fault?.slot.name} ${fault?.category}`),
+    ).toEqual(["broken: broken-x error", "done: undefined undefined", ": alone crashes"]);
   });
   it("orders workloads by traffic flow from the first Ingress, with or without pods", () => {
     const app = (name: string) => ({ matchLabels: { app: name } });
@@ -225,7 +223,7 @@ describe("the map of a namespace", () => {
     const inOrder = ["web", "api", "db", "cart", "alone"];
     for (const all of [[...pods, ...slices], []]) {
       const sheets = sheetsOf([...workloads, ...services, ...rest, ...all]);
-      expect(sheets.flatMap(({ groups }) => groups.map(({ group }) => group.name))).toEqual(inOrder);
+      expect(sheets.flatMap(({ groups }) => groups.map(({ workload: group }) => group.name))).toEqual(inOrder);
       const cards = sheets.flatMap((sheet) => sheet.cards.services.toSorted((a, b) => a.top - b.top));
       expect(cards.map(({ key }) => key.split("/")[2])).toEqual(inOrder.slice(0, 4));
     }
@@ -263,8 +261,12 @@ describe("the map of a namespace", () => {
       (_, i): ObjectSummary => ({ ...named(`app-${i}`), kind: "Deployment", ready: 0 }),
     );
     const drawn = [1, 2, 3].map((pages) => {
-      const [map] = layOutMaps({ model: buildViewModel(snapshotOf(...all), everywhere), ...NOTHING, pages }).maps;
-      return [map?.bands[0]?.sheets.length, map?.hidden];
+      const [map] = layOutMaps({
+        model: buildViewModel(snapshotOf(...all), everywhere),
+        ...NOTHING,
+        pageCount: pages,
+      }).maps;
+      return [map?.bands[0]?.sheets.length, map?.hiddenCount];
     });
     expect(drawn).toEqual([
       [48, 82],
@@ -274,7 +276,10 @@ describe("the map of a namespace", () => {
   });
   it("shows at most 20 namespaces, and counts the rest", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));
-    const { maps, hidden } = layOutMaps({ model: buildViewModel(snapshotOf(...pods), everywhere), ...NOTHING });
+    const { maps, hiddenCount: hidden } = layOutMaps({
+      model: buildViewModel(snapshotOf(...pods), everywhere),
+      ...NOTHING,
+    });
     expect([maps.length, hidden]).toEqual([20, 10]);
   });
   it("stays small with 5,000 pods", () => {
@@ -283,7 +288,7 @@ describe("the map of a namespace", () => {
       ...Array.from({ length: 100 }, (_, i) => node(`node-${i}`)),
     );
     expect(map.height).toBeLessThan(120);
-    expect(map.tracks.flat().length).toBeLessThan(100);
+    expect(map.strokesByGap.flat().length).toBeLessThan(100);
   });
 });
 

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
 import { buildMarks, findFailures, MAX_MARKS } from "../../ui/history/marks.js";
-import { lastSeries, timelineStops } from "../../ui/history/moments.js";
+import { replayStartTime, timelineStops } from "../../ui/history/moments.js";
 import { createPlayer } from "../../ui/history/player.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
-import { appendReasons, reasonsAt, recordedAt } from "../../ui/history/wait-reasons.js";
+import { appendReasons, reasonsAt, recordedReasonsAt } from "../../ui/history/wait-reasons.js";
 import { summarizeChanges } from "../../ui/model/changes.js";
 import { waitReason } from "../../ui/model/reasons.js";
 import type { PageState } from "../../ui/state.js";
@@ -62,7 +62,7 @@ describe("the replay caption", () => {
     [30, 40, ["c starting Pending"]],
   ])("lists the visible changes between %i and %i ms", (from, moment, texts) => {
     const { changes, events } = summarizeChanges(history, { from, moment, isShown: everywhere });
-    const said = changes.map(({ name, look, status, answers }) =>
+    const said = changes.map(({ name, look, status, readyEndpointCount: answers }) =>
       [name, look, status, answers !== undefined && `${answers} answers`].filter(Boolean).join(" "),
     );
     expect([...said, ...events.map(({ reason }) => reason)]).toEqual(texts);
@@ -78,7 +78,7 @@ describe("a replay", () => {
       [0, 20_000, 20_001, 20_002, 20_003, 20_004, 60_000, 60_001],
       0,
     ],
-  ])("begins with %s", (_, stops, begins) => expect(lastSeries(stops)).toBe(begins));
+  ])("begins with %s", (_, stops, begins) => expect(replayStartTime(stops)).toBe(begins));
 
   beforeEach(() => {
     vi.useFakeTimers();
@@ -139,9 +139,9 @@ describe("a wait reason in a replay", () => {
     [] as ReturnType<typeof appendReasons>,
   );
   it("is the last one that the server sent before that time", () => {
-    expect(recordedAt(told, 99).size).toBe(0);
-    expect(recordedAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
-    expect(recordedAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
+    expect(recordedReasonsAt(told, 99).size).toBe(0);
+    expect(recordedReasonsAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
+    expect(recordedReasonsAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
   });
   it("is marked stale as soon as its pod changes", () => {
     const key = "Pod/default/web";
@@ -175,11 +175,13 @@ describe("the time slider", () => {
     const isShown = (namespace: string) => namespace !== "other";
     const stops = timelineStops(history, isShown);
     const marks = buildMarks(stops.length, findFailures(history, stops, isShown));
-    expect(marks.map(({ failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
+    expect(marks.map(({ failedObjectName: failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
   });
   it("limits the number of marks, and keeps the exact position of a failure", () => {
     const marks = buildMarks(8000, new Map([[4321, "web"]]));
     expect(marks).toHaveLength(MAX_MARKS);
-    expect(marks.filter(({ failed }) => failed)).toEqual([{ position: 4321, failed: "web" }]);
+    expect(marks.filter(({ failedObjectName: failed }) => failed)).toEqual([
+      { position: 4321, failedObjectName: "web" },
+    ]);
   });
 });

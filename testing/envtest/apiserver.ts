@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { ArgumentError, type EnvtestFlags, getFlagList, getFlagValue, readArguments } from "./arguments.js";
-import { PROTOCOL } from "./etcd.js";
+import { UPGRADE_PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestMessage, LATENCY_VARIABLE, readMessages, sendMessage, VERSION_VARIABLE } from "./messages.js";
@@ -53,7 +53,7 @@ export async function runApiServer(args: readonly string[], { print, printError 
 
 function connect(etcdUrl: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    request(etcdUrl, { headers: { connection: "upgrade", upgrade: PROTOCOL } })
+    request(etcdUrl, { headers: { connection: "upgrade", upgrade: UPGRADE_PROTOCOL } })
       .on("upgrade", (_response, connection) => resolve(connection))
       .on("response", () =>
         reject(new Error("this is not mockube's etcd, and mockube's API server works with no other")),

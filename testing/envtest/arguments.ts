@@ -1,6 +1,6 @@
 /** Reads a command line as kube-apiserver does. Source: spf13/pflag flag.go, errors.go. */
 import { parseDuration } from "../../api/kinds/time.js";
-import { FLAGS } from "../../server/http/flags.js";
+import { DEFAULT_APISERVER_FLAGS } from "../../server/http/flags.js";
 import { parsePortRange } from "./port-range.js";
 
 /** The values of each flag, in their order; a flag can be repeated. */
@@ -18,11 +18,12 @@ const DURATION_DEFAULT = /^(\d+(h|m|s))+$/;
 /** Captures the name and the optional value of `--name=value`. */
 const LONG_FLAG = /^--([^=]*)(?:=(.*))?$/s;
 
-const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS[name] === "false";
+const isBooleanFlag = (name: string): boolean =>
+  DEFAULT_APISERVER_FLAGS[name] === "true" || DEFAULT_APISERVER_FLAGS[name] === "false";
 
 /** Returns an error message if a flag's value is invalid. The flag's type is inferred from its default value. */
 function validateValue(name: string, value: string): string | undefined {
-  const defaultValue = FLAGS[name];
+  const defaultValue = DEFAULT_APISERVER_FLAGS[name];
   if (isBooleanFlag(name))
     return GO_BOOLEAN.test(value) ? undefined : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
 
@@ -78,7 +79,7 @@ function parseLongFlag(arg: string, rest: string[]): ParsedEnvtestFlag {
   const [, rawName = "", inlineValue] = LONG_FLAG.exec(arg) ?? [];
   if (rawName === "" || rawName.startsWith("-")) throw new ArgumentError(`bad flag syntax: ${arg}`);
   const name = rawName.replaceAll("_", "-");
-  if (!Object.hasOwn(FLAGS, name)) throw new ArgumentError(`unknown flag: --${rawName}`);
+  if (!Object.hasOwn(DEFAULT_APISERVER_FLAGS, name)) throw new ArgumentError(`unknown flag: --${rawName}`);
 
   // A boolean flag does not take the next word as its value.
   const value = inlineValue ?? (isBooleanFlag(name) ? "true" : rest.shift());

@@ -4,18 +4,18 @@ import { rename, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
-import { sqliteName } from "../../storage/index.js";
+import { sqliteDriverName } from "../../storage/index.js";
 import { type EnvtestSettings, isMockubeScript, kubectlScript, serverScript } from "./scripts.js";
 
 const PROGRAMS = ["kube-apiserver", "etcd", "kubectl"];
 
 interface AssetOptions extends EnvtestSettings {
   /** The path of the `mockube` executable, which the scripts run. */
-  readonly main: string;
+  readonly executable: string;
   readonly warn: (line: string) => void;
 }
 
-export async function writeAssets(folder: string, { main, warn, ...settings }: AssetOptions): Promise<void> {
+export async function writeAssets(folder: string, { executable, warn, ...settings }: AssetOptions): Promise<void> {
   await makeFolder(folder);
   // Never overwrite real binaries, such as those that setup-envtest downloads.
   const foreignFile = PROGRAMS.map((name) => path.join(folder, name)).find(
@@ -26,12 +26,12 @@ export async function writeAssets(folder: string, { main, warn, ...settings }: A
       `${foreignFile} already exists and was not created by mockube: choose another folder, or delete it first`,
     );
 
-  const paths = { node: process.execPath, main };
+  const paths = { node: process.execPath, main: executable };
   const kubectl = findKubectl(process.env.PATH);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");
   try {
     // Check early that SQLite is available, because the etcd stand-in needs it.
-    sqliteName();
+    sqliteDriverName();
   } catch (error) {
     warn(`no suite can run: ${(error as Error).message}`);
   }

@@ -8,7 +8,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 
 /** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
-export const PROTOCOL = "mockube-apiserver";
+export const UPGRADE_PROTOCOL = "mockube-apiserver";
 
 export interface Etcd {
   readonly dataDir: string;
@@ -37,7 +37,7 @@ const RESPONSES: Readonly<Record<string, string>> = {
  * Starts the etcd stand-in's HTTP listener. Exits the process after `--version`, or if listening fails. The API server
  * itself is started by host.ts.
  */
-export async function beginEtcd(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
+export async function startEtcdStandIn(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
   if (args.some((arg) => /^--?version$/.test(arg))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);
     process.exit();
@@ -66,8 +66,8 @@ async function startEtcd(args: readonly string[]): Promise<Etcd> {
     response.end(body ?? "404 page not found\n");
   });
   server.on("upgrade", (request, connection: Socket) => {
-    if (request.headers.upgrade !== PROTOCOL) return void connection.destroy();
-    connection.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${PROTOCOL}\r\n\r\n`);
+    if (request.headers.upgrade !== UPGRADE_PROTOCOL) return void connection.destroy();
+    connection.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${UPGRADE_PROTOCOL}\r\n\r\n`);
     serve(connection);
   });
 

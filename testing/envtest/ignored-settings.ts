@@ -3,7 +3,7 @@
 import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
 import { parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
-import { FLAGS } from "../../server/http/flags.js";
+import { DEFAULT_APISERVER_FLAGS } from "../../server/http/flags.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
 import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
@@ -55,9 +55,9 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
       return value.split(",").filter((cidr) => cidr.includes(":"));
   }
   if ([...APPLIED, IRRELEVANT].some((pattern) => pattern.test(name))) return [];
-  // Every other flag has a fixed value in mockube, usually its default from `FLAGS`. Warn only if the user asked for a
+  // Every other flag has a fixed value in mockube, usually its default from `DEFAULT_APISERVER_FLAGS`. Warn only if the user asked for a
   // different value.
-  const fixedValue = ALWAYS_ON.includes(name) ? "true" : FLAGS[name];
+  const fixedValue = ALWAYS_ON.includes(name) ? "true" : DEFAULT_APISERVER_FLAGS[name];
   const isSwitch = fixedValue === "true" || fixedValue === "false";
   // The default of a list flag is written as `[a,b]`.
   const matchesFixedValue = isSwitch

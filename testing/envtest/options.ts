@@ -4,10 +4,10 @@ import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { parseCIDRSloppy } from "../../api/machinery/ip.js";
 import type { AuditFlags } from "../../cluster/audit/flags.js";
 import type { ClusterOptions } from "../../cluster/index.js";
-import { admissionSettings } from "../../cluster/options/admission-config.js";
+import { loadAdmissionSettings } from "../../cluster/options/admission-config.js";
 import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/options/index.js";
 import { readTokenFile } from "../../server/auth/token-file.js";
-import { FLAGS } from "../../server/http/flags.js";
+import { DEFAULT_APISERVER_FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
 import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
@@ -30,7 +30,7 @@ export async function toClusterOptions(
     disable: getFlagList(flags, "disable-admission-plugins"),
   };
   const tokenFile = pathFlag("token-auth-file");
-  const port = Number(getFlagValue(flags, "secure-port") ?? FLAGS["secure-port"]);
+  const port = Number(getFlagValue(flags, "secure-port") ?? DEFAULT_APISERVER_FLAGS["secure-port"]);
   const modes = getFlagList(flags, "authorization-mode") ?? ["AlwaysAllow"];
   throwAggregate([
     ...validatePort(port),
@@ -47,7 +47,7 @@ export async function toClusterOptions(
     ),
     authorization: chooseAuthorizationMode(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
-    admission: await admissionSettings(pathFlag("admission-control-config-file"), warn, admission),
+    admission: await loadAdmissionSettings(pathFlag("admission-control-config-file"), warn, admission),
     clientCaFile: pathFlag("client-ca-file"),
     serviceAccountIssuer: flags.get("service-account-issuer"),
     serviceAccountKeyFile: flags.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
@@ -60,7 +60,7 @@ export async function toClusterOptions(
 
 /** Formats a flag that may have been repeated. A list flag keeps all its values. For other flags, the last one wins. */
 function formatFlagValue(name: string, values: readonly string[]): string {
-  const defaultValue = FLAGS[name];
+  const defaultValue = DEFAULT_APISERVER_FLAGS[name];
   const isListFlag = defaultValue.startsWith("[");
   return isListFlag ? `[${values.join(",")}]` : (values.at(-1) ?? "");
 }
@@ -70,7 +70,7 @@ export function toAuditFlags(flags: EnvtestFlags, cwd: string): AuditFlags | und
   const log = getFlagValue(flags, "audit-log-path");
   const policy = getFlagValue(flags, "audit-policy-file");
   if (!log || !policy) return undefined;
-  const value = (name: string): string => getFlagValue(flags, name) ?? FLAGS[name];
+  const value = (name: string): string => getFlagValue(flags, name) ?? DEFAULT_APISERVER_FLAGS[name];
   return {
     auditLogPath: log === "-" ? log : path.resolve(cwd, log),
     auditPolicyFile: path.resolve(cwd, policy),
@@ -116,7 +116,7 @@ function chooseServiceRange(cidrs: readonly string[]): string {
   const parsed = cidrs.map(parseCIDRSloppy);
   const invalidIndex = parsed.indexOf(undefined);
   if (invalidIndex >= 0) throw new Error(`service-cluster-ip-range[${invalidIndex}] is not a valid cidr`);
-  const range = cidrs.find((_, index) => parsed[index]?.bits === 32);
+  const range = cidrs.find((_, index) => parsed[index]?.addressBits === 32);
   if (!range) throw new Error("mockube does not support service-cluster-ip-range without an IPv4 network");
   return range;
 }

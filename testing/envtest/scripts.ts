@@ -2,8 +2,8 @@
  * Generates the executables that envtest starts. They are small shell scripts, so that `--help` is answered without the
  * cost of starting Node.
  */
-import { FLAGS } from "../../server/http/flags.js";
-import { quote } from "../process/shell-quote.js";
+import { DEFAULT_APISERVER_FLAGS } from "../../server/http/flags.js";
+import { quoteForHostShell } from "../process/shell-quote.js";
 import { LATENCY_VARIABLE, VERSION_VARIABLE } from "./messages.js";
 import { PARENT_PID_VARIABLE } from "./parent.js";
 
@@ -26,7 +26,7 @@ Usage:
 
 Flags:
 
-${Object.entries(FLAGS)
+${Object.entries(DEFAULT_APISERVER_FLAGS)
   .map(([name, value]) => `      --${name}${value === "" || value === "false" ? "" : ` (default ${value})`}`)
   .join("\n")}
 `,
@@ -46,8 +46,8 @@ Flags:
  * Returns the shell code that runs mockube. It uses the recorded paths of Node and mockube, or the PATH if one of them
  * has moved.
  */
-const launchCode = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
-main=${quote(main)}
+const launchCode = (name: string, { node, main }: ScriptPaths): string => `node=${quoteForHostShell(node)}
+main=${quoteForHostShell(main)}
 export ${PARENT_PID_VARIABLE}=$PPID
 if [ -f "$main" ]; then
   [ -x "$node" ] || node=node
@@ -79,7 +79,7 @@ ${HELP[name]}END_OF_HELP
     ;;
   esac
 done
-export ${VERSION_VARIABLE}=${quote(kubernetesVersion)} ${LATENCY_VARIABLE}=${latencyMs}
+export ${VERSION_VARIABLE}=${quoteForHostShell(kubernetesVersion)} ${LATENCY_VARIABLE}=${latencyMs}
 ${launchCode(name, paths)}`;
 
 /**
@@ -87,7 +87,7 @@ ${launchCode(name, paths)}`;
  * wrappers.
  */
 export const kubectlScript = (kubectl: string | undefined): string => `${HEADER}
-kubectl=${quote(kubectl ?? "")}
+kubectl=${quoteForHostShell(kubectl ?? "")}
 if [ -x "$kubectl" ]; then exec "$kubectl" "$@"; fi
 set -f
 IFS=:

@@ -7,7 +7,7 @@ import { prefixError } from "../../client/user-error.js";
 import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
 import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
-import { compileTemplate, type Filler } from "./template.js";
+import { type CompiledLoadTemplate, compileTemplate } from "./template.js";
 
 /**
  * The objects generated from one template. `scale`, `update` and `delete` are fractions of `count`, so 0.3 means 30%.
@@ -19,16 +19,16 @@ export interface LoadObjects {
   readonly scale: number;
   readonly update: number;
   readonly delete: number;
-  readonly template: Filler;
+  readonly template: CompiledLoadTemplate;
   /** The patch template for updates. */
-  readonly patch: Filler;
+  readonly patch: CompiledLoadTemplate;
 }
 
 export interface LoadDescription {
   /** The load's name, which prefixes its namespaces: `NAME-1`, `NAME-2`, and so on. */
   readonly name: string;
   readonly seed: number;
-  readonly namespaces: number;
+  readonly namespaceCount: number;
   readonly rounds: number;
   readonly rate: LoadRate;
   readonly objects: readonly LoadObjects[];
@@ -84,7 +84,7 @@ export async function parseLoadDescription(
   return {
     name,
     seed: requireInteger(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
-    namespaces: requireInteger(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
+    namespaceCount: requireInteger(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
     rounds:
       spec.rounds === "forever" ? Number.POSITIVE_INFINITY : requireInteger(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
     rate: parseRate(spec),
@@ -165,7 +165,7 @@ function withoutServerFields(template: ApiObject): ApiObject {
   return object;
 }
 
-function compile(value: unknown, fieldPath: string): Filler {
+function compile(value: unknown, fieldPath: string): CompiledLoadTemplate {
   try {
     return compileTemplate(value);
   } catch (error) {

@@ -34,7 +34,7 @@ export async function listOwnedObjects(
   const otherClusterScoped = resources.filter((resource) => !resource.namespaced && resource.name !== NAMESPACES.name);
   const labelSelector = encodeURIComponent(`${LOAD_LABEL}=${name}`);
   for (const resource of [NAMESPACES, ...otherClusterScoped]) {
-    const { code, body } = await api.ask("GET", `${collectionPath(resource)}?labelSelector=${labelSelector}`);
+    const { code, body } = await api.request("GET", `${collectionPath(resource)}?labelSelector=${labelSelector}`);
     if (code !== 200) throw new UserError(body.message);
     for (const { metadata } of body.items ?? [])
       objects.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
@@ -59,14 +59,14 @@ export async function removeOwned(
       propagationPolicy: "Background",
       preconditions: { uid: object.uid },
     };
-    const { code, body } = await api.ask("DELETE", object.path, options);
+    const { code, body } = await api.request("DELETE", object.path, options);
     if (code < 300) terminating.push(object);
     else if (code !== 404 && code !== 409) throw new UserError(body.message);
   }
 
   for (const { path, uid } of terminating) {
     while (!signal.aborted) {
-      const { code, body } = await api.ask("GET", path);
+      const { code, body } = await api.request("GET", path);
       if (code !== 200 || body.metadata.uid !== uid) break;
       await sleep(200, undefined, { signal }).catch(() => {});
     }
@@ -79,7 +79,7 @@ const SERVICE_ACCOUNT_TIMEOUT_MS = 5000;
 
 /** Creates a namespace, and waits until it accepts pods. Returns undefined if the namespace already exists. */
 export async function createNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
-  const { code, body } = await api.ask("POST", collectionPath(NAMESPACES), {
+  const { code, body } = await api.request("POST", collectionPath(NAMESPACES), {
     apiVersion: "v1",
     kind: "Namespace",
     metadata: { name, labels: { [LOAD_LABEL]: load } },
@@ -90,7 +90,7 @@ export async function createNamespace(api: ClusterApi, name: string, load: strin
   const path = `${collectionPath(NAMESPACES)}/${name}`;
   const startedAt = performance.now();
   while (performance.now() - startedAt < SERVICE_ACCOUNT_TIMEOUT_MS) {
-    const serviceAccountResponse = await api.ask("GET", `${path}/serviceaccounts/default`);
+    const serviceAccountResponse = await api.request("GET", `${path}/serviceaccounts/default`);
     if (serviceAccountResponse.code !== 404) break;
     await sleep(50);
   }

@@ -10,13 +10,13 @@ type LoadVerb = "create" | "scale" | "update" | "delete";
 
 export interface LoadStep {
   /** The send time, in milliseconds since the start of the run. */
-  readonly at: number;
+  readonly sendAtMs: number;
   readonly verb: LoadVerb;
   /** The entry of the description that has the object's template. */
   readonly objects: LoadObjects;
   readonly name: string;
   /** The 1-based number of the object's namespace. */
-  readonly namespace: number;
+  readonly namespaceNumber: number;
   readonly body?: unknown;
 }
 
@@ -69,11 +69,11 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
     const body = buildBody(verb, slot, random);
     slot.exists = verb !== "delete";
     yield {
-      at,
+      sendAtMs: at,
       verb,
       objects: slot.objects,
       name: slot.name,
-      namespace: ((slot.index - 1) % description.namespaces) + 1,
+      namespaceNumber: ((slot.index - 1) % description.namespaceCount) + 1,
       body,
     };
   }

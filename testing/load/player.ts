@@ -19,9 +19,9 @@ interface LoadPlayerOptions {
   /** Stops the run. Requests in flight still complete. */
   readonly signal: AbortSignal;
   /** Runs before a request is sent. */
-  readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
+  readonly beforeRequest?: (request: LoadRequest) => Promise<void> | undefined;
   /** Receives the response to each request that has created an object. */
-  readonly created?: (request: LoadRequest, responseBody: string) => void;
+  readonly onCreated?: (request: LoadRequest, responseBody: string) => void;
 }
 
 /** Tracks the requests in flight, and keeps the requests for one object in order. */
@@ -36,16 +36,16 @@ class InFlightLoadRequests {
   }
 
   /** Calls `sendRequest` after the request in flight for the same object, or else the one for its Namespace. */
-  add({ object, namespace }: LoadRequest, sendRequest: () => Promise<void>): void {
-    const predecessor = this.lastByObject.get(object) ?? this.lastByObject.get(`/api/v1/namespaces/${namespace}`);
+  add({ objectPath, namespace }: LoadRequest, sendRequest: () => Promise<void>): void {
+    const predecessor = this.lastByObject.get(objectPath) ?? this.lastByObject.get(`/api/v1/namespaces/${namespace}`);
     const sent = predecessor ? predecessor.then(sendRequest) : sendRequest();
     const completion: Promise<void> = sent.finally(() => {
       this.completions.delete(completion);
       this.onSlotFree();
-      if (this.lastByObject.get(object) === completion) this.lastByObject.delete(object);
+      if (this.lastByObject.get(objectPath) === completion) this.lastByObject.delete(objectPath);
     });
     this.completions.add(completion);
-    this.lastByObject.set(object, completion);
+    this.lastByObject.set(objectPath, completion);
   }
 
   untilSlotFree(): Promise<void> {
@@ -73,13 +73,13 @@ export async function play(
   for await (const request of requests) {
     count++;
     if (count % REQUESTS_PER_TURN === 0) await nextTurn();
-    const delayMs = request.at - (performance.now() - startedAt);
+    const delayMs = request.sendAtMs - (performance.now() - startedAt);
     // Do not sleep for less than the timer resolution of 1 ms.
     if (delayMs > 1) await sleep(delayMs, undefined, { signal }).catch(() => {});
     if (!signal.aborted && inFlight.isFull) await inFlight.untilSlotFree();
     if (signal.aborted) break;
 
-    await options.prepare?.(request);
+    await options.beforeRequest?.(request);
     inFlight.add(request, () => sendUnlessCancelled(request, options, failedCreates));
   }
   await inFlight.untilAllComplete();
@@ -91,24 +91,28 @@ async function sendUnlessCancelled(
   options: LoadPlayerOptions,
   failedCreates: Set<string>,
 ): Promise<void> {
-  const { method, creates, object } = request;
-  if (request.follows && failedCreates.has(object)) {
+  const { method, creates, objectPath } = request;
+  if (request.requiresOwnObject && failedCreates.has(objectPath)) {
     // A deletion is an object's last request, so the entry can be dropped.
-    if (method === "DELETE") failedCreates.delete(object);
+    if (method === "DELETE") failedCreates.delete(objectPath);
     return;
   }
 
-  const hasDependentRequests = creates && request.follows !== undefined;
+  const hasDependentRequests = creates && request.requiresOwnObject !== undefined;
   const succeeded = await send(request, options);
-  if (!succeeded && hasDependentRequests) failedCreates.add(object);
+  if (!succeeded && hasDependentRequests) failedCreates.add(objectPath);
 }
 
 /** Sends a request and records its outcome in the report. Returns whether the request succeeded. */
-async function send(request: LoadRequest, { server, report, created: onCreated }: LoadPlayerOptions): Promise<boolean> {
-  const { method, path, type, body, creates } = request;
+async function send(request: LoadRequest, { server, report, onCreated }: LoadPlayerOptions): Promise<boolean> {
+  const { method, path, contentType, body, creates } = request;
   const startedAt = performance.now();
   try {
-    const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
+    const headers = {
+      accept: "application/json",
+      "user-agent": "mockube-load",
+      ...(contentType && { "content-type": contentType }),
+    };
     const response = await server.request(method, path, { headers, body, timeoutMs: REQUEST_TIMEOUT_MS });
     const code = response.statusCode ?? 0;
     const isFailure = code >= 300;

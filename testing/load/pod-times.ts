@@ -6,12 +6,12 @@ import { Latencies } from "./latencies.js";
  * create_to_schedule and create_to_run, but derives them from whole-second timestamps.
  */
 export class PodTimes {
-  readonly scheduled = new Latencies();
-  readonly running = new Latencies();
+  readonly createToSchedule = new Latencies();
+  readonly createToRun = new Latencies();
   private readonly pending = new Map<string, { readonly since: number; isScheduled: boolean }>();
 
   /** The number of pods that are not running yet. */
-  get waiting(): number {
+  get pendingCount(): number {
     return this.pending.size;
   }
 
@@ -22,11 +22,11 @@ export class PodTimes {
     if (!pod) return;
     if (spec?.nodeName && !pod.isScheduled) {
       pod.isScheduled = true;
-      this.scheduled.add(now - pod.since);
+      this.createToSchedule.add(now - pod.since);
     }
     // Count Succeeded too, because a short Job's pod can finish before the watch has reported it as Running.
     const hasRun = status?.phase === "Running" || status?.phase === "Succeeded";
-    if (hasRun) this.running.add(now - pod.since);
+    if (hasRun) this.createToRun.add(now - pod.since);
     if (hasRun || type === "DELETED" || status?.phase === "Failed") this.pending.delete(uid);
   }
 }

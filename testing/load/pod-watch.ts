@@ -7,7 +7,7 @@ import { PodTimes } from "./pod-times.js";
 export interface PodWatch {
   readonly times: PodTimes;
   /** Resolves when the pods are running or stuck, or when the signal aborts. */
-  settled(signal: AbortSignal): Promise<void>;
+  whenSettled(signal: AbortSignal): Promise<void>;
   close(): void;
 }
 
@@ -30,7 +30,7 @@ export async function watchPods(
   let close = (): void => {};
 
   const fetchCurrentVersion = async (): Promise<string | undefined> => {
-    const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
+    const { code, body } = await api.request("GET", `${PODS}?limit=1`);
     return code === 200 ? body.metadata.resourceVersion : undefined;
   };
 
@@ -70,11 +70,11 @@ export async function watchPods(
   void watch(initialVersion);
   return {
     times,
-    async settled(signal) {
+    async whenSettled(signal) {
       const startedAt = performance.now();
       const isSettled = (): boolean => {
         const msWithoutEvents = performance.now() - Math.max(lastEventAt, startedAt);
-        return msWithoutEvents > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+        return msWithoutEvents > (times.pendingCount > 0 ? STUCK_MS : QUIET_MS);
       };
       while (!signal.aborted && !isSettled()) await sleep(100, undefined, { signal }).catch(() => {});
     },

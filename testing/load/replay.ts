@@ -1,6 +1,6 @@
 /** Converts the writes in an audit log into requests. */
 import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
-import { jsonText } from "../../api/machinery/exact.js";
+import { serializeJson } from "../../api/machinery/exact.js";
 import { UserError } from "../../client/user-error.js";
 import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import { parseJson } from "../../server/codec/json.js";
@@ -109,7 +109,7 @@ export function isPlayable({ stage, verb, objectRef, responseStatus, requestURI,
 type ReplayBody = any;
 
 /** Converts an audit event to a request. Returns undefined if the event lacks the request body. */
-export function toRequest(event: AuditEvent, at: number): LoadRequest | undefined {
+export function toRequest(event: AuditEvent, sendAtMs: number): LoadRequest | undefined {
   const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
   const {
     resource = "",
@@ -125,14 +125,14 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
   // A create is sent to the collection, so its URL lacks the object's name.
   const targetPath = isObjectCreate ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
   return {
-    at,
+    sendAtMs,
     verb,
     resource: subresource ? `${resource}/${subresource}` : resource,
     method: METHODS[verb],
     path: requestURI,
-    type: contentType(event),
+    contentType: contentType(event),
     body: requestBody(event, isObjectCreate ? name : undefined),
-    object: subresource ? targetPath.slice(0, -`/${subresource}`.length) : targetPath,
+    objectPath: subresource ? targetPath.slice(0, -`/${subresource}`.length) : targetPath,
     // The audit log reports a Namespace's own name as its namespace.
     namespace: resource === "namespaces" ? undefined : namespace,
     // Count updates and patches too, because a server-side apply can create an object.
@@ -144,7 +144,7 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
 function requestBody({ verb, requestObject }: AuditEvent, createdName: string | undefined): string | undefined {
   if (!requestObject) return undefined;
   const body = METHODS[verb] === "DELETE" ? deleteOptions(requestObject) : portableBody(requestObject, createdName);
-  return jsonText(body).text;
+  return serializeJson(body).text;
 }
 
 function contentType(event: AuditEvent): string | undefined {

@@ -72,7 +72,11 @@ export class LoadReport {
         errors,
       })),
       errors: [...this.failures].map(([reason, { count, message }]) => ({ reason, count, message })),
-      pods: pods && { scheduled: times(pods.scheduled), running: times(pods.running), waiting: pods.waiting },
+      pods: pods && {
+        scheduled: times(pods.createToSchedule),
+        running: times(pods.createToRun),
+        waiting: pods.pendingCount,
+      },
     };
   }
 }

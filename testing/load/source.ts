@@ -14,11 +14,11 @@ export interface LoadSource {
   /** The namespaces whose pods are watched. */
   readonly namespaces: ReadonlySet<string>;
   /** Runs before a request is sent. */
-  readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
+  readonly beforeRequest?: (request: LoadRequest) => Promise<void> | undefined;
   /** Receives the response body of each request that has created an object. */
-  readonly created?: (request: LoadRequest, response: string) => void;
+  readonly onCreated?: (request: LoadRequest, response: string) => void;
   /** Lists the objects that the run has created so far. */
-  owned(): Promise<readonly OwnedObject[]>;
+  listOwned(): Promise<readonly OwnedObject[]>;
   /** Returns notes to append to the report. */
   notes(): readonly string[];
 }
@@ -26,7 +26,7 @@ export interface LoadSource {
 export interface LoadTarget {
   readonly api: ClusterApi;
   /** Whether the created objects are deleted at the end. */
-  readonly isCleaned: boolean;
+  readonly shouldCleanUp: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -54,14 +54,14 @@ async function createLoadNamespaces(
  * Returns the source for a load description, after creating its namespaces. With `--clean`, first deletes the objects
  * of an earlier run.
  */
-export async function describedSource(description: LoadDescription, target: LoadTarget): Promise<LoadSource> {
-  const { api, isCleaned, signal } = target;
+export async function sourceFromDescription(description: LoadDescription, target: LoadTarget): Promise<LoadSource> {
+  const { api, shouldCleanUp, signal } = target;
   const { name, objects } = description;
   const resources = await resolveResources(description, api);
-  const owned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
+  const listOwned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
 
-  const leftovers = await owned();
-  if (leftovers.length > 0 && !isCleaned) {
+  const leftovers = await listOwned();
+  if (leftovers.length > 0 && !shouldCleanUp) {
     const resourceAndName = leftovers[0].path.split("/").slice(-2).join("/");
     throw new UserError(
       `an earlier run of ${name} left ${resourceAndName} behind: --clean deletes such objects before and after this run`,
@@ -70,14 +70,21 @@ export async function describedSource(description: LoadDescription, target: Load
   await removeOwned(api, leftovers, signal);
 
   const needsNamespaces = objects.some((entry) => resources.get(entry)?.namespaced);
-  const namespaces = Array.from({ length: needsNamespaces ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
+  const namespaces = Array.from(
+    { length: needsNamespaces ? description.namespaceCount : 0 },
+    (_, i) => `${name}-${i + 1}`,
+  );
   await createLoadNamespaces(name, namespaces, target);
 
   function* requests(): Generator<LoadRequest, void> {
     for (const step of planLoad(description))
-      yield toLoadRequest(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
+      yield toLoadRequest(
+        step,
+        resources.get(step.objects) as ResourceDescription,
+        namespaces[step.namespaceNumber - 1],
+      );
   }
-  return { requests: requests(), namespaces: new Set(namespaces), owned, notes: () => [] };
+  return { requests: requests(), namespaces: new Set(namespaces), listOwned, notes: () => [] };
 }
 
 /** Finds the API resource for each entry of the description's `objects`. */
@@ -87,7 +94,7 @@ async function resolveResources(
 ): Promise<Map<object, ResourceDescription>> {
   const discovery = {
     async get(path: string) {
-      const response = await api.ask("GET", path);
+      const response = await api.request("GET", path);
       return response.code === 404 ? {} : requireSuccess(Promise.resolve(response));
     },
   };
@@ -105,30 +112,34 @@ async function resolveResources(
 }
 
 /** Replays an audit log. Creates the namespaces that neither exist nor are created by the log. */
-export function recordedSource(file: string, speed: number, { api, isCleaned, signal }: LoadTarget): LoadSource {
+export function sourceFromAuditLog(
+  file: string,
+  speed: number,
+  { api, shouldCleanUp, signal }: LoadTarget,
+): LoadSource {
   const counts: ReplayCounts = { playable: 0, incomplete: 0 };
   const namespaces = new Set<string>();
   const createdObjects: OwnedObject[] = [];
-  const recordForCleanup = ({ object }: LoadRequest, response: string): void => {
+  const recordForCleanup = ({ objectPath }: LoadRequest, response: string): void => {
     const { uid } = JSON.parse(response).metadata ?? {};
-    if (uid) createdObjects.push({ path: object, uid });
+    if (uid) createdObjects.push({ path: objectPath, uid });
   };
 
   return {
     requests: replay(file, speed, counts, signal),
     namespaces,
-    prepare({ resource, object, namespace, creates }) {
+    beforeRequest({ resource, objectPath, namespace, creates }) {
       // If the log creates a namespace itself, it need not be created here.
-      if (creates && resource === NAMESPACES.name) namespaces.add(object.slice(object.lastIndexOf("/") + 1));
+      if (creates && resource === NAMESPACES.name) namespaces.add(objectPath.slice(objectPath.lastIndexOf("/") + 1));
       if (namespace === undefined || namespaces.has(namespace)) return undefined;
       namespaces.add(namespace);
       return createNamespace(api, namespace, "audit-log").then((ownedNamespace) => {
         if (ownedNamespace) createdObjects.push(ownedNamespace);
       });
     },
-    created: isCleaned ? recordForCleanup : undefined,
+    onCreated: shouldCleanUp ? recordForCleanup : undefined,
     // List the newest objects first, so that their dependencies are deleted last.
-    owned: async () => createdObjects.toReversed(),
+    listOwned: async () => createdObjects.toReversed(),
     notes() {
       if (counts.incomplete > 0)
         return [

@@ -5,7 +5,7 @@
 import type { Random } from "../../cluster/random.js";
 
 /** A compiled template: a function that returns the value for the object with this index. */
-export type Filler = (index: number, random: Random) => unknown;
+export type CompiledLoadTemplate = (index: number, random: Random) => unknown;
 
 const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
 const isNumber = (text: string): boolean => /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(text);
@@ -37,7 +37,7 @@ function compilePlaceholder(expression: string): ((index: number, random: Random
   return undefined;
 }
 
-function compileString(text: string): Filler {
+function compileString(text: string): CompiledLoadTemplate {
   const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, expression]) => ({
     whole,
     fill: compilePlaceholder(expression),
@@ -64,7 +64,7 @@ function compileString(text: string): Filler {
 }
 
 /** Compiles a template. Values without placeholders are shared between the generated objects. */
-export function compileTemplate(value: unknown): Filler {
+export function compileTemplate(value: unknown): CompiledLoadTemplate {
   if (typeof value === "string") return compileString(value);
   if (typeof value !== "object" || value === null || !JSON.stringify(value).includes("{{")) return () => value;
   if (Array.isArray(value)) {

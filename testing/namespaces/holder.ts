@@ -9,7 +9,7 @@ import { TOOL_PATH } from "./tools.js";
 
 export interface NamespaceHolder {
   /** The first line that the script has printed. */
-  readonly line: string;
+  readonly firstOutputLine: string;
   readonly ended: Promise<void>;
   close(): Promise<void>;
 }
@@ -29,10 +29,11 @@ export async function startNamespaceHolder([program, ...args]: readonly string[]
   child.stdin.on("error", () => {});
   const ended = once(child, "exit").then(() => {});
   const stderr = text(child.stderr);
-  const line = await Promise.race([once(child.stdout, "data").then(String), ended]);
-  if (line === undefined) throw new Error((await stderr).trim().split("\n")[0] || "the namespaces ended at once");
+  const firstOutputLine = await Promise.race([once(child.stdout, "data").then(String), ended]);
+  if (firstOutputLine === undefined)
+    throw new Error((await stderr).trim().split("\n")[0] || "the namespaces ended at once");
   return {
-    line,
+    firstOutputLine,
     ended,
     close() {
       child.stdin.end();

@@ -39,7 +39,7 @@ interface BrokerResponse {
 export interface SocketBroker {
   listen(port: number, address?: string): Promise<Server>;
   /** Opens a UDP port. */
-  bind(port: number, address?: string): Promise<DatagramSocket>;
+  bindUdp(port: number, address?: string): Promise<DatagramSocket>;
   connect(port: number, address?: string): Promise<Socket>;
   /** Stops the helper process. The next request restarts it. */
   close(): void;
@@ -97,7 +97,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     };
   return {
     listen: createRequestMethod("listen"),
-    bind: createRequestMethod("bind"),
+    bindUdp: createRequestMethod("bind"),
     connect: createRequestMethod("connect"),
     close,
   };

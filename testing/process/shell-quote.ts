@@ -1,5 +1,5 @@
 /** Quotes a word for the platform's shell if it needs it. */
-export function quote(word: string, platform = process.platform): string {
+export function quoteForHostShell(word: string, platform = process.platform): string {
   if (platform !== "win32") {
     const isSafeUnquoted = /^[\w@%+=:,./~-]+$/.test(word) && !word.startsWith("~");
     return isSafeUnquoted ? word : posixQuote(word);
@@ -19,7 +19,7 @@ export function setVariableCommands(
   value: string,
   { platform, env }: Pick<NodeJS.Process, "platform" | "env"> = process,
 ): readonly string[] {
-  if (platform !== "win32") return [`export ${name}=${quote(value, platform)}`];
+  if (platform !== "win32") return [`export ${name}=${quoteForHostShell(value, platform)}`];
   // Git Bash and MSYS2 set MSYSTEM, and use POSIX syntax.
   if (env.MSYSTEM) return [`export ${name}=${posixQuote(value)}`];
   return [`PowerShell:  $env:${name} = ${powerShellQuote(value)}`, `cmd.exe:     set "${name}=${value}"`];

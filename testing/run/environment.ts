@@ -9,12 +9,12 @@ import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import type { RequestedPort, RunContainer, RunFile } from "../../cluster/run/messages.js";
 import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
-import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../cluster/state/temporary/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { findTools } from "../namespaces/tools.js";
-import { nsenterPrefix, openMounts } from "./mounts.js";
-import { argumentsOf, isWithin, kubeconfigFor, processEnv, withRoot } from "./plan.js";
-import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
+import { nsenterPrefix, openMountNamespaces } from "./mounts.js";
+import { argumentsOf, isWithin, kubeconfigFor, prefixMountPaths, processEnv } from "./plan.js";
+import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
 export interface WorkloadRunOptions {
@@ -38,7 +38,7 @@ export interface RunSettings {
   /** The API server's URL. */
   readonly server: string;
   readonly namespace: string;
-  readonly cluster: ClusterSide;
+  readonly cluster: ClusterNetworkAccess;
   readonly warn: (...lines: readonly string[]) => void;
 }
 
@@ -98,10 +98,10 @@ async function openNamespaces(
     if (process.platform !== "linux") throw new Error("namespaces require Linux");
     const tools = findTools(hasNetwork ? ["ip"] : []);
     if (typeof tools === "string") throw new Error(`these programs from util-linux and iproute2 are missing: ${tools}`);
-    const holder = await openMounts(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
+    const holder = await openMountNamespaces(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
     cleanup.add(() => holder.close());
     // The holder is a process that keeps the namespaces alive. It prints its PID as its first line.
-    const holderPid = Number(holder.line);
+    const holderPid = Number(holder.firstOutputLine);
     const argv = nsenterPrefix(tools, holderPid, hasNetwork);
     if (!hasNetwork) return { argv };
     const network = await openPodNetwork(tools, holderPid, container, cluster);
@@ -129,8 +129,8 @@ function placeUsedVolumes(folder: string, { mounts }: RunContainer, { network }:
 export async function prepareRunEnvironment(container: RunContainer, settings: RunSettings): Promise<RunEnvironment> {
   const { options, argv, namespace } = settings;
   const cleanup = createShutdownStack();
-  const folder = temporaryFolder();
-  cleanup.add(() => removeFolder(folder));
+  const folder = createTemporaryFolder();
+  cleanup.add(() => removeTemporaryFolder(folder));
   try {
     const volumes = placeUsedVolumes(folder, container, options);
     const root = path.join(folder, "root");
@@ -152,7 +152,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
     writeFileSync(kubeconfig, JSON.stringify(kubeconfigFor(serverUrl, namespace, serviceAccountFolder)));
 
     const taken = podNetwork ? [] : await findAndReportTakenPorts(container, settings);
-    const args = options.args ? argumentsOf(container).map((arg) => withRoot(arg, root, unmounted)) : [];
+    const args = options.args ? argumentsOf(container).map((arg) => prefixMountPaths(arg, root, unmounted)) : [];
     return {
       argv: [...(linuxNamespaces?.argv ?? []), ...argv, ...args],
       env: processEnv(process.env, container, {
@@ -173,7 +173,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         // As in a pod, subPath mounts are not updated.
         if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
       },
-      updatePorts: async () => podNetwork?.update(),
+      updatePorts: async () => podNetwork?.updatePorts(),
       close: () => cleanup.unwind(),
     };
   } catch (error) {

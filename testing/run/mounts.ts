@@ -131,7 +131,7 @@ const escapeFstabPath = (file: string): string =>
  * Creates the namespaces, with their files below `folder`. With `hostname`, also creates network and UTS namespaces.
  * Rejects if the host does not allow namespaces.
  */
-export function openMounts(
+export function openMountNamespaces(
   { unshare }: NamespaceTools,
   folder: string,
   volumes: readonly PlacedVolume[],

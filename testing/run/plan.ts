@@ -21,7 +21,7 @@ const ABSOLUTE_PATH = /(?<=^|[=,\s])\/[^=,:\s]*/g;
  * Puts `root` before each path in the text that is in one of the mounts: `--cert-dir=/certs` becomes
  * `--cert-dir=ROOT/certs`.
  */
-export const withRoot = (text: string, root: string, mounts: readonly string[]): string =>
+export const prefixMountPaths = (text: string, root: string, mounts: readonly string[]): string =>
   text.replace(ABSOLUTE_PATH, (file) => (mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file));
 
 /** Variables that keep the host's values, because the container's values refer to files in its image. */
@@ -72,7 +72,7 @@ export function processEnv(
     ...(unmounted.some((mount) => mount.startsWith("/tmp/")) && { TMPDIR: path.join(root, "tmp") }),
     // Set KUBECONFIG, because client-go would otherwise prefer ~/.kube/config, which may point to a real cluster.
     KUBECONFIG: kubeconfig,
-    ...Object.fromEntries(containerEnv.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
+    ...Object.fromEntries(containerEnv.map(([name, value]) => [name, prefixMountPaths(value, root, unmounted)])),
     ...(server && {
       // Remove the brackets around an IPv6 address.
       KUBERNETES_SERVICE_HOST: server.hostname.replace(/^\[|\]$/g, ""),

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { type RunContainer, splice } from "../../cluster/run/messages.js";
+import { pipeBothWays, type RunContainer } from "../../cluster/run/messages.js";
 import { type NamespaceHolder, startNamespaceHolder } from "../namespaces/holder.js";
 import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
@@ -49,7 +49,7 @@ const ANSWER_COUNT_OFFSET = 6;
 const BROKER_IDLE_MS = 60_000;
 
 /** The cluster operations that the pod's network needs. */
-export interface ClusterSide {
+export interface ClusterNetworkAccess {
   /** Returns the ports of all Services and their endpoints. */
   ports(): readonly number[];
   /** Connects to an address in the cluster. Rejects if nothing listens there. */
@@ -61,7 +61,7 @@ export interface PodNetwork {
   /** Connects to the process, on the pod's 127.0.0.1 if `isLocal`. Rejects with the system error. */
   connect(port: number, isLocal: boolean): Promise<Socket>;
   /** Starts forwarding the ports that have appeared in the cluster or on this machine since the last call. */
-  update(): Promise<void>;
+  updatePorts(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -105,16 +105,17 @@ function readResolvConf(mounts: RunContainer["mounts"]) {
 async function forward(
   socket: Socket,
   nameResolver: ReturnType<typeof createResolver>,
-  cluster: ClusterSide,
+  cluster: ClusterNetworkAccess,
 ): Promise<void> {
   // Every address is local in the gateway namespace, so the socket's local address is the one that the process dialled.
   const { localAddress: destination = "", localPort: port = 0 } = socket;
   socket.allowHalfOpen = true;
   socket.setNoDelay().on("error", () => socket.destroy());
-  if (destination === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
-  if (nameResolver.isExternal(destination)) return splice(socket, connect({ host: destination, port, noDelay: true }));
+  if (destination === MACHINE_ADDRESS) return pipeBothWays(socket, connectToMachine(port));
+  if (nameResolver.isExternal(destination))
+    return pipeBothWays(socket, connect({ host: destination, port, noDelay: true }));
   const tunnel = await cluster.connect(destination, port).catch(() => undefined);
-  if (tunnel) splice(socket, tunnel);
+  if (tunnel) pipeBothWays(socket, tunnel);
   else if (!socket.destroyed) socket.resetAndDestroy();
 }
 
@@ -123,10 +124,10 @@ export async function openPodNetwork(
   tools: NamespaceTools,
   holderPid: number,
   { address, mounts }: RunContainer,
-  cluster: ClusterSide,
+  cluster: ClusterNetworkAccess,
 ): Promise<PodNetwork> {
   const gateway = await startGateway(tools, holderPid, address);
-  const gatewayPid = Number(gateway.line);
+  const gatewayPid = Number(gateway.firstOutputLine);
   // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
   // process.
   const gatewayBroker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
@@ -140,7 +141,7 @@ export async function openPodNetwork(
     const server = await gatewayBroker.listen(port, "0.0.0.0");
     return server.on("connection", (socket) => forward(socket, nameResolver, cluster)).on("error", () => {});
   }
-  async function update(): Promise<void> {
+  async function updatePorts(): Promise<void> {
     for (const port of [...DEFAULT_PORTS, ...cluster.ports(), ...machinePorts()]) {
       if (servers.has(port)) continue;
       const listening = listen(port).catch(() => undefined);
@@ -149,21 +150,21 @@ export async function openPodNetwork(
     await Promise.all(servers.values());
   }
 
-  const dnsSocket = await gatewayBroker.bind(DNS_PORT, nameServer);
+  const dnsSocket = await gatewayBroker.bindUdp(DNS_PORT, nameServer);
   dnsSocket.on("error", () => {});
   let isClosed = false;
   dnsSocket.on("message", async (query, from) => {
     const response = await nameResolver.resolve(query);
     // The process connects as soon as it gets an IP address, so start forwarding any new ports first. Responses without
     // answers, which most search-domain queries get, need no update.
-    if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await update();
+    if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await updatePorts();
     if (response && !isClosed) dnsSocket.send(response, from.port, from.address);
   });
 
-  await update();
+  await updatePorts();
   return {
     connect: (port, isLocal) => (isLocal ? podBroker.connect(port) : gatewayBroker.connect(port, address)),
-    update,
+    updatePorts,
     async close() {
       isClosed = true;
       dnsSocket.close();

@@ -6,8 +6,8 @@ import { UserError } from "../../client/user-error.js";
 import {
   exchangeMessages,
   type FromProcess,
+  pipeBothWays,
   type RunContainer,
-  splice,
   type ToProcess,
 } from "../../cluster/run/messages.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
@@ -156,7 +156,7 @@ class WorkloadRun {
     if (socket) {
       socket.on("error", () => {});
       const tunnel = await this.open("run/accept", { run: this.runId, connection: id }).catch(() => undefined);
-      if (tunnel) return splice(socket, tunnel);
+      if (tunnel) return pipeBothWays(socket, tunnel);
       socket.destroy();
     }
     this.send({ type: "refused", id });
@@ -218,7 +218,7 @@ export async function runWorkload(
 
   const explain = async (): Promise<void> => {
     const { text } = await requireSuccess(
-      api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`),
+      api.request("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`),
     );
     if (!run.hasStarted) warn("no container of the workload has started yet:", ...text.split("\n"));
   };

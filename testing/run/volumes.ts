@@ -16,8 +16,8 @@ import {
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import type { RunFile, RunMount } from "../../cluster/run/messages.js";
-import { type HostFileSystem, THIS_HOST } from "../../containers/files/host.js";
-import { HostNames } from "../../containers/files/host-names.js";
+import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../containers/files/host.js";
+import { HostFileNames } from "../../containers/files/host-names.js";
 
 /**
  * The symlink to the folder with a volume's current files. Each visible name links through it, so one rename swaps them
@@ -33,17 +33,18 @@ export interface PlacedVolume {
   readonly source: string;
 }
 
-const hostNamesFor = (folder: string, host = THIS_HOST): HostNames => new HostNames(host, path.dirname(folder));
+const hostNamesFor = (folder: string, host = LOCAL_FILE_SYSTEM): HostFileNames =>
+  new HostFileNames(host, path.dirname(folder));
 
 /**
  * Returns a function that resolves volume paths inside `folder` without escaping it. It rejects names that the host
  * cannot store verbatim, such as `KEY` next to `key` on macOS.
  */
-function createPathResolver(folder: string, names: HostNames): (name: string) => string {
+function createPathResolver(folder: string, names: HostFileNames): (name: string) => string {
   return (name) => {
     const absolute = path.posix.resolve("/", name);
     const file = path.join(folder, absolute.slice(1));
-    if (names.path(folder, absolute) === file) return file;
+    if (names.toHostPath(folder, absolute) === file) return file;
     throw new UserError(
       `cannot give the program the file "${name}": this machine's file system does not allow the name, or confuses it with another`,
     );
@@ -55,7 +56,7 @@ function createPathResolver(folder: string, names: HostNames): (name: string) =>
  * or mount that leads to the path.
  */
 const resolveSubPath = (volume: string, subPath: string): string =>
-  hostNamesFor(volume).path(volume, path.posix.resolve("/", subPath));
+  hostNamesFor(volume).toHostPath(volume, path.posix.resolve("/", subPath));
 
 export const entryExists = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
@@ -65,7 +66,7 @@ function switchDataLink(folder: string, newDataFolder: string): string | undefin
   const oldDataFolder = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
   symlinkSync(path.basename(newDataFolder), `${link}_tmp`);
   // Windows cannot replace a link to a folder.
-  if (oldDataFolder && THIS_HOST.isWindows) unlinkSync(link);
+  if (oldDataFolder && LOCAL_FILE_SYSTEM.isWindows) unlinkSync(link);
   renameSync(`${link}_tmp`, link);
   return oldDataFolder;
 }
@@ -106,7 +107,7 @@ function requireSymbolicLinks(folder: string): void {
     symlinkSync(".", link);
     unlinkSync(link);
   } catch {
-    const hint = THIS_HOST.isWindows ? ". On Windows, turn on Developer Mode or use WSL" : "";
+    const hint = LOCAL_FILE_SYSTEM.isWindows ? ". On Windows, turn on Developer Mode or use WSL" : "";
     throw new UserError(`mockube run needs symbolic links for volumes, and cannot create one in ${folder}${hint}`);
   }
 }

@@ -1,6 +1,6 @@
 /** A bar above the cluster view that explains how learners can work on their own machines. */
 import { useState } from "preact/hooks";
-import { loadChoice, saveChoice } from "../storage.js";
+import { loadPreference, savePreference } from "../storage.js";
 import { KitView, KUBECONFIG } from "./kit.js";
 import { saveFile } from "./save-file.js";
 import type { Kit } from "./state.js";
@@ -13,10 +13,10 @@ const KUBECONFIG_SAVED_KEY = "kubeconfig-saved";
 
 function save(name: string, text: string): void {
   saveFile(name, text);
-  if (name === KUBECONFIG) saveChoice("localStorage", KUBECONFIG_SAVED_KEY, true);
+  if (name === KUBECONFIG) savePreference("localStorage", KUBECONFIG_SAVED_KEY, true);
 }
 
 export function KitBar({ of, language }: { readonly of: Kit; readonly language: string }) {
-  const [isKnown] = useState(() => loadChoice("localStorage", KUBECONFIG_SAVED_KEY) === true);
+  const [isKnown] = useState(() => loadPreference("localStorage", KUBECONFIG_SAVED_KEY) === true);
   return <KitView of={{ ...of, language }} isKnown={isKnown} save={save} />;
 }

@@ -70,12 +70,12 @@ export class ClusterHistory {
   }
 
   /** The oldest available snapshot. */
-  get first(): ClusterSnapshot {
+  get oldestSnapshot(): ClusterSnapshot {
     return this.#first;
   }
 
   /** The latest snapshot. */
-  get now(): ClusterSnapshot {
+  get currentSnapshot(): ClusterSnapshot {
     return this.#current;
   }
 
@@ -97,7 +97,7 @@ export class ClusterHistory {
   }
 
   /** Returns the snapshot at a given time, including changes made at exactly that time. */
-  at(moment: number): ClusterSnapshot {
+  snapshotAt(moment: number): ClusterSnapshot {
     const cached = this.#cache.find((entry) => entry.moment === moment);
     if (cached) return cached.snapshot;
 

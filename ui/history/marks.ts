@@ -11,7 +11,7 @@ export interface SliderMark {
   /** The slider position, as an index into the times from `timelineStops`. One past the last index is the live view. */
   readonly position: number;
   /** The name of an object that started failing at this position. */
-  readonly failed?: string;
+  readonly failedObjectName?: string;
 }
 
 function isFailing(object: ObjectSummary | undefined): boolean {
@@ -22,7 +22,7 @@ function isFailing(object: ObjectSummary | undefined): boolean {
 
 /** Maps slider positions to the name of the first object that began to fail there. `stops` has each position's time. */
 export function findFailures(
-  { first, changes }: ClusterHistory,
+  { oldestSnapshot, changes }: ClusterHistory,
   stops: readonly number[],
   isShown: (namespace: string) => boolean,
 ): ReadonlyMap<number, string> {
@@ -32,7 +32,7 @@ export function findFailures(
   for (const { at, key, now: object } of changes) {
     // Move to the first slider position that shows this change.
     while (position < stops.length && (stops[position] as number) < at) position++;
-    const wasFailing = failing.get(key) ?? isFailing(first.get(key));
+    const wasFailing = failing.get(key) ?? isFailing(oldestSnapshot.get(key));
     const isFailingNow = isFailing(object);
     if (isFailingNow === wasFailing) continue;
     failing.set(key, isFailingNow);
@@ -51,7 +51,7 @@ export function buildMarks(changeCount: number, failures: ReadonlyMap<number, st
   const marks = new Map<number, SliderMark>();
   for (let position = 1; position <= changeCount; position++) {
     const slot = Math.ceil((position * MAX_MARKS) / changeCount);
-    if (!marks.get(slot)?.failed) marks.set(slot, { position, failed: failures.get(position) });
+    if (!marks.get(slot)?.failedObjectName) marks.set(slot, { position, failedObjectName: failures.get(position) });
   }
   return [...marks.values()];
 }

@@ -46,7 +46,7 @@ export const timelineStops = (
  * Returns the time at which a replay begins. It is the slider position just before the most recent long series of
  * changes, such as a rollout.
  */
-export function lastSeries(stops: readonly number[]): number | undefined {
+export function replayStartTime(stops: readonly number[]): number | undefined {
   let seriesEnd = stops.length;
   for (let i = stops.length - 1; i > 0; i--) {
     const gapMs = (stops[i] as number) - (stops[i - 1] as number);

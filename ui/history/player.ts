@@ -2,7 +2,7 @@
 import { summarizeChanges } from "../model/changes.js";
 import { namespaceFilter, type PageState } from "../state.js";
 import type { ClusterHistory } from "./history.js";
-import { lastSeries, timelineStops } from "./moments.js";
+import { replayStartTime, timelineStops } from "./moments.js";
 
 /** The playback speeds, in changes per second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const;
@@ -56,7 +56,10 @@ export function createPlayer(
   return {
     play() {
       const { history, moment } = getState();
-      setState({ isPlaying: true, moment: moment ?? lastSeries(timelineStops(history, namespaceFilter(getState()))) });
+      setState({
+        isPlaying: true,
+        moment: moment ?? replayStartTime(timelineStops(history, namespaceFilter(getState()))),
+      });
       scheduleNext();
     },
     pause,

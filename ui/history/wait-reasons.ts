@@ -26,8 +26,10 @@ export function appendReasons(
 }
 
 /** Returns the reasons that were last recorded at or before `moment`. */
-export const recordedAt = (records: readonly RecordedReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
-  records.findLast(({ at }) => at <= moment)?.waitReasons ?? NONE;
+export const recordedReasonsAt = (
+  records: readonly RecordedReasons[],
+  moment = Number.POSITIVE_INFINITY,
+): WaitReasons => records.findLast(({ at }) => at <= moment)?.waitReasons ?? NONE;
 
 export interface ShownReason {
   readonly text: string;
@@ -47,7 +49,7 @@ export function reasonsAt(
   moment: number | undefined,
 ): ReadonlyMap<string, ShownReason> {
   const shown = new Map<string, ShownReason>();
-  for (const [key, reason] of recordedAt(records, moment)) {
+  for (const [key, reason] of recordedReasonsAt(records, moment)) {
     const isOld = isOutdated(reason, snapshot);
     if (!isOld || moment === undefined)
       shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });

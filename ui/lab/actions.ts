@@ -13,14 +13,18 @@ interface LabView {
 /** How often the page checks whether the learner has continued in another terminal. */
 const POLL_MS = 3000;
 
-interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "goToTask" | "reset" | "finish"> {
+interface LabActions
+  extends Pick<
+    Actions,
+    "checkStep" | "showHint" | "showSolution" | "nextStep" | "goToTask" | "resetStep" | "finishExam"
+  > {
   /**
    * Loads the lab, if one is running. `onFound` receives the lab in the server's default language, and may then choose
    * the page's language.
    */
-  begin(onFound: (course: LabCourse) => void): Promise<void>;
+  loadLab(onFound: (course: LabCourse) => void): Promise<void>;
   /** Loads the texts again after the language has changed. */
-  translate(): void;
+  reloadTexts(): void;
 }
 
 /** Sends a lab's requests, and keeps the state of the lab panel up to date. */
@@ -125,7 +129,7 @@ export function createLabActions(
 ): LabActions {
   const panel = new LabPanelUpdater(server, getState, setState);
   return {
-    async begin(onFound) {
+    async loadLab(onFound) {
       const course = await server.request<LabCourse | NoCourse>("/lab");
       if (course.title === undefined) return;
       onFound(course);
@@ -139,21 +143,21 @@ export function createLabActions(
       else await panel.reload();
       if (course.exam?.finished) panel.runExclusively(() => panel.showResult());
     },
-    translate() {
+    reloadTexts() {
       if (!getState().lab) return;
       panel.update({ problem: undefined });
       panel.refresh({ isResultStale: true }).catch(() => {});
     },
-    check: () => panel.runExclusively(() => panel.checkStep()),
-    hint: () => panel.runExclusively(() => panel.showHint()),
-    solution: () => panel.runExclusively(() => panel.showSolution()),
-    next: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
+    checkStep: () => panel.runExclusively(() => panel.checkStep()),
+    showHint: () => panel.runExclusively(() => panel.showHint()),
+    showSolution: () => panel.runExclusively(() => panel.showSolution()),
+    nextStep: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
     goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),
-    reset() {
+    resetStep() {
       if (!getState().lab?.isBusy && confirm(getState().texts.sureToReset))
         panel.runExclusively(() => panel.moveToStep("/lab/reset"));
     },
-    finish() {
+    finishExam() {
       if (confirm(getState().texts.sureToFinish)) panel.runExclusively(() => panel.showResult());
     },
   };

@@ -21,13 +21,13 @@ interface TerminalProps {
   readonly actions: Actions;
 }
 
-export function Terminal({ tabs: { ids, shown }, texts, actions }: TerminalProps) {
+export function Terminal({ tabs: { ids, activeId }, texts, actions }: TerminalProps) {
   return (
     <section class="terminals" aria-label={texts.terminal}>
       <div class="terminal-tabs">
         {ids.map((id, i) => (
           <span key={id}>
-            <button type="button" aria-current={id === shown || undefined} onClick={() => actions.showTerminal(id)}>
+            <button type="button" aria-current={id === activeId || undefined} onClick={() => actions.showTerminal(id)}>
               {texts.terminal} {i + 1}
             </button>
             {ids.length > 1 && (
@@ -48,7 +48,7 @@ export function Terminal({ tabs: { ids, shown }, texts, actions }: TerminalProps
       </div>
       <div class="terminal">
         {ids.map((id) => (
-          <Screen key={id} id={id} isShown={id === shown} open={actions.openTerminal} />
+          <Screen key={id} id={id} isShown={id === activeId} open={actions.openTerminal} />
         ))}
       </div>
     </section>

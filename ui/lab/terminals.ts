@@ -6,17 +6,17 @@ import type { TerminalScreen } from "../terminal/index.js";
 
 export interface TerminalTabs {
   readonly ids: readonly number[];
-  readonly shown: number;
+  readonly activeId: number;
 }
 
-export const FIRST_TAB: TerminalTabs = { ids: [1], shown: 1 };
+export const FIRST_TAB: TerminalTabs = { ids: [1], activeId: 1 };
 
 /** Commands that work only in the lab's own shell. Others may be meant for a shell in a pod. */
 const FOR_LAB_SHELL = /\b(?:kubectl|mockube)\b/;
 
 type TerminalActions = Pick<Actions, "openTerminal" | "addTerminal" | "showTerminal" | "closeTerminal" | "paste">;
 
-export function terminalTabs(
+export function createTerminalActions(
   server: PageApi,
   getState: () => Pick<PageState, "terminals" | "texts">,
   setState: (change: Pick<PageState, "terminals">) => void,
@@ -29,7 +29,7 @@ export function terminalTabs(
    * terminal.
    */
   let untouchedId: number | undefined;
-  let lastId = FIRST_TAB.shown;
+  let lastId = FIRST_TAB.activeId;
 
   function addTerminal(commands = ""): void {
     // A terminal that is opened for pasted commands replaces the last one opened that way, unless the user has typed
@@ -39,11 +39,11 @@ export function terminalTabs(
     const id = ++lastId;
     if (commands) untouchedId = id;
     pendingCommands.set(id, commands.trim());
-    setState({ terminals: { ids: [...ids, id], shown: id } });
+    setState({ terminals: { ids: [...ids, id], activeId: id } });
   }
 
   function showTerminal(id: number, ids = getState().terminals.ids): void {
-    setState({ terminals: { ids, shown: id } });
+    setState({ terminals: { ids, activeId: id } });
     // Wait until the terminal has rendered.
     requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
   }
@@ -52,15 +52,15 @@ export function terminalTabs(
     addTerminal,
     showTerminal,
     closeTerminal(id) {
-      const { ids, shown } = getState().terminals;
+      const { ids, activeId } = getState().terminals;
       const remainingIds = ids.filter((other) => other !== id);
       const last = remainingIds.at(-1);
-      if (last !== undefined) showTerminal(id === shown ? last : shown, remainingIds);
+      if (last !== undefined) showTerminal(id === activeId ? last : activeId, remainingIds);
     },
     openTerminal(id, container) {
-      const opened = import("../terminal/index.js").then(({ openScreen }) =>
-        openScreen(container, {
-          connect: () => server.socket("/terminal"),
+      const opened = import("../terminal/index.js").then(({ openTerminalScreen }) =>
+        openTerminalScreen(container, {
+          connect: () => server.openSocket("/terminal"),
           texts: () => getState().texts,
           onInput() {
             if (untouchedId === id) untouchedId = undefined;
@@ -77,10 +77,10 @@ export function terminalTabs(
       };
     },
     async paste(commands) {
-      const { shown } = getState().terminals;
+      const { activeId } = getState().terminals;
       // If the visible terminal still has an earlier pasted command at its prompt, replace the terminal instead of
       // pasting into it.
-      const screen = shown === untouchedId ? undefined : await screens.get(shown);
+      const screen = activeId === untouchedId ? undefined : await screens.get(activeId);
       // Open a new terminal if a running program would receive commands that are not meant for it.
       if (!screen || screen.isFullScreen() || (screen.isBusy() && FOR_LAB_SHELL.test(commands))) addTerminal(commands);
       else screen.paste(commands.trim());

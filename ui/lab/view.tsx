@@ -39,9 +39,9 @@ function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
   if (exam && !exam.finished)
     return (
       <div class="buttons">
-        {hasNextStep && <Button label={texts.nextTask} onClick={actions.next} isBusy={isBusy} />}
-        <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
-        <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} variant="main" />
+        {hasNextStep && <Button label={texts.nextTask} onClick={actions.nextStep} isBusy={isBusy} />}
+        <Button label={texts.reset} onClick={actions.resetStep} isBusy={isBusy} />
+        <Button label={texts.finish} onClick={actions.finishExam} isBusy={isBusy} variant="main" />
       </div>
     );
   const isPassed = lastCheck?.missing.length === 0;
@@ -50,16 +50,16 @@ function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
     <div class="buttons">
       <Button
         label={isBusy ? texts.checking : texts.check}
-        onClick={actions.check}
+        onClick={actions.checkStep}
         isBusy={isBusy}
         variant={isPassed ? undefined : "main"}
       />
       {canGoOn && (
-        <Button label={exam ? texts.nextTask : texts.next} onClick={actions.next} isBusy={isBusy} variant="main" />
+        <Button label={exam ? texts.nextTask : texts.next} onClick={actions.nextStep} isBusy={isBusy} variant="main" />
       )}
-      {!hasNoMoreHints && !isPassed && <Button label={texts.hint} onClick={actions.hint} isBusy={isBusy} />}
-      <Button label={texts.solution} onClick={actions.solution} isBusy={isBusy} />
-      <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
+      {!hasNoMoreHints && !isPassed && <Button label={texts.hint} onClick={actions.showHint} isBusy={isBusy} />}
+      <Button label={texts.solution} onClick={actions.showSolution} isBusy={isBusy} />
+      <Button label={texts.reset} onClick={actions.resetStep} isBusy={isBusy} />
     </div>
   );
 }

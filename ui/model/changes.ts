@@ -12,7 +12,7 @@ export interface ChangeDescription {
   /** kubectl's status of the pod, or the state of another object. */
   readonly status?: string;
   /** The Service's number of ready endpoints. */
-  readonly answers?: number;
+  readonly readyEndpointCount?: number;
 }
 
 export interface ChangeSummary {
@@ -58,10 +58,10 @@ function describeChange(
     return isSame ? [] : [{ key, name: object.name, look, status }];
   }
   if (object?.kind === "EndpointSlice") {
-    const answers = readyEndpoints(after);
-    return answers === readyEndpoints(before)
+    const readyEndpointCount = readyEndpoints(after);
+    return readyEndpointCount === readyEndpoints(before)
       ? []
-      : [{ key: keyOf("Service", object.namespace, object.service), name: object.service, answers }];
+      : [{ key: keyOf("Service", object.namespace, object.service), name: object.service, readyEndpointCount }];
   }
 
   const status = stateOf(after);
@@ -73,8 +73,8 @@ const podsFirst = ({ key }: ChangeDescription): number => (key.startsWith("Pod/"
 
 /** Summarizes the changes after `from`, up to and including `moment`. */
 export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
-  const before = history.at(from);
-  const snapshot = history.at(moment);
+  const before = history.snapshotAt(from);
+  const snapshot = history.snapshotAt(moment);
   const changesInInterval = history.changes.filter(({ at }) => at > from && at <= moment);
   const keys = new Set(changesInInterval.map(({ key }) => key));
 

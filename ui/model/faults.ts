@@ -6,7 +6,7 @@ type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
 /** A failing pod, and the category of its failure if it has one. */
 export interface FaultModel {
   readonly slot: PodSlot;
-  readonly name: FaultName | undefined;
+  readonly category: FaultName | undefined;
 }
 
 const FAULTS_BY_STATUS: ReadonlyMap<string, FaultName> = new Map([
@@ -28,7 +28,7 @@ export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultMo
   if (!slot) return undefined;
   // kubectl prefixes the status with `Init:` if it is that of an init container.
   const status = slot.pod?.status.replace("Init:", "") ?? "";
-  return { slot, name: FAULTS_BY_STATUS.get(status) };
+  return { slot, category: FAULTS_BY_STATUS.get(status) };
 }
 
 /** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */

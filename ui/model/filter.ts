@@ -134,7 +134,7 @@ function addExpectedPodMatches(keys: Set<string>, model: ViewModel, matches: Sea
  * Filters the model to the objects that match a search query. Also keeps the pods of those objects, and the Services,
  * Ingresses and storage of those pods.
  */
-export function search(model: ViewModel, query: string): ViewModel {
+export function filterViewModel(model: ViewModel, query: string): ViewModel {
   if (query.trim() === "") return model;
   const matches = createMatcher(query);
   const keys = new Set<string>();

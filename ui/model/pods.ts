@@ -33,5 +33,5 @@ export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.
 export const MAX_SYMBOLS = { together: 100, inView: 400 };
 
 /** Whether to show pod counts instead of one symbol per pod, because so many symbols would make the page slow. */
-export const areCounted = (pods: number, podsInView: number): boolean =>
+export const shouldShowPodCounts = (pods: number, podsInView: number): boolean =>
   pods > MAX_SYMBOLS.together || podsInView > MAX_SYMBOLS.inView;

@@ -22,7 +22,7 @@ export interface ReasonSummary {
 }
 
 /** The result of `mockube why` for one object. */
-export interface Explained {
+export interface ObjectExplanation {
   readonly reasons: readonly ReasonSummary[];
   /** The commands that were skipped because they are not simulated. */
   readonly skipped?: readonly string[];
@@ -45,7 +45,7 @@ function ownSentence({ sentence, because, rule }: ReasonSummary): string {
 
 /** Formats an explanation with the root cause first. Returns "" if the object is not waiting. */
 export function summarizeReasons(
-  { reasons, timeStandsStill, text }: Explained,
+  { reasons, timeStandsStill, text }: ObjectExplanation,
   { continues }: Pick<Texts, "continues">,
 ): string {
   const lines: string[] = [];
@@ -72,7 +72,7 @@ export function summarizeReasons(
 const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
 
 /** Formats the `mockube check` findings that are not shown elsewhere, each with its fix on a second line. */
-export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
+export const summarizeFindings = ({ findings = [] }: ObjectExplanation): string[] =>
   findings.filter(({ code }) => !REDUNDANT_FINDINGS.has(code)).map(({ message, fix }) => `${message}\n${fix}`);
 
 /** The reason that an object is waiting, prepared for display. */
@@ -92,7 +92,7 @@ function podState(snapshot: ClusterSnapshot, key: string): string {
 }
 
 export function waitReason(
-  explained: Explained,
+  explained: ObjectExplanation,
   { snapshot, texts }: { readonly snapshot: ClusterSnapshot; readonly texts: Pick<Texts, "continues"> },
 ): WaitReason {
   const allCauses = explained.reasons.flatMap(rootCauses);

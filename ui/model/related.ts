@@ -102,10 +102,11 @@ function* relatedGroups(snapshot: ClusterSnapshot): Iterable<RelatedGroup> {
  * Returns the keys of an object and its related objects, excluding other objects of the same kind. The set is empty if
  * the web UI does not display the object.
  */
-export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<string> => relatedFinder(snapshot)(key);
+export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<string> =>
+  createRelatedFinder(snapshot)(key);
 
 /** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */
-export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => ReadonlySet<string> {
+export function createRelatedFinder(snapshot: ClusterSnapshot): (key: string) => ReadonlySet<string> {
   let groups: readonly RelatedGroup[] | undefined;
   return (key) => {
     groups ??= [...relatedGroups(snapshot)];

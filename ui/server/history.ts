@@ -10,7 +10,7 @@ const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 export interface HistoryStream {
   /** Streams JSON lines: a `HistoryStart`, then arrays of changes. */
-  lines(): Readable;
+  streamLines(): Readable;
   stop(): void;
 }
 
@@ -71,7 +71,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
   history = liveHistory;
 
   return {
-    lines() {
+    streamLines() {
       const lines = new Readable({
         read() {},
         destroy(error, done) {

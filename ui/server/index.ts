@@ -5,9 +5,9 @@ import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";
-import { createSiteLookup, openPages } from "./server.js";
+import { createSiteLookup, startPageServer } from "./server.js";
 import type { PageSite } from "./site.js";
-import type { Terminals } from "./terminal.js";
+import type { TerminalSocketHandler } from "./terminal.js";
 
 /** The web UI's default port. If it is taken, any free port is used. */
 const DEFAULT_PORT = 6480;
@@ -41,7 +41,7 @@ export function createClusterSite(cluster: Cluster, extraRoutes: ControlRoutes =
       ...extraRoutes,
       "GET film": () => {
         stream ??= recordHistory(cluster);
-        return stream.lines();
+        return stream.streamLines();
       },
     },
     stop: () => stream?.stop(),
@@ -52,8 +52,8 @@ interface PageSettings {
   readonly host?: string;
   readonly port?: number;
   /** Routes in addition to those of the cluster. */
-  readonly more?: ControlRoutes;
-  readonly terminals?: Terminals;
+  readonly extraRoutes?: ControlRoutes;
+  readonly terminals?: TerminalSocketHandler;
 }
 
 /** Throws if the port is in use. Call it before starting the cluster, to fail early. */
@@ -62,19 +62,19 @@ export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageSetti
   listener.close();
 }
 
-export async function openPage(
+export async function serveClusterPage(
   cluster: Cluster,
-  { host = "127.0.0.1", port, more, terminals }: PageSettings = {},
+  { host = "127.0.0.1", port, extraRoutes, terminals }: PageSettings = {},
 ): Promise<ClusterPage> {
   const token = pageToken(cluster);
-  const site = { ...createClusterSite(cluster, more), terminals };
-  const open = (portToTry: number) => openPages(host, portToTry, createSiteLookup([[token, () => site]]));
+  const site = { ...createClusterSite(cluster, extraRoutes), terminals };
+  const open = (portToTry: number) => startPageServer(host, portToTry, createSiteLookup([[token, () => site]]));
   const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
     return open(0);
   });
   return {
-    url: pages.link(token),
+    url: pages.urlFor(token),
     close() {
       site.stop();
       pages.close();

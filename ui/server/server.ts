@@ -11,7 +11,7 @@ import { acceptSockets } from "./sockets.js";
 export interface PageServer {
   readonly port: number;
   /** Returns a site's URL. The token is in the fragment, which browsers do not send to servers. */
-  link(token: string): string;
+  urlFor(token: string): string;
   close(): void;
 }
 
@@ -41,7 +41,7 @@ export function createSiteLookup(
 }
 
 /** Starts the server. Throws if the port cannot be opened. */
-export async function openPages(host: string, port: number, siteOf: SiteFinder): Promise<PageServer> {
+export async function startPageServer(host: string, port: number, siteOf: SiteFinder): Promise<PageServer> {
   // Load the routes and static files at the first request, because the web UI of most clusters is never opened.
   const loadApp = loadOnce(async () => (await import("./routes.js")).createRequestListener(host, siteOf));
   const server = createServer(async (request, response) => {
@@ -60,7 +60,7 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
   const { port: boundPort } = server.address() as AddressInfo;
   return {
     port: boundPort,
-    link: (token) => `http://${urlHost(host)}:${boundPort}/#${token}`,
+    urlFor: (token) => `http://${urlHost(host)}:${boundPort}/#${token}`,
     close() {
       server.close();
       endSockets();

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../cluster/index.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { Terminals } from "./terminal.js";
+import type { TerminalSocketHandler } from "./terminal.js";
 
 /** The resources that one token gives access to. */
 export interface PageSite {
@@ -9,7 +9,7 @@ export interface PageSite {
   /** The cluster whose /api, /apis and /mockube can be read. */
   readonly cluster?: Pick<Cluster, "app" | "token">;
   /** Connects a WebSocket to a new shell. Absent if the page has no terminal. */
-  readonly terminals?: Terminals;
+  readonly terminals?: TerminalSocketHandler;
 }
 
 /** Finds the site for a token. `address` is the client's IP address. */

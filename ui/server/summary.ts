@@ -19,7 +19,6 @@ import type {
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import type { Event, Node, ResourceRef } from "../../client/api.js";
 import {
-  CLAIMS,
   CRON_JOBS,
   DAEMON_SETS,
   DEPLOYMENTS,
@@ -30,15 +29,16 @@ import {
   NAMESPACES,
   NETWORK_POLICIES,
   NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
   SERVICES,
   STATEFUL_SETS,
   STORAGE_CLASSES,
-  VOLUMES,
 } from "../../client/api.js";
-import { REVISION } from "../../controllers/deployment/annotations.js";
+import { REVISION_ANNOTATION } from "../../controllers/deployment/annotations.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { isStopped } from "../../kubelet/node/status.js";
 import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../history/summary.js";
@@ -239,7 +239,7 @@ export const WATCHED_RESOURCES: readonly {
     resource: REPLICA_SETS,
     summarize: workloadSummarizer("ReplicaSet", (set) => ({
       ...replicaCounts(set),
-      revision: Number(set.metadata.annotations?.[REVISION]) || undefined,
+      revision: Number(set.metadata.annotations?.[REVISION_ANNOTATION]) || undefined,
     })),
   },
   { resource: REPLICATION_CONTROLLERS, summarize: workloadSummarizer("ReplicationController", replicaCounts) },
@@ -259,7 +259,7 @@ export const WATCHED_RESOURCES: readonly {
   },
   { resource: CRON_JOBS, summarize: workloadSummarizer("CronJob", () => ({ ready: 0 })) },
   {
-    resource: CLAIMS,
+    resource: PERSISTENT_VOLUME_CLAIMS,
     summarize: (claim: PersistentVolumeClaim) => ({
       ...summarizeMetadata(claim),
       kind: "PersistentVolumeClaim",
@@ -269,7 +269,7 @@ export const WATCHED_RESOURCES: readonly {
       storageClass: claim.spec?.storageClassName || undefined,
     }),
   },
-  { resource: VOLUMES, summarize: summarizeVolume },
+  { resource: PERSISTENT_VOLUMES, summarize: summarizeVolume },
   {
     resource: STORAGE_CLASSES,
     summarize: (storageClass: StorageClass) => ({

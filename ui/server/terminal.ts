@@ -3,7 +3,7 @@ import type { WebSocket } from "ws";
 import type { TerminalMessage } from "../terminal/protocol.js";
 
 /** Connects a browser's WebSocket to a new shell. */
-export type Terminals = (socket: WebSocket) => void;
+export type TerminalSocketHandler = (socket: WebSocket) => void;
 
 /**
  * The shell's output is paused when the browser has not yet acknowledged this many characters. Limiting the backlog
@@ -55,7 +55,7 @@ export function attachShell(socket: WebSocket, shell: TerminalShell): void {
 
 export interface ShellInvocation {
   /** The shell's command and arguments. */
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
 }
 
@@ -63,10 +63,10 @@ export interface ShellInvocation {
  * Returns a handler that opens a local shell for each WebSocket, or undefined if node-pty does not support this
  * platform.
  */
-export async function terminalsFor(
-  { words: [command = "", ...args], env }: ShellInvocation,
+export async function createTerminalHandler(
+  { argv: [command = "", ...args], env }: ShellInvocation,
   folder: string,
-): Promise<Terminals | undefined> {
+): Promise<TerminalSocketHandler | undefined> {
   const library = await import("@lydell/node-pty").catch(() => undefined);
   if (!library) return undefined;
   return (socket) => attachShell(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));

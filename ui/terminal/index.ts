@@ -150,7 +150,7 @@ class TerminalShellLink {
 }
 
 /** Opens a terminal in `element`, and starts a shell in it. */
-export function openScreen(element: HTMLElement, options: ScreenOptions): TerminalScreen {
+export function openTerminalScreen(element: HTMLElement, options: ScreenOptions): TerminalScreen {
   const { texts, onInput } = options;
   const terminal = new Terminal({
     // The theme is always dark, because programs choose their colours for a dark terminal.

@@ -8,7 +8,7 @@ import { Notes } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 
 /** Returns a short label for a pod's state, or kubectl's status if the pod has a problem. */
-export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, texts: Texts): string {
+export function podStateLabel({ look, pod }: Pick<PodSlot, "look" | "pod">, texts: Texts): string {
   if (look === "failing" || look === "starting")
     return pod?.status === "Running" ? texts.notReady : (pod?.status ?? "");
   return texts.looks[look];
@@ -26,7 +26,7 @@ interface CardProps {
 }
 
 /** Renders a pod, or a placeholder for a missing one. */
-export function Card({ of: slot, notes, texts }: CardProps) {
+export function PodCard({ of: slot, notes, texts }: CardProps) {
   const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);
   return (
@@ -35,7 +35,7 @@ export function Card({ of: slot, notes, texts }: CardProps) {
         <span class="sign" aria-hidden="true">
           {SYMBOLS[look]}
         </span>
-        <strong class="pod-name">{name}</strong> <span class="state">{stateText(slot, texts)}</span>
+        <strong class="pod-name">{name}</strong> <span class="state">{podStateLabel(slot, texts)}</span>
       </ObjectButton>
       <Notes of={notes} texts={texts} />
       <List class="facts">

@@ -4,18 +4,18 @@ import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/h
 import type { Actions } from "../actions.js";
 import { reasonsAt } from "../history/wait-reasons.js";
 import { Code } from "../lab/markdown.js";
-import { filterToProblems, search } from "../model/filter.js";
+import { filterToProblems, filterViewModel } from "../model/filter.js";
 import { countMaps } from "../model/map/map.js";
 import { buildViewModel, type ViewModel } from "../model/view-model.js";
-import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
-import { loadChoice, saveChoice } from "../storage.js";
+import { namespaceFilter, type PageState, shownSnapshot } from "../state.js";
+import { loadPreference, savePreference } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { NamespaceMaps } from "./map/map.js";
 import { useRevealSubject } from "./map/reveal.js";
 import { Nodes } from "./nodes.js";
 import { RelatedKeys } from "./object-button.js";
-import { Roving, useRovingFocus } from "./roving.js";
+import { RovingTabIndexContext, useRovingFocus } from "./roving.js";
 import { Services } from "./services.js";
 import { Toolbar, VIEWS, type ViewFilter, type ViewName } from "./toolbar.js";
 import { Volumes } from "./volumes.js";
@@ -26,11 +26,11 @@ const NO_FILTER: ViewFilter = { query: "", problemsOnly: false };
 /** Holds the selected view, and preserves it across reloads. */
 function useView(): readonly [ViewName, (view: ViewName) => void] {
   const [view, setView] = useState<ViewName>(
-    () => VIEWS.find((name) => name === loadChoice("sessionStorage", "view")) ?? "map",
+    () => VIEWS.find((name) => name === loadPreference("sessionStorage", "view")) ?? "map",
   );
   const show = (next: ViewName): void => {
     setView(next);
-    saveChoice("sessionStorage", "view", next);
+    savePreference("sessionStorage", "view", next);
   };
   return [view, show];
 }
@@ -45,7 +45,7 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
 
   // `moment` is the point in the history that the page shows. It is undefined for the live state.
   const waitReasons = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
-  const searchResults = search(fullModel, filter.query);
+  const searchResults = filterViewModel(fullModel, filter.query);
   const model = filter.problemsOnly ? filterToProblems(searchResults, waitReasons, view === "map") : searchResults;
   const { groups, services, ingresses, volumes, nodes } = model;
   switch (view) {
@@ -74,7 +74,7 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
 /** Memoizes a view's content, because large clusters are slow to render. */
 function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
   const { history, namespace, details, texts, reasonLog, moment } = state;
-  const snapshot = snapshotOf(state);
+  const snapshot = shownSnapshot(state);
   // The live snapshot is mutated in place, so depend on the last change too.
   const model = useMemo(
     () => buildViewModel(snapshot, namespaceFilter(state)),
@@ -163,10 +163,10 @@ export function Cluster({ state, actions }: ClusterProps) {
         aria-labelledby={`tab-${view}`}
         {...rovingFocusProps}
       >
-        <Roving.Provider value={true}>
+        <RovingTabIndexContext.Provider value={true}>
           {view === "services" && <DnsQueryForm state={state} actions={actions} />}
           {content || <Empty view={view} state={state} filter={filter} onClear={clearFilter} />}
-        </Roving.Provider>
+        </RovingTabIndexContext.Provider>
       </div>
     </main>
   );

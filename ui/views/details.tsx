@@ -5,7 +5,7 @@ import type { ClusterSnapshot } from "../history/history.js";
 import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
 import { displayStateOf } from "../model/pods.js";
 import { groupByRelation } from "../model/relations.js";
-import { type Details as ObjectDetails, type PageState, snapshotOf } from "../state.js";
+import { type Details as ObjectDetails, type PageState, shownSnapshot } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { CopyName } from "./copy-name.js";
@@ -50,7 +50,7 @@ function RelatedChip({ objectKey, snapshot }: { readonly objectKey: string; read
 function RelatedObjects({ objectKey, state }: { readonly objectKey: string; readonly state: PageState }) {
   const { texts } = state;
   const related = useContext(RelatedKeys);
-  const snapshot = snapshotOf(state);
+  const snapshot = shownSnapshot(state);
   const others = [...related].filter((key) => key !== objectKey && snapshot.has(key));
   if (others.length === 0) return null;
   return (
@@ -90,7 +90,7 @@ export function Details({
 }: DetailsProps) {
   const { texts, moment, history, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
-  const object = history.now.get(key);
+  const object = history.currentSnapshot.get(key);
   const objectEvents = latestEvents(state, key).slice(0, MAX_EVENTS);
   // The explanation and YAML are always current, so label them when a past moment is shown.
   const nowLabel = moment !== undefined && <small> ({texts.now})</small>;
@@ -111,8 +111,10 @@ export function Details({
         <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
       {goneMessage && <p class="empty">{goneMessage}</p>}
-      {object?.kind === "Pod" && <PodFacts of={object} containers={containers} snapshot={history.now} texts={texts} />}
-      {object?.kind === "Service" && <ServiceFacts of={object} snapshot={history.now} texts={texts} />}
+      {object?.kind === "Pod" && (
+        <PodFacts of={object} containers={containers} snapshot={history.currentSnapshot} texts={texts} />
+      )}
+      {object?.kind === "Service" && <ServiceFacts of={object} snapshot={history.currentSnapshot} texts={texts} />}
       {isSettled && object && <ReadyCount of={object} texts={texts} />}
       {why && !isSettled && (
         <>

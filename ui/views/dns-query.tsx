@@ -3,7 +3,7 @@ import type { TargetedSubmitEvent } from "preact";
 import type { Actions } from "../actions.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { podAt } from "../model/services.js";
-import { type DnsLookup, type PageState, snapshotOf } from "../state.js";
+import { type DnsLookup, type PageState, shownSnapshot } from "../state.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
 
@@ -19,7 +19,7 @@ interface AnswerProps {
  * address.
  */
 function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
-  const snapshot = snapshotOf(state);
+  const snapshot = shownSnapshot(state);
   return (
     <div class="answers">
       <ul>

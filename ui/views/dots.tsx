@@ -1,5 +1,5 @@
 import { Component } from "preact";
-import { areCounted, type PodDisplayState, SYMBOLS } from "../model/pods.js";
+import { type PodDisplayState, SYMBOLS, shouldShowPodCounts } from "../model/pods.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
@@ -34,7 +34,7 @@ interface DotsProps {
 }
 
 /** Renders each pod as a small symbol. */
-export const Dots = ({ pods, texts }: DotsProps) => (
+export const PodDots = ({ pods, texts }: DotsProps) => (
   <List class="dots">
     {pods.map(({ key, name, look }) => (
       <Dot key={key} podKey={key} name={name} look={look} texts={texts} />
@@ -43,7 +43,7 @@ export const Dots = ({ pods, texts }: DotsProps) => (
 );
 
 /** Shows pod counts by state, for when there are too many pods to draw individually. */
-export function Counts({ pods, texts }: DotsProps) {
+export function PodCounts({ pods, texts }: DotsProps) {
   const counts = new Map<PodDisplayState, number>();
   for (const { look } of pods) counts.set(look, (counts.get(look) ?? 0) + 1);
   return (
@@ -61,13 +61,13 @@ export function Counts({ pods, texts }: DotsProps) {
 const MAX_PROBLEM_DOTS = 10;
 
 /** Shows a symbol for each pod or, if there are too many, counts and a few unready pods. */
-export function ManyPods({ pods, podsInView, texts }: DotsProps & { readonly podsInView: number }) {
-  if (!areCounted(pods.length, podsInView)) return <Dots pods={pods} texts={texts} />;
+export function PodDotsOrCounts({ pods, podsInView, texts }: DotsProps & { readonly podsInView: number }) {
+  if (!shouldShowPodCounts(pods.length, podsInView)) return <PodDots pods={pods} texts={texts} />;
   const problems = pods.filter(({ look }) => look !== "ready" && look !== "ended");
   return (
     <>
-      <Counts pods={pods} texts={texts} />
-      <Dots pods={problems.slice(0, MAX_PROBLEM_DOTS)} texts={texts} />
+      <PodCounts pods={pods} texts={texts} />
+      <PodDots pods={problems.slice(0, MAX_PROBLEM_DOTS)} texts={texts} />
     </>
   );
 }

@@ -1,11 +1,11 @@
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
 import { createMatcher } from "../model/filter.js";
-import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
+import { namespaceFilter, type PageState, shownSnapshot } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
-import { clockTime } from "./timeline.js";
+import { formatClockTime } from "./timeline.js";
 import type { ViewFilter } from "./toolbar.js";
 
 const PAGE_SIZE = 50;
@@ -25,7 +25,7 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
   };
 
   const events: EventSummary[] = [];
-  for (const summary of snapshotOf(state).values()) {
+  for (const summary of shownSnapshot(state).values()) {
     if (summary.kind === "Event" && isListed(summary)) events.push(summary);
   }
   // Reverse before the stable sort, so that Events with the same timestamp are also listed newest first.
@@ -44,7 +44,8 @@ function EventRow({ last, about, warning, reason, message, count }: EventSummary
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
-      <time>{clockTime(last)}</time> {name === "" ? <span /> : <ObjectButton objectKey={about}>{name}</ObjectButton>}
+      <time>{formatClockTime(last)}</time>{" "}
+      {name === "" ? <span /> : <ObjectButton objectKey={about}>{name}</ObjectButton>}
       {name !== "" && " "}
       <strong>
         {warning && "⚠\u00a0"}

@@ -8,7 +8,8 @@ import { ChangeCaption, TimeLine } from "./timeline.js";
 /** Lists the namespaces to choose from: the selected one, and those that contain an object other than an Event. */
 function namespacesIn({ history, namespace }: PageState): string[] {
   const names = new Set<string>(namespace === "" ? [] : [namespace]);
-  for (const { namespace: name, kind } of history.now.values()) if (name !== "" && kind !== "Event") names.add(name);
+  for (const { namespace: name, kind } of history.currentSnapshot.values())
+    if (name !== "" && kind !== "Event") names.add(name);
   return [...names].sort();
 }
 
@@ -40,7 +41,7 @@ function LanguageSelect({ state: { texts, language, lab }, actions }: HeaderProp
 }
 
 export function Header({ state, actions }: HeaderProps) {
-  const { texts, namespace, isLive } = state;
+  const { texts, namespace, isConnected } = state;
   return (
     <header>
       <h1>mockube</h1>
@@ -59,7 +60,7 @@ export function Header({ state, actions }: HeaderProps) {
       <LanguageSelect state={state} actions={actions} />
       <ThemeButton label={texts.theme} />
       <p role="status" class="trouble">
-        {isLive ? "" : texts.lost}
+        {isConnected ? "" : texts.lost}
       </p>
       {state.moment !== undefined && <ChangeCaption state={state} actions={actions} moment={state.moment} />}
     </header>

@@ -1,5 +1,5 @@
 import type { IngressModel, RouteModel } from "../model/ingresses.js";
-import { namespaceShown, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
@@ -31,7 +31,7 @@ const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
     <ObjectButton objectKey={key} class="name">
       {ingress.name}
     </ObjectButton>{" "}
-    <small>{namespaceShown(state, ingress.namespace)}</small>
+    <small>{namespaceToDisplay(state, ingress.namespace)}</small>
     <List class="routes">
       {routes.map((route) => (
         <Route key={`${route.from} ${route.name}`} of={route} texts={state.texts} />

@@ -41,7 +41,7 @@ export function Log({ podKey, pod: { containers, status, restarts }, texts, foll
 
   // A log ends with its container, so reconnect when the status or the restart count changes.
   useEffect(
-    () => follow({ pod: podKey, container, onLines: (newLines) => setLines([...newLines]) }),
+    () => follow({ podKey, container, onLines: (newLines) => setLines([...newLines]) }),
     [follow, podKey, container, status, restarts],
   );
   useEffect(() => {

@@ -1,7 +1,7 @@
 import { type NodeModel, nodeProblem } from "../model/nodes.js";
 import type { ViewModel } from "../model/view-model.js";
 import type { Texts } from "../texts/index.js";
-import { ManyPods } from "./dots.js";
+import { PodDotsOrCounts } from "./dots.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
@@ -28,7 +28,7 @@ function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
       {problem && <span class="state">✕ {texts[problem]}</span>}
       {node?.stopped && node.ready && <p class="empty">{texts.notNoticed}</p>}
       {node?.cordoned && <span class="state">{texts.cordoned}</span>}
-      <ManyPods pods={pods} podsInView={podsInView} texts={texts} />
+      <PodDotsOrCounts pods={pods} podsInView={podsInView} texts={texts} />
     </li>
   );
 }

@@ -1,6 +1,6 @@
 import { type ButtonHTMLAttributes, createContext } from "preact";
 import { useContext } from "preact/hooks";
-import { Roving } from "./roving.js";
+import { RovingTabIndexContext } from "./roving.js";
 
 /** The keys of the selected object and its related objects. Empty without a selection. */
 export const RelatedKeys = createContext<ReadonlySet<string>>(new Set());
@@ -19,7 +19,7 @@ export function ObjectButton({ objectKey, class: className, ...attributes }: Obj
   const isHighlighted = useContext(RelatedKeys).has(objectKey);
   const isSelected = useContext(SelectedKey) === objectKey;
   // In a view with a roving tabindex, buttons are reached with the arrow keys instead of Tab.
-  const tabIndex = useContext(Roving) ? -1 : undefined;
+  const tabIndex = useContext(RovingTabIndexContext) ? -1 : undefined;
   const classes = [className, isHighlighted && "lit", isSelected && "chosen"].filter(Boolean).join(" ");
   return (
     <button {...attributes} type="button" tabIndex={tabIndex} class={classes || undefined} data-choose={objectKey} />

@@ -3,8 +3,8 @@ import type { Actions } from "../actions.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
-import { relatedFinder } from "../model/related.js";
-import { type PageState, snapshotOf } from "../state.js";
+import { createRelatedFinder } from "../model/related.js";
+import { type PageState, shownSnapshot } from "../state.js";
 import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
 import { Header } from "./header.js";
@@ -27,10 +27,10 @@ const haveSameKeys = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const stableKeys = useRef(NONE);
-  const snapshot = snapshotOf(state);
+  const snapshot = shownSnapshot(state);
   const key = state.details?.key;
   // The live snapshot is mutated in place, so depend on the last change too.
-  const findRelated = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
+  const findRelated = useMemo(() => createRelatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
   const currentKeys = useMemo(() => (key ? findRelated(key) : NONE), [findRelated, key]);
   if (!haveSameKeys(currentKeys, stableKeys.current)) stableKeys.current = currentKeys;
   return stableKeys.current;

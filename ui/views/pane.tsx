@@ -1,6 +1,6 @@
 import type { ComponentChildren, TargetedPointerEvent } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { loadChoice, saveChoice } from "../storage.js";
+import { loadPreference, savePreference } from "../storage.js";
 
 /** For each pane: the edge of its parent that it is attached to, and its sizes in percent of the parent. */
 const PANES = {
@@ -30,13 +30,13 @@ export function Pane({ name, label, children }: PaneProps) {
   const id = `${name}-pane`;
   /** Rounds a size to one decimal place, and limits it to the pane's range. */
   const clamp = (percent: number): number => Math.min(Math.max(Math.round(percent * 10) / 10, min), max);
-  const [size, setSize] = useState(() => clamp(Number(loadChoice("localStorage", id)) || initial));
+  const [size, setSize] = useState(() => clamp(Number(loadPreference("localStorage", id)) || initial));
   /** The pointer's position and the size when the drag began. */
   const dragStart = useRef({ position: 0, size });
 
   function resize(percent: number): void {
     setSize(clamp(percent));
-    saveChoice("localStorage", id, clamp(percent));
+    savePreference("localStorage", id, clamp(percent));
   }
 
   /** Returns the pointer's position as a percentage of the parent, measured in the direction that the pane grows. */

@@ -4,7 +4,7 @@ import { displayStateOf, SYMBOLS } from "../model/pods.js";
 import { buildServiceModels, collectDnsNames, hostnameProblem } from "../model/services.js";
 import type { PodContainer } from "../state.js";
 import type { Texts } from "../texts/index.js";
-import { stateText } from "./card.js";
+import { podStateLabel } from "./card.js";
 import { ObjectButton } from "./object-button.js";
 
 interface PodFactsProps {
@@ -35,7 +35,7 @@ export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps
       <dt>{facts.state}</dt>
       <dd class={`state ${look}`}>
         <span aria-hidden="true">{SYMBOLS[look]}</span>{" "}
-        {isFine ? texts.runningAndReady : stateText({ look, pod }, texts)}
+        {isFine ? texts.runningAndReady : podStateLabel({ look, pod }, texts)}
       </dd>
       <dt>{facts.restarts}</dt>
       <dd>{pod.restarts}</dd>

@@ -3,7 +3,7 @@ import { createContext, type RefObject } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 /** Whether descendant buttons take part in a roving tabindex. */
-export const Roving = createContext(false);
+export const RovingTabIndexContext = createContext(false);
 
 const ITEM_SELECTOR = "button[tabindex]";
 const DIRECTIONS: Readonly<Record<string, readonly [x: number, y: number]>> = {

@@ -1,6 +1,6 @@
 import { isHeadless, type ServiceModel, selectorOf, shortDnsName } from "../model/services.js";
 import type { ViewModel } from "../model/view-model.js";
-import { namespaceShown, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { Icon, serviceIcon } from "./icon.js";
 import { Ingresses } from "./ingresses.js";
@@ -46,7 +46,7 @@ function Service({ of: { key, service, condition, endpoints }, state }: ServiceP
   const { texts } = state;
   const { name, namespace, ip, type, ports } = service;
   const address = isHeadless(service) ? texts.headless : (ip ?? type);
-  const details = [namespaceShown(state, namespace), address, ...ports].filter(Boolean);
+  const details = [namespaceToDisplay(state, namespace), address, ...ports].filter(Boolean);
   // List the endpoints that are not ready first.
   const shown = endpoints.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (

@@ -17,7 +17,7 @@ import { ObjectButton } from "./object-button.js";
 
 /** One shared formatter, because creating a formatter is slow. */
 const TIME_FORMAT = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
-export const clockTime = (moment: number): string => TIME_FORMAT.format(moment);
+export const formatClockTime = (moment: number): string => TIME_FORMAT.format(moment);
 
 const PAUSE_ICON_PATH = "M2 1h2v8H2zM6 1h2v8H6z";
 const PLAY_ICON_PATH = "M2 1l7 4-7 4z";
@@ -56,18 +56,18 @@ function sliderPosition(stops: readonly number[], moment: number | undefined): n
  * view.
  */
 export function TimeLine({ state, actions }: TimeProps) {
-  const { texts, history, moment, isLive } = state;
+  const { texts, history, moment, isConnected } = state;
   const stops = timelineStops(history, namespaceFilter(state));
   const position = sliderPosition(stops, moment);
   const failures = findFailures(history, stops, namespaceFilter(state));
   const failed = failures.get(position);
-  const time = moment === undefined ? texts.live : clockTime(moment);
+  const time = moment === undefined ? texts.live : formatClockTime(moment);
 
-  const goToPosition = (chosen: number): void => actions.goTo(stops[chosen]);
+  const goToPosition = (chosen: number): void => actions.goToMoment(stops[chosen]);
   // Returns to the live view. The button then disappears, so move the focus to the slider.
   const returnToLive = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
-    actions.goTo(undefined);
+    actions.goToMoment(undefined);
   };
 
   return (
@@ -90,8 +90,8 @@ export function TimeLine({ state, actions }: TimeProps) {
               // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: see above
               <i
                 key={mark.position}
-                class={mark.failed ? "failure" : undefined}
-                title={mark.failed && texts.failedHere(mark.failed)}
+                class={mark.failedObjectName ? "failure" : undefined}
+                title={mark.failedObjectName && texts.failedHere(mark.failedObjectName)}
                 style={{ left: `${(100 * mark.position) / stops.length}%` }}
                 onClick={() => goToPosition(mark.position)}
               />
@@ -99,7 +99,7 @@ export function TimeLine({ state, actions }: TimeProps) {
           </div>
         </div>
         <div class="shown">
-          <span class="when">{moment === undefined ? isLive && `● ${texts.live}` : texts.past(time)}</span>
+          <span class="when">{moment === undefined ? isConnected && `● ${texts.live}` : texts.past(time)}</span>
           {moment !== undefined && (
             <button type="button" onClick={returnToLive}>
               {texts.backToLive}
@@ -112,7 +112,7 @@ export function TimeLine({ state, actions }: TimeProps) {
 }
 
 function formatChange(change: ChangeDescription, texts: Texts): string {
-  const { key, status, look: podState, answers: readyEndpointCount } = change;
+  const { key, status, look: podState, readyEndpointCount } = change;
   if (readyEndpointCount !== undefined) return texts.answering(readyEndpointCount);
   if (!key.startsWith("Pod/")) return status ?? "";
   if (!podState) return texts.goneNow;
@@ -148,7 +148,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
           aria-label={texts.stepBack}
           title={texts.stepBack}
           aria-disabled={previousStop === undefined || undefined}
-          onClick={() => actions.goTo(from)}
+          onClick={() => actions.goToMoment(from)}
         >
           ◂
         </button>
@@ -156,7 +156,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
           type="button"
           aria-label={texts.stepOn}
           title={texts.stepOn}
-          onClick={() => actions.goTo(stops.find((stop) => stop > moment))}
+          onClick={() => actions.goToMoment(stops.find((stop) => stop > moment))}
         >
           ▸
         </button>

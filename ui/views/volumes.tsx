@@ -1,7 +1,7 @@
 import { keyOf, parseSummaryKey } from "../history/summary.js";
 import type { ViewModel } from "../model/view-model.js";
 import type { ClaimModel, UnboundVolume } from "../model/volumes.js";
-import { namespaceShown, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
@@ -18,7 +18,7 @@ interface ClaimProps {
 }
 
 /** The CSS class for each condition of a claim that is not bound. */
-export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimModel["condition"], "bound">, string>> = {
+export const CLAIM_CSS_CLASSES: Readonly<Record<Exclude<ClaimModel["condition"], "bound">, string>> = {
   lost: "failing",
   leaving: "leaving",
   waitsForPod: "starting",
@@ -44,11 +44,11 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
       <ObjectButton objectKey={key} class="name">
         {name}
       </ObjectButton>{" "}
-      <small>{[namespaceShown(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
+      <small>{[namespaceToDisplay(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
       <span>
         {condition !== "bound" && (
           <>
-            <span class={`state ${CLAIM_LOOKS[condition]}`}>{texts.claims[condition]}</span>{" "}
+            <span class={`state ${CLAIM_CSS_CLASSES[condition]}`}>{texts.claims[condition]}</span>{" "}
           </>
         )}
         {volume && (
@@ -91,7 +91,7 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
       <ObjectButton objectKey={key} class="name">
         {name}
       </ObjectButton>{" "}
-      <small>{[namespaceShown(state, claimRef.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
+      <small>{[namespaceToDisplay(state, claimRef.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
       {claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}
     </li>
   );

@@ -5,9 +5,9 @@ import { countPods, isLarge } from "../model/map/groups.js";
 import { buildPodNotes } from "../model/notes.js";
 import type { ViewModel } from "../model/view-model.js";
 import { findWaitingKeys, type WorkloadModel } from "../model/workloads.js";
-import { namespaceShown, type PageState } from "../state.js";
-import { Card } from "./card.js";
-import { ManyPods } from "./dots.js";
+import { namespaceToDisplay, type PageState } from "../state.js";
+import { PodCard } from "./card.js";
+import { PodDotsOrCounts } from "./dots.js";
 import { Icon } from "./icon.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
@@ -36,7 +36,7 @@ function Title({
   countClass,
 }: Pick<WorkloadProps, "workload" | "state"> & { readonly countClass: string }) {
   const { texts } = state;
-  const shownNamespace = namespaceShown(state, namespace);
+  const shownNamespace = namespaceToDisplay(state, namespace);
   const isStandalonePods = name === "";
   if (isStandalonePods) return <h3>{[texts.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
   return (
@@ -71,11 +71,11 @@ function Workload({ workload, state, model, maxCards, podsInView, waitReasons }:
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
       {slots.length > maxCards ? (
-        <ManyPods pods={slots} podsInView={podsInView} texts={texts} />
+        <PodDotsOrCounts pods={slots} podsInView={podsInView} texts={texts} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <Card key={slot.key} of={slot} notes={buildPodNotes(model, slot)} texts={texts} />
+            <PodCard key={slot.key} of={slot} notes={buildPodNotes(model, slot)} texts={texts} />
           ))}
         </List>
       )}

@@ -21,4 +21,7 @@ export interface CallEstimate {
 }
 
 /** Estimates the cost of a function. It is called only when all arguments are present. */
-export type Estimate = (args: readonly [Argument, Argument, Argument], overload: Overload | undefined) => CallEstimate;
+export type CallEstimator = (
+  args: readonly [Argument, Argument, Argument],
+  overload: Overload | undefined,
+) => CallEstimate;

@@ -3,32 +3,32 @@
  * pkg/cel/library/cost.go EstimateCallCost.
  */
 import type { Overload } from "../declarations.js";
-import type { CallEstimate, Estimate } from "./arguments.js";
-import { COLLECTIONS } from "./collections.js";
+import type { CallEstimate, CallEstimator } from "./arguments.js";
+import { COLLECTION_ESTIMATORS } from "./collections.js";
 import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale, union, ZERO } from "./range.js";
-import { CHECK_COST, LIST_COST, PATTERN_FACTOR, STRING_FACTOR, STRUCT_COST } from "./runtime.js";
+import { AUTHORIZATION_CHECK_COST, LIST_COST, REGEX_COST_FACTOR, STRING_COST_FACTOR, STRUCT_COST } from "./runtime.js";
 
 interface CelCall {
   readonly name: string;
   readonly overload: Overload | undefined;
   /** Whether this is a method call. Its receiver is then the first of `args`. */
-  readonly member: boolean;
+  readonly isMethod: boolean;
   readonly args: Arguments;
 }
 
-type Arguments = Parameters<Estimate>[0];
+type Arguments = Parameters<CallEstimator>[0];
 
-const traversalCost = (size: CostRange): CostRange => scale(size, STRING_FACTOR);
+const traversalCost = (size: CostRange): CostRange => scale(size, STRING_COST_FACTOR);
 const regexCost = (text: CostRange, regex: CostRange): CostRange =>
-  multiply(traversalCost(add(text, ONE)), scale(regex, PATTERN_FACTOR));
+  multiply(traversalCost(add(text, ONE)), scale(regex, REGEX_COST_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
 /** Returns a map entry for each of the space-separated function names. */
-const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
+const entriesFor = (names: string, estimate: CallEstimator): [string, CallEstimator][] =>
   names.split(" ").map((name) => [name, estimate]);
 
 /** Estimates the cost of traversing a list, including the characters of string elements. */
-const estimateListTraversal: Estimate = (args) => {
+const estimateListTraversal: CallEstimator = (args) => {
   const { type, size, element } = args[0];
   const elementType = type.params[0];
   if (!elementType) return { cost: traversalCost(size) };
@@ -57,7 +57,7 @@ function shortestReplaceResult(size: CostRange, searchSize: CostRange, replaceme
 }
 
 /** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
-const estimateReplace: Estimate = (args) => {
+const estimateReplace: CallEstimator = (args) => {
   const { size } = args[0];
   const searchSize = args[1].size;
   const replacementSize = args[2].size;
@@ -65,18 +65,21 @@ const estimateReplace: Estimate = (args) => {
   const longest = longestReplaceResult(size, searchSize, replacementSize);
   const replacementCount = { min: shortest.replacements, max: longest.replacements };
   const retainedSize = { min: shortest.retainedLength, max: longest.retainedLength };
-  return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(replacementCount, replacementSize), retainedSize) };
+  return {
+    cost: scale(size, 2 * STRING_COST_FACTOR),
+    size: add(multiply(replacementCount, replacementSize), retainedSize),
+  };
 };
 
-const estimateSplit: Estimate = (args) => {
+const estimateSplit: CallEstimator = (args) => {
   const { size } = args[0];
   const limit = args[2]?.literal;
   // Go converts a negative limit to a very large unsigned number.
   const max = typeof limit === "bigint" ? Number(BigInt.asUintN(64, limit)) : size.max;
-  return { cost: scale(size, 2 * STRING_FACTOR), size: { min: 0, max } };
+  return { cost: scale(size, 2 * STRING_COST_FACTOR), size: { min: 0, max } };
 };
 
-const estimateJoin: Estimate = (args) => {
+const estimateJoin: CallEstimator = (args) => {
   const { type, size, element } = args[0];
   const elementsSize = type.params.length > 0 ? multiply(size, element) : ZERO;
   const separatorCount = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
@@ -95,7 +98,7 @@ const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =
  * Estimates the cost of parsing a label or field selector. It assumes that the parser allocates one list and one struct
  * for every two characters.
  */
-const estimateSelector: Estimate = (args) => {
+const estimateSelector: CallEstimator = (args) => {
   const { size } = args[1];
   return { cost: add(fixed(LIST_COST), traversalCost(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
 };
@@ -104,9 +107,9 @@ const estimateSelector: Estimate = (args) => {
 const MAX_FORMAT_PATTERN_LENGTH = 128;
 const MAX_FORMAT_NAME_LENGTH = 64;
 
-const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
-  ...COLLECTIONS,
-  ["check", () => ({ cost: fixed(CHECK_COST) })],
+const BY_NAME: ReadonlyMap<string, CallEstimator> = new Map<string, CallEstimator>([
+  ...COLLECTION_ESTIMATORS,
+  ["check", () => ({ cost: fixed(AUTHORIZATION_CHECK_COST) })],
   ...entriesFor("fieldSelector labelSelector", estimateSelector),
   ...entriesFor("isSorted sum max min indexOf lastIndexOf", estimateListTraversal),
   ...entriesFor("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
@@ -123,8 +126,8 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
     cost: regexCost(args[0].size, args[1].size),
     size: { min: 0, max: args[0].size.max },
   })),
-  ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversalCost(args[0].size) })],
-  ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_FACTOR) })],
+  ["ip", (args, overload) => ({ cost: overload?.isMethod ? ONE : traversalCost(args[0].size) })],
+  ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_COST_FACTOR) })],
   ["containsIP", (args, overload) => ({ cost: add(PREFIX_COMPARISON_COST, parseCost(args, overload)) })],
   [
     "containsCIDR",
@@ -132,7 +135,7 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
       cost: add(PREFIX_COMPARISON_COST, traversalCost(ADDRESS_SIZE), ONE, parseCost(args, overload)),
     }),
   ],
-  ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), MAX_FORMAT_PATTERN_LENGTH * PATTERN_FACTOR) })],
+  ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), MAX_FORMAT_PATTERN_LENGTH * REGEX_COST_FACTOR) })],
 ]);
 
 /** Matches the names of the network, quantity, version and authorization types, which compare at a fixed cost. */
@@ -143,14 +146,16 @@ function libraryEqualityCost(args: Arguments): CostRange | undefined {
   const a = args[0];
   const b = args[1];
   if (a.type.name !== b.type.name) return undefined;
-  if (a.type.name === "kubernetes.NamedFormat") return scale({ min: 1, max: MAX_FORMAT_NAME_LENGTH }, STRING_FACTOR);
-  if (a.type.name === "kubernetes.URL") return scale({ min: 1, max: b.isComputed ? b.size.max : 1 }, STRING_FACTOR);
+  if (a.type.name === "kubernetes.NamedFormat")
+    return scale({ min: 1, max: MAX_FORMAT_NAME_LENGTH }, STRING_COST_FACTOR);
+  if (a.type.name === "kubernetes.URL")
+    return scale({ min: 1, max: b.isComputed ? b.size.max : 1 }, STRING_COST_FACTOR);
   return FIXED_COST_TYPE_NAME.test(a.type.name) ? ONE : undefined;
 }
 
 const comparisonCost = (args: Arguments): CostRange => {
   const max = Math.min(args[0].size.max, args[1].size.max);
-  return scale({ min: max > 0 ? 1 : 0, max }, STRING_FACTOR);
+  return scale({ min: max > 0 ? 1 : 0, max }, STRING_COST_FACTOR);
 };
 
 /** A character takes 1 to 4 bytes in UTF-8. */
@@ -174,7 +179,7 @@ function estimateAddition(args: Arguments, firstArgumentKind: string | undefined
 }
 
 /** Returns the cost of a call whose overload is known, without the cost of its arguments. */
-export function estimateCall({ name, overload, member, args }: CelCall): CallEstimate {
+export function estimateCall({ name, overload, isMethod, args }: CelCall): CallEstimate {
   const estimator = BY_NAME.get(name);
   if (estimator) return estimator(args, overload);
   const firstArgumentKind = overload?.args[0]?.kind;
@@ -198,7 +203,7 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "@in":
       return { cost: overload?.args[1]?.kind === "list" ? args[1].size : ONE };
     case "matches":
-      return { cost: member ? regexCost(args[0].size, args[1].size) : ONE };
+      return { cost: isMethod ? regexCost(args[0].size, args[1].size) : ONE };
     case "contains":
       return { cost: multiply(traversalCost(args[0].size), traversalCost(args[1].size)) };
     case "_+_":

@@ -2,9 +2,9 @@
  * The estimated cost of functions on lists and sets. Source: cel-go ext/lists.go estimateAllocatingListCall,
  * ext/sets.go estimateSetsCost.
  */
-import type { Argument, Estimate } from "./arguments.js";
+import type { Argument, CallEstimator } from "./arguments.js";
 import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale } from "./range.js";
-import { LIST_COST, STRING_FACTOR } from "./runtime.js";
+import { LIST_COST, STRING_COST_FACTOR } from "./runtime.js";
 
 /** Returns the cost of building a list, where each element costs `work`. */
 const estimateNewList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
@@ -18,15 +18,15 @@ const literalOr = (arg: Argument | undefined, otherwise: number): number =>
 
 /** Estimates the cost of comparing every pair of elements. Strings and bytes cost more to compare. */
 function selfCompareCost(list: Argument, elementKind: string | undefined): ReturnType<typeof estimateNewList> {
-  const costPerComparison = elementKind === "string" || elementKind === "bytes" ? 2 + STRING_FACTOR : 2;
+  const costPerComparison = elementKind === "string" || elementKind === "bytes" ? 2 + STRING_COST_FACTOR : 2;
   return estimateNewList(multiply(list.size, list.size), costPerComparison);
 }
 
 const estimateSetOperation =
-  (work: number): Estimate =>
+  (work: number): CallEstimator =>
   ([a, b]) => ({ cost: add(scale(multiply(a.size, b.size), work), ONE) });
 
-export const COLLECTIONS: readonly (readonly [name: string, estimate: Estimate])[] = [
+export const COLLECTION_ESTIMATORS: readonly (readonly [name: string, estimate: CallEstimator])[] = [
   [
     "slice",
     ([list, from, to]) => {

@@ -7,7 +7,7 @@ import type { Comprehension, Expr } from "../ast.js";
 import type { Overload } from "../declarations.js";
 import type { CheckedExpression } from "../index.js";
 import type { CelType } from "../types.js";
-import type { Argument, CallEstimate, Estimate } from "./arguments.js";
+import type { Argument, CallEstimate, CallEstimator } from "./arguments.js";
 import { estimateCall, unionEstimates } from "./calls.js";
 import { add, type CostRange, fixed, MAX_COST, multiply, ONE, UNKNOWN, union, ZERO } from "./range.js";
 import { LIST_COST, MAP_COST, STRUCT_COST } from "./runtime.js";
@@ -16,7 +16,7 @@ import { LIST_COST, MAP_COST, STRUCT_COST } from "./runtime.js";
  * Returns the maximum size of the value at a path, or undefined if unknown. The first segment is a variable name, which
  * upstream ignores. Later segments are field names, `@items`, `@values` or `@keys`.
  */
-export type Sizes = (path: readonly string[]) => number | undefined;
+export type SizeEstimator = (path: readonly string[]) => number | undefined;
 
 /** Sizes of the keys and values in a list or a map. */
 interface EntrySizeEstimate {
@@ -59,8 +59,8 @@ class Estimator {
   private locals: ReadonlyMap<string, Local> = new Map();
 
   constructor(
-    private readonly facts: CheckedExpression["facts"],
-    private readonly maxSizeAt: Sizes,
+    private readonly facts: CheckedExpression["typeInfo"],
+    private readonly maxSizeAt: SizeEstimator,
   ) {}
 
   /** Estimates a node's cost. The result is cached, because a macro can use the same node twice. */
@@ -75,8 +75,8 @@ class Estimator {
 
   private computeCost(expr: Expr): CostRange {
     // A qualified name such as `a.b` costs the same as a single variable.
-    if (expr.kind === "ident" || this.facts.names.has(expr)) {
-      const name = this.facts.names.get(expr) ?? (expr as { name: string }).name;
+    if (expr.kind === "ident" || this.facts.resolvedNames.has(expr)) {
+      const name = this.facts.resolvedNames.get(expr) ?? (expr as { name: string }).name;
       this.paths.set(expr, this.locals.get(name)?.path ?? [name]);
       return ONE;
     }
@@ -104,7 +104,7 @@ class Estimator {
   private selectCost(expr: Expr & { kind: "select" }): CostRange {
     const operandCost = this.cost(expr.operand);
     if (expr.testOnly) return operandCost;
-    this.paths.set(expr, [...this.pathOf(expr.operand), expr.written ?? expr.field]);
+    this.paths.set(expr, [...this.pathOf(expr.operand), expr.sourceName ?? expr.field]);
     return ["map", "struct", "param"].includes(this.facts.typeOf(expr.operand).kind)
       ? add(operandCost, ONE)
       : operandCost;
@@ -122,7 +122,7 @@ class Estimator {
       return { min: argumentCosts[0].min, max: add(argumentCosts[0], argumentCosts[1]).max };
     if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, argumentCosts);
 
-    const receiver = callee?.member ? expr.target : undefined;
+    const receiver = callee?.isMethod ? expr.target : undefined;
     const receiverCost = receiver ? this.cost(receiver) : ZERO;
     const estimate = this.estimateOverloads(expr, receiver ? [receiver, ...expr.args] : expr.args);
     if (expr.name === "_+_") this.recordUnionOfEntrySizes(expr, expr.args[0], expr.args[1]);
@@ -134,12 +134,12 @@ class Estimator {
   private estimateOverloads(expr: Expr & { kind: "call" }, operands: readonly Expr[]): CallEstimate | undefined {
     const callee = this.facts.calls.get(expr);
     const name = callee?.name ?? expr.name;
-    const member = callee?.member ?? false;
-    const args = operands.map((operand) => this.describeArgument(operand)) as unknown as Parameters<Estimate>[0];
+    const isMethod = callee?.isMethod ?? false;
+    const args = operands.map((operand) => this.describeArgument(operand)) as unknown as Parameters<CallEstimator>[0];
 
     let estimate: CallEstimate | undefined;
     for (const overload of callee?.overloads ?? UNKNOWN_OVERLOAD) {
-      estimate = unionEstimates(estimate, estimateCall({ name, overload, member, args }));
+      estimate = unionEstimates(estimate, estimateCall({ name, overload, isMethod, args }));
       if (expr.name === "_[_]") estimate = this.applyIndexing(expr, overload, estimate);
       const size = estimate.size ?? this.sizeOf(expr);
       if (size) estimate = { ...estimate, size };
@@ -260,11 +260,11 @@ class Estimator {
       entry: undefined,
     });
     const value = loopVariable(isList ? "@items" : "@values", entry?.value);
-    if (comprehension.iter2 === undefined)
+    if (comprehension.iterVar2 === undefined)
       return [[comprehension.iterVar, isList ? value : loopVariable("@keys", entry?.key)]];
     return [
       [comprehension.iterVar, loopVariable(isList ? "@indices" : "@keys", entry?.key)],
-      [comprehension.iter2, value],
+      [comprehension.iterVar2, value],
     ];
   }
 
@@ -332,9 +332,9 @@ class Estimator {
 /**
  * Returns the minimum and maximum cost of a type-checked expression. `sizes` provides the maximum sizes of its inputs.
  */
-export function estimateCost({ tree, facts }: CheckedExpression, sizes: Sizes): CostRange {
+export function estimateCost({ tree, typeInfo }: CheckedExpression, sizes: SizeEstimator): CostRange {
   try {
-    return new Estimator(facts, sizes).cost(tree);
+    return new Estimator(typeInfo, sizes).cost(tree);
   } catch (e) {
     // The expression is nested too deep for the JavaScript stack, so its cost is unknown.
     if (e instanceof RangeError) return UNKNOWN;

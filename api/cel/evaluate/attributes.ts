@@ -1,7 +1,7 @@
 /** Evaluates field selections and index operations. Source: cel-go interpreter/attributes.go. */
 import { isMap, mapGet } from "./maps.js";
 import { Optional } from "./optional.js";
-import { type CelResult, type CelStep, isFailed } from "./step.js";
+import { type CelResult, type CelStep, isCelError } from "./step.js";
 import { goText, goType } from "./text.js";
 import { CelError, type CelValue, Double, typeName, Uint } from "./values.js";
 
@@ -33,10 +33,10 @@ const missingKeyError = (target: CelValue, key: CelValue): CelError =>
 
 /** Selects a field or an element. A selection from an optional value is optional too. */
 function qualify(frame: { cost: number }, target: CelResult, key: CelResult, optional: boolean): CelResult {
-  if (isFailed(target)) return target;
+  if (isCelError(target)) return target;
   const inner = target instanceof Optional ? target.content : target;
   if (inner === undefined) return Optional.none;
-  const found = isFailed(key) ? key : (keyTypeError(key) ?? find(inner, key));
+  const found = isCelError(key) ? key : (keyTypeError(key) ?? find(inner, key));
 
   const isOptional = optional || target instanceof Optional;
   if (!isOptional) {
@@ -46,7 +46,7 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
 
   // An optional selection is charged only if it finds a value.
   if (found === undefined) return Optional.none;
-  if (isFailed(found)) return found;
+  if (isCelError(found)) return found;
   frame.cost++;
   return Optional.of(found);
 }
@@ -74,15 +74,15 @@ export function fieldStep(root: CelStep, name: string, optional: boolean, source
 export function indexStep(root: CelStep, index: CelStep, optional: boolean): CelStep {
   return (frame) => {
     const target = root(frame);
-    return isFailed(target) || target === Optional.none ? target : qualify(frame, target, index(frame), optional);
+    return isCelError(target) || target === Optional.none ? target : qualify(frame, target, index(frame), optional);
   };
 }
 
 /** Compiles a presence test, such as `has(a.b)`. */
-export function testStep(root: CelStep, name: string): CelStep {
+export function presenceTestStep(root: CelStep, name: string): CelStep {
   return (frame) => {
     const target = root(frame);
-    if (isFailed(target)) return target;
+    if (isCelError(target)) return target;
     const inner = target instanceof Optional ? target.content : target;
     if (inner === undefined) return false;
 
@@ -90,6 +90,6 @@ export function testStep(root: CelStep, name: string): CelStep {
     // A test on an optional value is charged only if it finds the field.
     if (!(target instanceof Optional) || found !== undefined) frame.cost++;
     if (found === undefined) return false;
-    return isFailed(found) ? found : true;
+    return isCelError(found) ? found : true;
   };
 }

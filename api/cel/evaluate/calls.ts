@@ -3,37 +3,37 @@
  * the frame. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs, evalEq.
  */
 import type { Callee } from "../checker.js";
-import { type Cost, callCost, surcharge } from "../cost/runtime.js";
+import { type Cost, callCost, sizeSurcharge } from "../cost/runtime.js";
 import { LIBRARY } from "../library/index.js";
-import { sumOf } from "../library/lists.js";
+import { createSumFunction } from "../library/lists.js";
 import type { CelType } from "../types.js";
 import { comparisonCounter, equals } from "./equality.js";
-import { LANGUAGE, UNGUARDED } from "./functions.js";
+import { STANDARD_FUNCTIONS, UNGUARDED_FUNCTIONS } from "./functions.js";
 import { checkOverload, isConcreteType } from "./guards.js";
-import { BINARY, FAST_OPERATORS, UNARY } from "./operators.js";
+import { BINARY_OPERATORS, FAST_OPERATORS, UNARY_OPERATORS } from "./operators.js";
 import {
   type CelResult,
   type CelStep,
-  charge,
+  chargeCost,
   type EvaluationFrame,
   invoke,
-  isFailed,
+  isCelError,
   NO_SUCH_OVERLOAD,
 } from "./step.js";
 import { CelError, type CelValue, isLibraryValue, type LibraryFunction, typeName } from "./values.js";
 
 /** Charges a call's cost to the evaluation, and passes its result through. */
 function chargeCall(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
-  charge(frame, typeof cost === "number" ? cost : cost(a, b, result));
+  chargeCost(frame, typeof cost === "number" ? cost : cost(a, b, result));
   return result;
 }
 
 /** Compiles a binary operator. Both operands are always evaluated and the call is charged, even if an operand fails. */
 function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
-  const operator = BINARY[name];
+  const operator = BINARY_OPERATORS[name];
   const apply = (left: CelResult, right: CelResult): CelResult => {
-    if (isFailed(left)) return left;
-    return isFailed(right) ? right : invoke(operator, left, right);
+    if (isCelError(left)) return left;
+    return isCelError(right) ? right : invoke(operator, left, right);
   };
   const slowPath = (frame: EvaluationFrame, left: CelResult, right: CelResult): CelResult =>
     chargeCall(frame, cost, left, right, apply(left, right));
@@ -55,7 +55,8 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
   return (frame) => {
     const left = a(frame);
     const right = b(frame);
-    if (isFailed(left) || isFailed(right)) return chargeCall(frame, cost, left, right, isFailed(left) ? left : right);
+    if (isCelError(left) || isCelError(right))
+      return chargeCall(frame, cost, left, right, isCelError(left) ? left : right);
     // If a value of a Kubernetes library type is compared with a value of another type, `==` fails and `!=` returns
     // true.
     if (typeof left === "object" && isLibraryValue(left) && right !== null && typeName(right) !== left.type)
@@ -64,7 +65,7 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
     comparisonCounter.parts = 0;
     const result = equals(left, right) === expectEqual;
     if (typeof left === "object" || typeof left === "string") {
-      frame.cost += surcharge(comparisonCounter.parts);
+      frame.cost += sizeSurcharge(comparisonCounter.parts);
       return chargeCall(frame, cost, left, right, result);
     }
     frame.cost++;
@@ -76,7 +77,7 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
  * Compiles `or` and `orValue`, which evaluate their argument only if the optional is empty. `unwrap` is true for
  * `orValue`. The call is free.
  */
-export function alternativeStep(
+export function optionalOrStep(
   unwrap: boolean,
   a: CelStep,
   b: CelStep,
@@ -104,9 +105,11 @@ function bindFunction(
 ): BoundCelFunction | undefined {
   const { name } = callee;
   // An unguarded function is called without first checking its arguments against its overloads.
-  const unguarded = lookUpFunction(UNARY, name) ?? lookUpFunction(UNGUARDED, name);
+  const unguarded = lookUpFunction(UNARY_OPERATORS, name) ?? lookUpFunction(UNGUARDED_FUNCTIONS, name);
   const fn =
-    unguarded ?? lookUpFunction(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : lookUpFunction(LIBRARY, name));
+    unguarded ??
+    lookUpFunction(STANDARD_FUNCTIONS, name) ??
+    (name === "sum" ? createSumFunction(types[0]) : lookUpFunction(LIBRARY, name));
   if (!fn) return undefined;
 
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
@@ -134,7 +137,7 @@ function notStrictlyFalseStep(a: CelStep): CelStep {
 function oneArgumentStep(call: BoundCelFunction, a: CelStep, cost: Cost): CelStep {
   return (frame) => {
     const left = a(frame);
-    return chargeCall(frame, cost, left, null, isFailed(left) ? left : call(left));
+    return chargeCall(frame, cost, left, null, isCelError(left) ? left : call(left));
   };
 }
 
@@ -143,8 +146,8 @@ function twoArgumentStep(call: BoundCelFunction, a: CelStep, b: CelStep, cost: C
   return (frame) => {
     const left = a(frame);
     const right = b(frame);
-    if (isFailed(left)) return chargeCall(frame, cost, left, right, left);
-    return chargeCall(frame, cost, left, right, isFailed(right) ? right : call(left, right));
+    if (isCelError(left)) return chargeCall(frame, cost, left, right, left);
+    return chargeCall(frame, cost, left, right, isCelError(right) ? right : call(left, right));
   };
 }
 
@@ -155,7 +158,7 @@ function variadicStep(call: BoundCelFunction, args: readonly CelStep[], cost: Co
       const value = arg(frame);
       // Calls with more than two arguments or several candidates stop at the first failed argument. The call is charged
       // only if that argument was the last.
-      if (isFailed(value))
+      if (isCelError(value))
         return values.length === args.length - 1 ? chargeCall(frame, cost, values[0], values[1], value) : value;
       values.push(value);
     }
@@ -174,7 +177,7 @@ export function callStep(
   const cost = callCost(callee);
   const [a, b] = args as [CelStep, CelStep];
   if (name === "_==_" || name === "_!=_") return equalityStep(name === "_==_", a, b, cost);
-  if (Object.hasOwn(BINARY, name)) return binaryStep(name, a, b, cost);
+  if (Object.hasOwn(BINARY_OPERATORS, name)) return binaryStep(name, a, b, cost);
   if (name === "@not_strictly_false") return notStrictlyFalseStep(a);
 
   const call = bindFunction(callee, types, hasConstantRegex);

@@ -122,7 +122,7 @@ function toTimestamp(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * NANOS_PER_SECOND);
   if (typeof value !== "string") return value;
   const time = parseTimestamp(value);
-  return time ? timestampOf(time.ns, time.offset) : conversionError(value, "google.protobuf.Timestamp");
+  return time ? timestampOf(time.ns, time.utcOffsetSeconds) : conversionError(value, "google.protobuf.Timestamp");
 }
 
 function toDuration(value: CelValue): CelValue {

@@ -18,7 +18,8 @@ import {
 export function equals(a: CelValue, b: CelValue): boolean {
   if (typeof a !== "object" && typeof b !== "object") return a === b;
   if (a === null || b === null) return a === b;
-  if (Array.isArray(a)) return Array.isArray(b) && (a instanceof UnorderedList ? a.isSame(b, equals) : sameList(a, b));
+  if (Array.isArray(a))
+    return Array.isArray(b) && (a instanceof UnorderedList ? a.hasSameElements(b, equals) : sameList(a, b));
 
   const order = compareNumbers(a, b);
   if (order !== undefined) return order === 0;

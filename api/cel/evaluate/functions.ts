@@ -43,7 +43,7 @@ function matches(text: string, pattern: string): boolean {
 }
 
 /** Functions that accept any arguments and report wrong types themselves. */
-export const UNGUARDED: CelLibrary = {
+export const UNGUARDED_FUNCTIONS: CelLibrary = {
   size,
   contains: stringPredicate((text, part) => text.includes(part)),
   startsWith: stringPredicate((text, part) => text.startsWith(part)),
@@ -89,7 +89,7 @@ function insertEntryOrMap(map: CelMap, keyOrMap: CelValue, value?: CelValue): Ce
   return map;
 }
 
-export const LANGUAGE: CelLibrary = {
+export const STANDARD_FUNCTIONS: CelLibrary = {
   ...CONVERSIONS,
   ...Object.fromEntries(
     TIME_FUNCTIONS.map((name) => [

@@ -2,7 +2,7 @@
  * Converts JSON without a schema to CEL values, and back. Source: cel-go common/types NativeToValue, for the output of
  * apimachinery's decoder.
  */
-import { NumberText, RawText, setOwnProperty } from "../../machinery/exact.js";
+import { NumberText, RawJson, setOwnProperty } from "../../machinery/exact.js";
 import { int64 } from "../../machinery/int64.js";
 import { isMap, mapEntries } from "./maps.js";
 import { durationText } from "./text.js";
@@ -13,12 +13,12 @@ import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } f
  * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. If the JSON
  * contains the object `skippedSubtree`, that object is left unconverted.
  */
-export function celValue(json: unknown, skippedSubtree?: unknown): CelValue {
+export function jsonToCel(json: unknown, skippedSubtree?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);
   if (typeof json !== "object" || json === null || json === skippedSubtree) return json as CelValue;
   if (json instanceof NumberText)
     return /^-?\d{1,40}$/.test(json.text) ? int64(BigInt(json.text)) : new Double(json.value);
-  if (json instanceof RawText) return celValue(JSON.parse(json.text));
+  if (json instanceof RawJson) return jsonToCel(JSON.parse(json.text));
   return Array.isArray(json)
     ? listValue(json, skippedSubtree)
     : mapValue(json as Record<string, unknown>, skippedSubtree);
@@ -27,7 +27,7 @@ export function celValue(json: unknown, skippedSubtree?: unknown): CelValue {
 function listValue(list: readonly unknown[], skippedSubtree: unknown): CelValue {
   let copy: CelValue[] | undefined;
   for (let i = 0; i < list.length; i++) {
-    const value = celValue(list[i], skippedSubtree);
+    const value = jsonToCel(list[i], skippedSubtree);
     if (value === list[i]) continue;
     copy ??= list.slice() as CelValue[];
     copy[i] = value;
@@ -38,7 +38,7 @@ function listValue(list: readonly unknown[], skippedSubtree: unknown): CelValue 
 function mapValue(map: Readonly<Record<string, unknown>>, skippedSubtree: unknown): CelValue {
   let copy: Record<string, CelValue> | undefined;
   for (const key in map) {
-    const value = celValue(map[key], skippedSubtree);
+    const value = jsonToCel(map[key], skippedSubtree);
     if (value === map[key] && value !== undefined) continue;
     copy ??= { ...map } as Record<string, CelValue>;
     if (value === undefined) delete copy[key];
@@ -48,29 +48,29 @@ function mapValue(map: Readonly<Record<string, unknown>>, skippedSubtree: unknow
 }
 
 /** CEL values that need a special conversion to JSON. */
-export type Converted = null | Uint8Array | Timestamp | CelDuration;
+export type NonJsonCelValue = null | Uint8Array | Timestamp | CelDuration;
 
-function convertedJson(value: Converted): string | null {
+function convertedJson(value: NonJsonCelValue): string | null {
   if (value === null) return null;
   if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
   return value instanceof Timestamp ? timestampText(value) : durationText(value);
 }
 
-const needsConversion = (value: CelValue): value is Converted =>
+const needsConversion = (value: CelValue): value is NonJsonCelValue =>
   value === null || value instanceof Uint8Array || value instanceof Timestamp || value instanceof CelDuration;
 
 /**
  * Converts a CEL value to JSON. Throws a CelError if the value has no JSON representation. Source: cel-go
  * ConvertToNative, to structpb.Value.
  */
-export function jsonValue(value: CelValue, convert: (value: Converted) => unknown = convertedJson): unknown {
+export function celToJson(value: CelValue, convert: (value: NonJsonCelValue) => unknown = convertedJson): unknown {
   if (needsConversion(value)) return convert(value);
   if (typeof value !== "object") return value;
-  if (Array.isArray(value)) return value.map((item) => jsonValue(item, convert));
+  if (Array.isArray(value)) return value.map((item) => celToJson(item, convert));
   if (isMap(value)) {
     const key = (name: CelValue): string =>
       typeof name === "string" ? name : fail(`unsupported type conversion from '${typeName(name)}' to string`);
-    return Object.fromEntries(Array.from(mapEntries(value), ([name, item]) => [key(name), jsonValue(item, convert)]));
+    return Object.fromEntries(Array.from(mapEntries(value), ([name, item]) => [key(name), celToJson(item, convert)]));
   }
   if (value instanceof Double) return value.value;
   if (value instanceof Uint) return Number(value.value);

@@ -48,7 +48,7 @@ export class UnorderedList extends Array<CelValue> {
   }
 
   /** Whether the other list has the same elements in any order. */
-  isSame(other: CelList, equals: (a: CelValue, b: CelValue) => boolean): boolean {
+  hasSameElements(other: CelList, equals: (a: CelValue, b: CelValue) => boolean): boolean {
     if (this.length !== other.length) return false;
     const indexes = this.indexByIdentity();
     return other.every((element) => {

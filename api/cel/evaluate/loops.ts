@@ -3,9 +3,16 @@
  * `condition` is not false, `step` computes the next accumulator. Then `result` gives the loop's value. Source: cel-go
  * interpreter/interpretable.go evalFold, folder.
  */
-import { KEYS_PER_COST_UNIT, surcharge } from "../cost/runtime.js";
+import { KEYS_PER_COST_UNIT, sizeSurcharge } from "../cost/runtime.js";
 import { type AnyMap, CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
-import { type CelResult, type CelStep, charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
+import {
+  type CelResult,
+  type CelStep,
+  chargeCost,
+  type EvaluationFrame,
+  isCelError,
+  NO_SUCH_OVERLOAD,
+} from "./step.js";
 import { goType } from "./text.js";
 import { CelError, type CelList, type CelValue } from "./values.js";
 
@@ -19,7 +26,7 @@ interface CelLoop {
   readonly variableSlot: number;
   readonly secondVariableSlot: number | undefined;
   /** The initial value of the accumulator; undefined when it is computed on first use. */
-  readonly start: CelValue | undefined;
+  readonly initialValue: CelValue | undefined;
 }
 
 const notIterable = (value: CelValue, hasTwoVariables: boolean): CelError =>
@@ -47,7 +54,7 @@ function runIteration(loop: CelLoop, frame: EvaluationFrame, first: CelResult, s
   if (condition(frame) === false) return false;
   slots[accumulatorSlot] = step(frame);
   // Charging 0 only checks the cost limit.
-  charge(frame, 0);
+  chargeCost(frame, 0);
   return true;
 }
 
@@ -62,7 +69,7 @@ function iterateList(loop: CelLoop, frame: EvaluationFrame, list: CelList): void
 
 /** With one variable, the loop gets each key. With two, it gets the key and the value. */
 function iterateMap(loop: CelLoop, frame: EvaluationFrame, map: AnyMap): void {
-  charge(frame, surcharge(mapSize(map), KEYS_PER_COST_UNIT));
+  chargeCost(frame, sizeSurcharge(mapSize(map), KEYS_PER_COST_UNIT));
   if (loop.secondVariableSlot === undefined) {
     for (const key of mapKeys(map)) {
       if (!runIteration(loop, frame, key)) break;
@@ -76,7 +83,7 @@ function iterateMap(loop: CelLoop, frame: EvaluationFrame, map: AnyMap): void {
 
 /** Runs the loop and returns its result, or an error if the range is neither a list nor a map. */
 function runLoop(loop: CelLoop, frame: EvaluationFrame, range: CelValue): CelResult {
-  frame.slots[loop.accumulatorSlot] = copyAccumulator(loop.start);
+  frame.slots[loop.accumulatorSlot] = copyAccumulator(loop.initialValue);
   if (Array.isArray(range)) iterateList(loop, frame, range);
   else if (isMap(range)) iterateMap(loop, frame, range);
   else return notIterable(range, loop.secondVariableSlot !== undefined);
@@ -104,7 +111,7 @@ function runQuantifier(
   const conditionCost = shortCircuitOn ? 3 : 2;
   let result: CelResult = !shortCircuitOn;
   for (let i = 0; i < list.length; i++) {
-    charge(frame, conditionCost);
+    chargeCost(frame, conditionCost);
     if (result === shortCircuitOn) break;
     frame.slots[variableSlot] = list[i];
     // The general loop pays 1 for reading the accumulator in each step. It pays 1 more to read the result, which is
@@ -113,7 +120,7 @@ function runQuantifier(
     const value = predicate(frame);
     if (value === shortCircuitOn) result = shortCircuitOn;
     // Remember the first error, but continue, because a later element may still decide the result.
-    else if (typeof value !== "boolean" && !isFailed(result)) result = isFailed(value) ? value : NO_SUCH_OVERLOAD;
+    else if (typeof value !== "boolean" && !isCelError(result)) result = isCelError(value) ? value : NO_SUCH_OVERLOAD;
   }
   frame.cost++;
   return result;
@@ -122,7 +129,7 @@ function runQuantifier(
 export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): CelStep {
   return (frame) => {
     const range = loop.range(frame);
-    if (isFailed(range)) return range;
+    if (isCelError(range)) return range;
     if (quantifier && Array.isArray(range)) return runQuantifier(loop, quantifier, frame, range);
     return runLoop(loop, frame, range);
   };
@@ -135,8 +142,8 @@ export function appendStep(accumulatorSlot: number, element: CelStep, listCost: 
     const list = frame.slots[accumulatorSlot] as CelResult;
     // Charge for reading the accumulator, building the one-element list, and concatenating.
     frame.cost += 1 + listCost + 1;
-    if (isFailed(list)) return list;
-    if (isFailed(value)) return value;
+    if (isCelError(list)) return list;
+    if (isCelError(value)) return value;
     (list as CelValue[]).push(value);
     return list;
   };

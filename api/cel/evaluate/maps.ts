@@ -5,7 +5,7 @@
 import { type CelValue, Double, type PlainMap, SpecialValue, Uint } from "./values.js";
 
 /** Normalizes a map key, so that equal integers of different types match. */
-export function lookupKey(key: CelValue): unknown {
+export function normalizeMapKey(key: CelValue): unknown {
   if (typeof key === "bigint") return key;
   if (key instanceof Uint) return Number.isSafeInteger(Number(key.value)) ? Number(key.value) : key.value;
   if (key instanceof Double) return key.value;
@@ -24,20 +24,20 @@ export class CelMap extends SpecialValue {
   }
   /** Sets an entry. Call it only while building the map, which is immutable afterwards. */
   set(key: CelValue, value: CelValue): void {
-    this.values.set(lookupKey(key), [key, value]);
+    this.values.set(normalizeMapKey(key), [key, value]);
   }
   /** Deletes an entry. Call it only while building the map. */
   delete(key: CelValue): void {
-    this.values.delete(lookupKey(key));
+    this.values.delete(normalizeMapKey(key));
   }
   override get size(): number {
     return this.values.size;
   }
   get(key: CelValue): CelValue | undefined {
-    return this.values.get(lookupKey(key))?.[1];
+    return this.values.get(normalizeMapKey(key))?.[1];
   }
   has(key: CelValue): boolean {
-    return this.values.has(lookupKey(key));
+    return this.values.has(normalizeMapKey(key));
   }
   entries(): Iterable<readonly [CelValue, CelValue]> {
     return this.values.values();

@@ -60,8 +60,8 @@ function add(a: CelValue, b: CelValue): CelValue {
   if (Array.isArray(a) && Array.isArray(b)) return a instanceof UnorderedList ? a.merge(b) : a.concat(b);
   if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.concat([a, b]);
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns + b.ns);
-  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns + b.ns, a.offset);
-  if (a instanceof CelDuration && b instanceof Timestamp) return timestampOf(a.ns + b.ns, b.offset);
+  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns + b.ns, a.utcOffsetSeconds);
+  if (a instanceof CelDuration && b instanceof Timestamp) return timestampOf(a.ns + b.ns, b.utcOffsetSeconds);
   return addNumbers(a, b);
 }
 
@@ -69,7 +69,7 @@ const subtractNumbers = arithmeticOperator("_-_");
 
 function subtract(a: CelValue, b: CelValue): CelValue {
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns - b.ns);
-  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns - b.ns, a.offset);
+  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns - b.ns, a.utcOffsetSeconds);
   if (a instanceof Timestamp && b instanceof Timestamp) return durationOf(a.ns - b.ns);
   return subtractNumbers(a, b);
 }
@@ -94,7 +94,7 @@ const comparisonOperator =
   (a, b) =>
     isOrdered(a) ? test(compare(a, b)) : fail(`no such overload: ${name}`);
 
-export const BINARY: Readonly<Record<string, BinaryOperator>> = {
+export const BINARY_OPERATORS: Readonly<Record<string, BinaryOperator>> = {
   "_+_": add,
   "_-_": subtract,
   "_*_": arithmeticOperator("_*_"),
@@ -109,7 +109,7 @@ export const BINARY: Readonly<Record<string, BinaryOperator>> = {
   "@in": isIn,
 };
 
-export const UNARY: Readonly<Record<string, (value: CelValue) => CelValue>> = {
+export const UNARY_OPERATORS: Readonly<Record<string, (value: CelValue) => CelValue>> = {
   "!_": (a) => (typeof a === "boolean" ? !a : fail("no such overload")),
   "-_": (a) => {
     if (isInt(a)) return a === 0 ? 0 : intOf(-BigInt(a));

@@ -10,15 +10,15 @@ import { LIST_COST, MAP_COST, STRUCT_COST } from "../cost/runtime.js";
 import { TYPE_NAMES } from "../declarations.js";
 import type { CheckedExpression } from "../index.js";
 import type { CelType } from "../types.js";
-import { fieldStep, indexStep, keyTypeError, testStep } from "./attributes.js";
-import { alternativeStep, callStep } from "./calls.js";
+import { fieldStep, indexStep, keyTypeError, presenceTestStep } from "./attributes.js";
+import { callStep, optionalOrStep } from "./calls.js";
 import { literalValue } from "./literal.js";
 import { appendStep, type CelQuantifier, loopStep } from "./loops.js";
-import { CelMap, lookupKey } from "./maps.js";
+import { CelMap, normalizeMapKey } from "./maps.js";
 import { setMessageType } from "./messages.js";
 import { PlanNode } from "./node.js";
 import { Optional } from "./optional.js";
-import { type CelResult, type CelStep, EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
+import { type CelResult, type CelStep, EvaluationFrame, isCelError, NO_SUCH_OVERLOAD } from "./step.js";
 import { goText } from "./text.js";
 import { CelError, type CelValue, Double, TypeValue, Uint } from "./values.js";
 
@@ -70,14 +70,14 @@ const isOptional = (value: CelResult): value is Optional => value instanceof Opt
 
 export class Planner {
   /** The variables that the expression reads, with their slots in the frame. */
-  readonly variables = new Map<string, number>();
+  readonly variableSlots = new Map<string, number>();
   private slotCount = 0;
   private readonly cache = new Map<Expr, PlanNode>();
 
-  constructor(private readonly facts: CheckedExpression["facts"]) {}
+  constructor(private readonly facts: CheckedExpression["typeInfo"]) {}
 
   /** The number of slots that a frame needs. */
-  get size(): number {
+  get frameSize(): number {
     return this.slotCount;
   }
 
@@ -92,7 +92,7 @@ export class Planner {
   }
 
   private planNode(expr: Expr, scope: CelScope): PlanNode {
-    const name = this.facts.names.get(expr);
+    const name = this.facts.resolvedNames.get(expr);
     if (name !== undefined) return this.planIdentifier(expr, name, scope);
     switch (expr.kind) {
       case "literal":
@@ -101,8 +101,8 @@ export class Planner {
         const operand = this.plan(expr.operand, scope);
         return PlanNode.attribute((baseCost) =>
           expr.testOnly
-            ? testStep(operand.asSelectionTarget(0), expr.field)
-            : fieldStep(operand.asSelectionTarget(baseCost), expr.field, false, expr.written),
+            ? presenceTestStep(operand.asSelectionTarget(0), expr.field)
+            : fieldStep(operand.asSelectionTarget(baseCost), expr.field, false, expr.sourceName),
         );
       }
       case "call":
@@ -129,8 +129,8 @@ export class Planner {
       return PlanNode.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
     }
 
-    const slot = local?.slot ?? this.variables.get(name) ?? this.slotCount++;
-    if (!local) this.variables.set(name, slot);
+    const slot = local?.slot ?? this.variableSlots.get(name) ?? this.slotCount++;
+    if (!local) this.variableSlots.set(name, slot);
     const unboundError = new CelError(`no such attribute(s): ${name}`);
     const init = local?.init ?? ((): CelResult => unboundError);
     return PlanNode.attribute((baseCost) => (frame) => {
@@ -161,13 +161,13 @@ export class Planner {
   private planFunctionCall(expr: CallExpr, scope: CelScope): PlanNode {
     const callee = this.facts.calls.get(expr);
     if (!callee) throw new ProgramError(`no such overload: ${expr.name}`);
-    const nodes = expr.target && callee.member ? [expr.target, ...expr.args] : expr.args;
+    const nodes = expr.target && callee.isMethod ? [expr.target, ...expr.args] : expr.args;
     const args = nodes.map((node) => this.plan(node, scope));
     const [first, second] = args as [PlanNode, PlanNode];
     const { name } = callee;
 
-    if (callee.member && (name === "or" || name === "orValue"))
-      return PlanNode.step(alternativeStep(name === "orValue", first.run, second.run, isOptional));
+    if (callee.isMethod && (name === "or" || name === "orValue"))
+      return PlanNode.step(optionalOrStep(name === "orValue", first.run, second.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
       const membershipTest = planMembership(first.run, second.constant);
       if (membershipTest) return membershipTest;
@@ -194,8 +194,8 @@ export class Planner {
       const list: CelValue[] = [];
       for (let i = 0; i < steps.length; i++) {
         const value = steps[i](frame);
-        if (isFailed(value)) return value;
-        if (!expr.optional.has(i)) list.push(value);
+        if (isCelError(value)) return value;
+        if (!expr.optionalIndices.has(i)) list.push(value);
         else if (!isOptional(value))
           return new CelError(`cannot initialize optional list element from non-optional value ${goText(value)}`);
         else if (value.content !== undefined) list.push(value.content);
@@ -223,7 +223,7 @@ export class Planner {
       frame.cost += STRUCT_COST;
       for (const [{ name, optional }, step] of fields) {
         const value = step(frame);
-        if (isFailed(value)) return value;
+        if (isCelError(value)) return value;
         if (!optional) message.push([name, value]);
         else if (!isOptional(value))
           return new CelError(`cannot initialize optional entry '${name}' from non-optional value ${goText(value)}`);
@@ -238,12 +238,12 @@ export class Planner {
     const init = this.plan(comprehension.init, scope);
     const accumulatorSlot = this.slotCount++;
     const variableSlot = this.slotCount++;
-    const secondVariableSlot = comprehension.iter2 === undefined ? undefined : this.slotCount++;
+    const secondVariableSlot = comprehension.iterVar2 === undefined ? undefined : this.slotCount++;
 
     const resultScope = new Map([...scope, [comprehension.accumulator, { slot: accumulatorSlot, init: init.run }]]);
     const bodyScope = new Map([...resultScope, [comprehension.iterVar, { slot: variableSlot }]]);
-    if (comprehension.iter2 !== undefined && secondVariableSlot !== undefined)
-      bodyScope.set(comprehension.iter2, { slot: secondVariableSlot });
+    if (comprehension.iterVar2 !== undefined && secondVariableSlot !== undefined)
+      bodyScope.set(comprehension.iterVar2, { slot: secondVariableSlot });
 
     const condition = this.plan(comprehension.condition, bodyScope).run;
     const step =
@@ -251,7 +251,16 @@ export class Planner {
     const result = this.plan(comprehension.result, resultScope).run;
     return PlanNode.step(
       loopStep(
-        { range, condition, step, result, accumulatorSlot, variableSlot, secondVariableSlot, start: init.constant },
+        {
+          range,
+          condition,
+          step,
+          result,
+          accumulatorSlot,
+          variableSlot,
+          secondVariableSlot,
+          initialValue: init.constant,
+        },
         this.planQuantifier(comprehension, bodyScope),
       ),
     );
@@ -263,7 +272,7 @@ export class Planner {
    */
   private planQuantifier(comprehension: Comprehension, scope: CelScope): CelQuantifier | undefined {
     if (
-      comprehension.iter2 !== undefined ||
+      comprehension.iterVar2 !== undefined ||
       comprehension.condition.kind !== "call" ||
       comprehension.condition.name !== "@not_strictly_false" ||
       comprehension.step.kind !== "call"
@@ -308,7 +317,7 @@ const evaluateNow = (step: CelStep): CelResult => step(new EvaluationFrame([], N
 
 function foldToConstant(step: CelStep): PlanNode {
   const value = evaluateNow(step);
-  if (isFailed(value)) throw new ProgramError(value.message);
+  if (isCelError(value)) throw new ProgramError(value.message);
   return PlanNode.constant(value);
 }
 
@@ -324,9 +333,9 @@ function buildMap(entries: readonly CelMapEntrySteps[], frame: EvaluationFrame):
   const map = new CelMap();
   for (const { keyStep, valueStep, optional } of entries) {
     const key = keyStep(frame);
-    if (isFailed(key)) return key;
+    if (isCelError(key)) return key;
     const value = valueStep(frame);
-    if (isFailed(value)) return value;
+    if (isCelError(value)) return value;
 
     if (!optional) map.set(key, value);
     else if (!isOptional(value))
@@ -339,7 +348,7 @@ function buildMap(entries: readonly CelMapEntrySteps[], frame: EvaluationFrame):
 
 /** Compiles `&&` or `||`. Either operand can decide the result, even if the other one fails. */
 function logicStep(a: CelStep, b: CelStep, { shortCircuitOn }: { shortCircuitOn: boolean }): CelStep {
-  const failure = (value: CelResult): CelResult => (isFailed(value) ? value : NO_SUCH_OVERLOAD);
+  const failure = (value: CelResult): CelResult => (isCelError(value) ? value : NO_SUCH_OVERLOAD);
   return (frame) => {
     const x = a(frame);
     if (x === shortCircuitOn) return shortCircuitOn;
@@ -358,7 +367,7 @@ function planConditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode)
     const value = test(frame);
     if (value === true) return then(frame);
     if (value === false) return otherwise(frame);
-    return isFailed(value) ? value : NO_SUCH_OVERLOAD;
+    return isCelError(value) ? value : NO_SUCH_OVERLOAD;
   });
 }
 
@@ -382,7 +391,7 @@ function planCollection(
 ): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
     const value = evaluateNow(build);
-    if (!isFailed(value)) return PlanNode.constant(value);
+    if (!isCelError(value)) return PlanNode.constant(value);
   }
   return PlanNode.step((frame) => {
     const value = build(frame);
@@ -399,10 +408,10 @@ function planMembership(value: CelStep, list: CelValue | undefined): PlanNode | 
   if (list.length === 0) return PlanNode.constant(false);
   if (!list.every((item) => typeof item !== "object" || item instanceof Uint || item instanceof Double))
     return undefined;
-  const keys = new Set(list.map(lookupKey));
+  const keys = new Set(list.map(normalizeMapKey));
   return PlanNode.step((frame) => {
     const found = value(frame);
-    if (isFailed(found)) return found;
-    return keys.has(lookupKey(found));
+    if (isCelError(found)) return found;
+    return keys.has(normalizeMapKey(found));
   });
 }

@@ -22,20 +22,20 @@ export class EvaluationFrame {
  * Thrown to abort an evaluation, bypassing operators that absorb errors. `exceeded` is true if the cost limit was
  * reached.
  */
-export class Aborted {
+export class EvaluationAborted {
   constructor(
     readonly message: string,
-    readonly exceeded: boolean,
+    readonly isOverCostLimit: boolean,
   ) {}
 }
 
-const EXCEEDED = new Aborted("operation cancelled: actual cost limit exceeded", true);
+const EXCEEDED = new EvaluationAborted("operation cancelled: actual cost limit exceeded", true);
 
 /**
  * Adds to the cost, and throws if that exceeds the limit. Every loop and call does this, so no expression runs much
  * longer than its limit allows.
  */
-export function charge(frame: EvaluationFrame, cost: number): void {
+export function chargeCost(frame: EvaluationFrame, cost: number): void {
   frame.cost += cost;
   if (frame.cost > frame.limit) throw EXCEEDED;
 }
@@ -50,6 +50,6 @@ export function invoke(fn: LibraryFunction, ...args: CelValue[]): CelResult {
   }
 }
 
-export const isFailed = (result: CelResult): result is CelError => result instanceof CelError;
+export const isCelError = (result: CelResult): result is CelError => result instanceof CelError;
 
 export const NO_SUCH_OVERLOAD = new CelError("no such overload");

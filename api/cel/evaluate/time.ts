@@ -34,7 +34,7 @@ const daysInMonth = (year: number, month: number): number =>
  * Parses an RFC 3339 timestamp into epoch nanoseconds and a UTC offset in seconds. Returns undefined if Go would reject
  * it.
  */
-export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
+export function parseTimestamp(text: string): { readonly ns: bigint; readonly utcOffsetSeconds: number } | undefined {
   const match = TIMESTAMP.exec(text);
   if (!match) return undefined;
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number);
@@ -46,13 +46,13 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
   if (hour > 23 || minute > 59 || second > 59) return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
 
-  const offset = (offsetHour * 3600 + offsetMinute * 60) * (offsetSign === "-" ? -1 : 1);
+  const utcOffsetSeconds = (offsetHour * 3600 + offsetMinute * 60) * (offsetSign === "-" ? -1 : 1);
   // Use `setUTCFullYear`, because Date.UTC reads the years 0 to 99 as 1900 to 1999.
   const midnightMillis = new Date(0).setUTCFullYear(year, month - 1, day);
   const secondOfDay = (hour * 60 + minute) * 60 + second;
-  const millis = midnightMillis + (secondOfDay - offset) * 1000;
+  const millis = midnightMillis + (secondOfDay - utcOffsetSeconds) * 1000;
   const nanos = BigInt(fraction.slice(0, 9).padEnd(9, "0"));
-  return { ns: BigInt(millis) * 1_000_000n + nanos, offset };
+  return { ns: BigInt(millis) * 1_000_000n + nanos, utcOffsetSeconds };
 }
 
 /** Formats a UTC offset, given in seconds, as `Z` or like `-08:00`. */
@@ -68,11 +68,11 @@ function formatUtcOffset(offset: number): string {
  * Formats a timestamp in RFC 3339, with its own UTC offset and without trailing zeros in the fraction. Source:
  * time.RFC3339Nano.
  */
-export function timestampText({ ns, offset }: Timestamp): string {
+export function timestampText({ ns, utcOffsetSeconds }: Timestamp): string {
   const { millis, nanos } = splitSeconds(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
-  const localTime = new Date(millis + offset * 1000).toISOString().slice(0, "YYYY-MM-DDTHH:MM:SS".length);
-  return `${localTime}${fraction}${formatUtcOffset(offset)}`;
+  const localTime = new Date(millis + utcOffsetSeconds * 1000).toISOString().slice(0, "YYYY-MM-DDTHH:MM:SS".length);
+  return `${localTime}${fraction}${formatUtcOffset(utcOffsetSeconds)}`;
 }
 
 /** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
@@ -121,7 +121,7 @@ export function parseDuration(text: string): bigint | undefined {
 
 function zoneOffset(zone: string, millis: number): number {
   try {
-    return loadLocation(zone).offset(millis) / 1000;
+    return loadLocation(zone).offsetMsAt(millis) / 1000;
   } catch (error) {
     if (error instanceof ZoneError) fail(error.message);
     throw error;

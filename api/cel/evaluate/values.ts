@@ -93,7 +93,7 @@ export class Timestamp extends SpecialValue {
   /** `offset` is the original UTC offset in seconds east, which `string()` preserves. */
   constructor(
     readonly ns: bigint,
-    readonly offset = 0,
+    readonly utcOffsetSeconds = 0,
   ) {
     super();
   }

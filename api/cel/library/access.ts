@@ -118,7 +118,7 @@ function check(target: PathCheck | ResourceCheck, verb: string): CelDecision {
 /** RBAC ignores selectors, so they do not change the decision. */
 const ignoreSelector = (resourceCheck: ResourceCheck): ResourceCheck => resourceCheck;
 
-export const ACCESS: CelLibrary = {
+export const AUTHORIZER_FUNCTIONS: CelLibrary = {
   path: (authorizer: CelAuthorizer, path: string) => new PathCheck(authorizer, nonEmpty(path, "path")),
   group: (authorizer: CelAuthorizer, group: string) => new GroupCheck(authorizer, group),
   serviceAccount,

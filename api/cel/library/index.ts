@@ -3,7 +3,7 @@
  * chooses by the types of its arguments.
  */
 import type { CelLibrary, CelValue } from "../evaluate/values.js";
-import { ACCESS } from "./access.js";
+import { AUTHORIZER_FUNCTIONS } from "./access.js";
 import { FORMAT } from "./formats.js";
 import { IPS } from "./ip.js";
 import { LISTS } from "./lists.js";
@@ -43,5 +43,5 @@ export const LIBRARY: CelLibrary = {
   ...IPS,
   ...FORMAT,
   ...PATCHES,
-  ...ACCESS,
+  ...AUTHORIZER_FUNCTIONS,
 };

@@ -1,16 +1,16 @@
 /** IP addresses and networks. Sources: apiserver pkg/cel/library/ip.go, cidr.go; pkg/cel/ip.go, cidr.go. */
 
-import { type AddressBytes, isMapped, parseAddress, parsePrefix } from "../../machinery/addresses.js";
+import { type AddressBytes, isIPv4Mapped, parseAddress, parsePrefix } from "../../machinery/addresses.js";
 import { quote } from "../../machinery/field.js";
 import { ipText } from "../../machinery/ip.js";
-import { invoke, isFailed } from "../evaluate/step.js";
+import { invoke, isCelError } from "../evaluate/step.js";
 import { type CelLibrary, type CelValue, fail, SpecialValue } from "../evaluate/values.js";
 
 const sameBytes = (a: AddressBytes, b: AddressBytes): boolean =>
   a.length === b.length && a.every((byte, i) => byte === b[i]);
 
 const formatAddress = (bytes: AddressBytes): string =>
-  bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false });
+  bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, hasLeadingZeros: false });
 
 class IP extends SpecialValue {
   readonly type = "net.IP";
@@ -67,7 +67,9 @@ function parseIP(text: string): IP {
   if ("error" in parsed)
     return fail(`IP Address ${quote(text)} parse error during conversion from string: ${parsed.error}`);
   if (parsed.zone !== "") fail(`IP address ${quote(text)} with zone value is not allowed`);
-  return isMapped(parsed.bytes) ? fail(`IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new IP(parsed.bytes);
+  return isIPv4Mapped(parsed.bytes)
+    ? fail(`IPv4-mapped IPv6 address ${quote(text)} is not allowed`)
+    : new IP(parsed.bytes);
 }
 
 const CIDR_ERROR_PREFIX = "network address parse error during conversion from string: ";
@@ -76,15 +78,15 @@ function parseCIDR(text: string): CIDR {
   const parsed = parsePrefix(text);
   // Upstream's message has this prefix twice.
   if ("error" in parsed) return fail(CIDR_ERROR_PREFIX + CIDR_ERROR_PREFIX + parsed.error);
-  return isMapped(parsed.bytes)
+  return isIPv4Mapped(parsed.bytes)
     ? fail(`${CIDR_ERROR_PREFIX}IPv4-mapped IPv6 address ${quote(text)} is not allowed`)
-    : new CIDR(parsed.bytes, parsed.length);
+    : new CIDR(parsed.bytes, parsed.prefixLength);
 }
 
 const canParse =
   (read: (text: string) => CelValue) =>
   (text: string): boolean =>
-    !isFailed(invoke(read, text));
+    !isCelError(invoke(read, text));
 const isIP = canParse(parseIP);
 
 /** Combines an IPv4 predicate and an IPv6 predicate. */

@@ -50,7 +50,7 @@ const ZEROS: Readonly<Record<string, CelValue>> = {
 };
 
 /** Returns the `sum` implementation for a list type. An empty list sums to the element type's zero. */
-export function sumOf(type: CelType): LibraryFunction {
+export function createSumFunction(type: CelType): LibraryFunction {
   const zero = ZEROS[type.params[0]?.kind ?? "int"] ?? 0;
   return (list: CelList) => (list.length === 0 ? zero : list.reduce(add));
 }
@@ -169,5 +169,5 @@ export const LISTS: CelLibrary = {
   reverse: (list: CelList) => [...list].reverse(),
   slice,
   sort: (list: CelList) => sortBy(list, list),
-  sum: sumOf(simpleType("list")),
+  sum: createSumFunction(simpleType("list")),
 };

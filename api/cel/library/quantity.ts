@@ -5,13 +5,13 @@ import {
   addQuantity,
   compareQuantity,
   formatQuantity,
-  inUnits,
   isQuantity,
   isZeroQuantity,
   negateQuantity,
   parseQuantity,
   type Quantity,
   QuantityError,
+  scaledBigInt,
   signQuantity,
 } from "../../machinery/quantity.js";
 import { type CelLibrary, type CelValue, Double, fail, intOf, SpecialValue } from "../evaluate/values.js";
@@ -47,8 +47,8 @@ function parse(text: string): QuantityValue {
 
 /** Returns the value as an integer, if Go stores it as one. Source: resource.Quantity AsInt64. */
 function asInt64({ quantity }: QuantityValue): bigint | undefined {
-  if (quantity.big || quantity.scale < 0) return undefined;
-  const value = inUnits(quantity, 0);
+  if (quantity.isArbitraryPrecision || quantity.scale < 0) return undefined;
+  const value = scaledBigInt(quantity, 0);
   return fitsInt64(value) ? value : undefined;
 }
 
@@ -64,13 +64,15 @@ function addUnlessZero(a: Quantity, b: Quantity): Quantity {
  */
 function sum(a: Quantity, b: Quantity): QuantityValue {
   const total = addUnlessZero(a, b);
-  const isBig = a.big || b.big || !fitsInt64(total.unscaled);
-  return new QuantityValue(isBig ? { ...total, big: true } : total, /* isSum */ true);
+  const isBig = a.isArbitraryPrecision || b.isArbitraryPrecision || !fitsInt64(total.unscaled);
+  return new QuantityValue(isBig ? { ...total, isArbitraryPrecision: true } : total, /* isSum */ true);
 }
 
 /** Negates a quantity, and keeps its `big` flag, which marks arbitrary precision. */
 const negative = (quantity: Quantity): Quantity =>
-  quantity.big ? { ...negateQuantity(quantity), big: true } : negateQuantity(quantity);
+  quantity.isArbitraryPrecision
+    ? { ...negateQuantity(quantity), isArbitraryPrecision: true }
+    : negateQuantity(quantity);
 
 const toQuantity = (other: QuantityValue | Int64): Quantity =>
   other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };

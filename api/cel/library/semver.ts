@@ -1,6 +1,6 @@
 /** Semantic versions. Sources: apiserver pkg/cel/library/semverlib.go; github.com/blang/semver/v4. */
 import { quote } from "../../machinery/field.js";
-import { invoke, isFailed } from "../evaluate/step.js";
+import { invoke, isCelError } from "../evaluate/step.js";
 import { type CelLibrary, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
 /** One dot-separated part of a prerelease, such as `rc` or `1` in `1.0.0-rc.1`. */
@@ -90,7 +90,7 @@ function normalizeVersion(text: string): string {
 
 const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalizeVersion(text) : text);
 
-const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(toSemver, text, normalize));
+const isSemver = (text: string, normalize = false): boolean => !isCelError(invoke(toSemver, text, normalize));
 
 /** Compares prerelease identifiers. Numeric identifiers sort before alphanumeric ones. */
 function compareIdentifiers(a: Identifier, b: Identifier): number {

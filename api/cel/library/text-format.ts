@@ -15,7 +15,7 @@ import {
   typeName,
   Uint,
 } from "../evaluate/values.js";
-import { CLAUSES } from "../formatting.js";
+import { FORMAT_CLAUSES } from "../formatting.js";
 import { formatFixed, formatScientific } from "./numbers.js";
 
 type FormatClause = (value: CelValue, precision: number | undefined) => string;
@@ -24,7 +24,7 @@ const DEFAULT_PRECISION = 6;
 
 /** Throws the error for an argument whose type the clause does not accept. */
 const failClause = (clause: string, value: CelValue): never =>
-  fail(`error during formatting: ${CLAUSES[clause]?.[0]}, was given ${typeName(value)}`);
+  fail(`error during formatting: ${FORMAT_CLAUSES[clause]?.[0]}, was given ${typeName(value)}`);
 
 function toInteger(value: CelValue): bigint | undefined {
   if (value instanceof Uint) return value.value;

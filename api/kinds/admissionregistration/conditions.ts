@@ -1,9 +1,9 @@
 /**
  * Match conditions of webhooks and policies. Source: apiserver pkg/admission/plugin/webhook/matchconditions/matcher.go.
  */
-import { aggregate } from "../go-fmt.js";
+import { aggregateMessages } from "../go-fmt.js";
 import type { MatchCondition } from "../schema/api/admissionregistration.v1.js";
-import { type ExpressionScope, Expressions, OutOfBudget, type PolicyExpression } from "./expressions.js";
+import { ExpressionGroup, type ExpressionScope, OutOfBudget, type PolicyExpression } from "./expressions.js";
 
 /** The cost budget of all conditions together. Source: pkg/apis/cel/config.go RuntimeCELCostBudgetMatchConditions. */
 const BUDGET = 2_500_000;
@@ -14,7 +14,7 @@ export class MatchConditions {
   /** `expressions` is the compiler of the policy that owns the conditions. */
   constructor(
     conditions: readonly MatchCondition[],
-    private readonly expressions = new Expressions({}),
+    private readonly expressions = new ExpressionGroup({}),
   ) {
     this.#compiled = conditions.map(({ expression }) => expressions.compile(expression));
   }
@@ -26,7 +26,7 @@ export class MatchConditions {
       const results = this.#compiled.map((expression) => round.evaluate(expression));
       if (results.some((result) => "value" in result && result.value === false)) return false;
       const errors = results.flatMap((result) => ("error" in result ? [result.error] : []));
-      return errors.length === 0 ? true : aggregate(errors);
+      return errors.length === 0 ? true : aggregateMessages(errors);
     } catch (error) {
       if (error instanceof OutOfBudget) return error.message;
       throw error;

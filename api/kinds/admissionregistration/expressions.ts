@@ -4,7 +4,7 @@
  */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import { CelMap } from "../../cel/evaluate/maps.js";
-import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
+import { type CelProgram, compileProgram } from "../../cel/evaluate/program.js";
 import type { CelResult } from "../../cel/evaluate/step.js";
 import { CelError, type CelValue } from "../../cel/evaluate/values.js";
 import { type CelEnvironment, type Type, typeError } from "../../cel/index.js";
@@ -44,12 +44,12 @@ export function expressionErrors(
   if ("error" in checked) return [invalid(path, badValue, `compilation failed: ${checked.error}`)];
   const error = typeError(checked.type, expectedTypes);
   if (error !== undefined) return [invalid(path, badValue, error)];
-  const program = programOf(checked);
+  const program = compileProgram(checked);
   return "error" in program ? [internal(path, `program instantiation failed: ${program.error}`)] : [];
 }
 
 /** Compiles a group of expressions that share variables. */
-export class Expressions {
+export class ExpressionGroup {
   readonly #types = new Map<string, Type>();
   readonly #variables = new Map<string, PolicyExpression>();
 
@@ -70,7 +70,7 @@ export class Expressions {
   #compileWithType(text: string, overrides: AdmissionVariables): { expression: PolicyExpression; type: Type } {
     const failed = (error: string): PolicyExpression => ({ text, program: { error } });
     const environment = admissionEnvironment({
-      authorizer: true,
+      hasAuthorizer: true,
       ...this.available,
       ...overrides,
       variables: this.#types,
@@ -78,7 +78,7 @@ export class Expressions {
     const checked = environment.compile(text);
     if ("error" in checked) return { expression: failed(`compilation failed: ${checked.error}`), type: DYN };
 
-    const program = programOf(checked);
+    const program = compileProgram(checked);
     const expression =
       "error" in program ? failed(`program instantiation failed: ${program.error}`) : { text, program };
     return { expression, type: variableType(checked.type) };

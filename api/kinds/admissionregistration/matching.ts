@@ -59,5 +59,5 @@ const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPoli
  * Whether a kind configures admission itself. Such kinds bypass webhooks and policies, so that a broken configuration
  * can always be fixed. Source: IsExemptAdmissionConfigurationResource.
  */
-export const isExempt = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
+export const isExemptFromAdmission = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   group === "admissionregistration.k8s.io" && EXEMPT.test(kind);

@@ -91,7 +91,7 @@ export class PolicyCompiler {
 
   private environment(overrides: AdmissionVariables) {
     return admissionEnvironment({
-      authorizer: true,
+      hasAuthorizer: true,
       ...this.available,
       ...overrides,
       ...(this.variables ? { variables: this.variables } : {}),
@@ -101,7 +101,7 @@ export class PolicyCompiler {
   /**
    * Validates an expression, whose type must be in `expectedTypes`. `overrides` changes which variables are available.
    */
-  errors(
+  validateExpression(
     expression: string,
     expectedTypes: readonly string[],
     path: string,

@@ -4,7 +4,7 @@
  */
 import { quote } from "../../machinery/field.js";
 import { goJson } from "../../machinery/go-json.js";
-import { kindText, type ReviewVersion } from "../reviews.js";
+import { formatGroupVersionKind, type ReviewVersion } from "../reviews.js";
 import type { GroupVersionKind, Status } from "../schema/api/meta.v1.js";
 
 export const ADMISSION_GROUP = "admission.k8s.io";
@@ -37,7 +37,7 @@ export interface AdmissionRequestAttributes {
     readonly extra?: object;
   };
   readonly object: string | undefined;
-  readonly old: string | undefined;
+  readonly oldObject: string | undefined;
   readonly dryRun: boolean;
   readonly options: string | undefined;
 }
@@ -56,7 +56,7 @@ function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user
 }
 
 /**
- * Serializes the fields of an admission request, without the UID and the enclosing braces, which `reviewText` adds. The
+ * Serializes the fields of an admission request, without the UID and the enclosing braces, which `serializeAdmissionReview` adds. The
  * result contains everything that can affect the response.
  */
 export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
@@ -71,11 +71,11 @@ export const admissionRequestText = (request: AdmissionRequestAttributes): strin
   `"operation":${goJson(request.operation)},` +
   `"userInfo":${userText(request.user)},` +
   `"object":${request.object ?? "null"},` +
-  `"oldObject":${request.old ?? "null"},` +
+  `"oldObject":${request.oldObject ?? "null"},` +
   `"dryRun":${request.dryRun},` +
   `"options":${request.options ?? "null"}`;
 
-export const reviewText = (version: ReviewVersion, uid: string, request: string): string =>
+export const serializeAdmissionReview = (version: ReviewVersion, uid: string, request: string): string =>
   `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
 
 /** A webhook's AdmissionReview, after its field types have been checked. */
@@ -114,7 +114,7 @@ function verifyAdmissionResponse(
   if (responseUid !== uid) return `expected response.uid=${quote(uid)}, got ${quote(responseUid)}`;
   const expected = `${ADMISSION_GROUP}/v1`;
   if (kind !== KIND || apiVersion !== expected)
-    return `expected webhook response of ${kindText(expected, KIND)}, got ${kindText(apiVersion, kind)}`;
+    return `expected webhook response of ${formatGroupVersionKind(expected, KIND)}, got ${formatGroupVersionKind(apiVersion, kind)}`;
 
   if (!mutating) {
     if (patch !== "") return "validating webhook may not return response.patch";

@@ -21,7 +21,7 @@ const SCOPES = ["*", "Cluster", "Namespaced"];
 const MAX_MATCH_CONDITIONS = 64;
 
 /** Validates a field with a fixed set of values, which may be required or optional. */
-export function oneOf(
+export function validateOneOf(
   value: string | null | undefined,
   supported: readonly string[],
   path: string,
@@ -83,7 +83,7 @@ function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
   return [
     ...errors,
     ...validateResources(resources, `${path}.resources`),
-    ...oneOf(scope, SCOPES, `${path}.scope`, false),
+    ...validateOneOf(scope, SCOPES, `${path}.scope`, false),
   ];
 }
 
@@ -114,7 +114,7 @@ export function validateMatchResources(match: MatchResources | null | undefined,
   const validateSelector = (name: "namespaceSelector" | "objectSelector"): FieldError[] =>
     match[name] ? validateLabelSelector(match[name], {}, `${path}.${name}`) : [required(`${path}.${name}`)];
   return [
-    ...oneOf(match.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, true),
+    ...validateOneOf(match.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, true),
     ...validateSelector("namespaceSelector"),
     ...validateSelector("objectSelector"),
     ...(match.resourceRules ?? []).flatMap((rule, i) => validateNamedRule(rule, `${path}.resourceRules[${i}]`)),
@@ -148,7 +148,7 @@ export function validateMatchConditions(
 ): FieldError[] {
   const list = conditions ?? [];
   if (list.length === 0) return [];
-  const env = admissionEnvironment({ ...available, authorizer: true });
+  const env = admissionEnvironment({ ...available, hasAuthorizer: true });
   const names = new Set<string>();
   const errors = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
   for (const [i, condition] of list.entries()) {

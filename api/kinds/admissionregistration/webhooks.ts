@@ -12,9 +12,9 @@ import { validateReviewVersions, validateWebhookClient } from "../validation/web
 import {
   FAILURE_POLICIES,
   MATCH_POLICIES,
-  oneOf,
   REINVOCATION_POLICIES,
   validateMatchConditions,
+  validateOneOf,
   validateRuleWithOperations,
 } from "./rules.js";
 import type { WebhookConfiguration } from "./types.js";
@@ -73,8 +73,8 @@ function validateWebhook(
   const errors = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
   for (const [i, rule] of (webhook.rules ?? []).entries())
     errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
-  errors.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
-  errors.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
+  errors.push(...validateOneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
+  errors.push(...validateOneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
 
   const sideEffects = strictness.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
@@ -93,7 +93,9 @@ function validateWebhook(
   errors.push(...validateLabelSelector(webhook.objectSelector, selectorOptions, `${path}.objectSelector`));
 
   if (mutating)
-    errors.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
+    errors.push(
+      ...validateOneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false),
+    );
   errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
   if (strictness.checksConditions)
     errors.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));

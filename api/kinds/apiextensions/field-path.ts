@@ -6,7 +6,7 @@ import type { Structural } from "./structural.js";
 
 export interface FieldPath {
   /** The path segments. `key` is true for a map key and false for a property. */
-  readonly steps: readonly { readonly name: string; readonly key: boolean }[];
+  readonly steps: readonly { readonly name: string; readonly isMapKey: boolean }[];
   /** The schema at the path; undefined below a map whose values have no schema. */
   readonly schema: Structural | undefined;
 }
@@ -51,7 +51,7 @@ function unquote(token: string): string {
 
 function parse(text: string, root: Structural, allowBrackets: boolean): FieldPath {
   const tokens = text.match(TOKEN) ?? [];
-  const steps: { name: string; key: boolean }[] = [];
+  const steps: { name: string; isMapKey: boolean }[] = [];
   let schema: Structural | undefined = root;
   let index = 0;
   const takeToken = (): string => {
@@ -68,7 +68,7 @@ function parse(text: string, root: Structural, allowBrackets: boolean): FieldPat
 
     const name = isBracketed ? unquote(takeToken()) : takeToken();
     const found = stepTo(schema, name);
-    steps.push({ name, key: found.key });
+    steps.push({ name, isMapKey: found.key });
     schema = found.schema;
 
     if (isBracketed) {
@@ -80,7 +80,7 @@ function parse(text: string, root: Structural, allowBrackets: boolean): FieldPat
 }
 
 /** Resolves a path against a schema, or returns an error. `allowBrackets` allows the `['name']` syntax. */
-export function fieldPath(
+export function resolveFieldPath(
   text: string,
   schema: Structural,
   allowBrackets = true,

@@ -3,9 +3,17 @@
  * pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
  */
 import { cloneJson, setOwnProperty } from "../../machinery/exact.js";
-import { goPlain, sameJson } from "../go-fmt.js";
+import { formatGoValue, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
-import type { Conversion, Kind, ScaleSubresource, StoredAs, Verb, Versions, ViewSubresource } from "../kind.js";
+import type {
+  Conversion,
+  CustomKindVersions,
+  Kind,
+  ScaleSubresource,
+  StoredAs,
+  Verb,
+  ViewSubresource,
+} from "../kind.js";
 import { defaultCustomObject } from "../kind.js";
 import type { ApiObject, Unstructured } from "../object.js";
 import type {
@@ -23,7 +31,7 @@ import { compileJsonPath } from "./objects/jsonpath.js";
 import { customPrinter } from "./objects/printer.js";
 import { prune } from "./objects/prune.js";
 import { createRuleValidator, ratchetedWarnings } from "./objects/rules.js";
-import { nestedNumber, nestedText, partsOf } from "./objects/scale.js";
+import { nestedNumber, nestedText, splitFieldPath } from "./objects/scale.js";
 import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
 import { isMap, type JsonMap } from "./objects/values.js";
 import { type Structural, toStructural } from "./structural.js";
@@ -54,7 +62,7 @@ export function kindOf(definition: CustomResourceDefinition, version: string): K
 }
 
 /** The kinds of one CRD, by apiVersion. Each is built on first use. */
-class DefinedVersions implements Versions {
+class DefinedVersions implements CustomKindVersions {
   readonly #kinds = new Map<string, Kind>();
   #versions: ReadonlyMap<string, CustomResourceDefinitionVersion> | undefined;
 
@@ -113,7 +121,7 @@ const lazyObjectRules = (schema: LazySchema, scale: CustomResourceSubresourceSca
 function makeKind(
   definition: CustomResourceDefinition,
   version: CustomResourceDefinitionVersion,
-  versions: Versions,
+  versions: CustomKindVersions,
 ): Kind {
   const { spec, status } = definition;
   const { group } = spec;
@@ -201,7 +209,7 @@ function createFieldGetter(path: string): (object: ApiObject) => string {
   const find = compileJsonPath(path);
   return (object) => {
     const value = find?.(object)[0];
-    return value === undefined || value === null ? "" : goPlain(value);
+    return value === undefined || value === null ? "" : formatGoValue(value);
   };
 }
 
@@ -215,16 +223,16 @@ function createScaleSubresource(
   { specReplicasPath, statusReplicasPath, labelSelectorPath }: CustomResourceSubresourceScale,
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {
-  const replicasPath = partsOf(specReplicasPath);
+  const replicasPath = splitFieldPath(specReplicasPath);
   return {
     replicasPath,
     replicasPaths: Object.fromEntries(
       (versions ?? []).map(({ name, subresources }) => [
         `${group}/${name}`,
-        subresources?.scale ? partsOf(subresources.scale.specReplicasPath) : null,
+        subresources?.scale ? splitFieldPath(subresources.scale.specReplicasPath) : null,
       ]),
     ),
-    fault(object) {
+    findFieldError(object) {
       const found = [nestedNumber(object, specReplicasPath), nestedNumber(object, statusReplicasPath)];
       if (labelSelectorPath) found.push(nestedText(object, labelSelectorPath));
       for (const result of found) if ("fault" in result) return result.fault;

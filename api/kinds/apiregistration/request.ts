@@ -6,5 +6,5 @@ export interface AggregatedApiRequest {
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
   /** The resource description that client-go includes in errors, such as `pods.custom.metrics.k8s.io *`. */
-  readonly about: string;
+  readonly resourceDescription: string;
 }

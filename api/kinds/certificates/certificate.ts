@@ -3,8 +3,8 @@
  */
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type DerElement, DerError, DerReader, parseOid, TAG } from "./der.js";
-import { readAlgorithm, readKey } from "./key.js";
-import { ALTERNATIVE_NAMES, type AlternativeNames, parseGeneralNames } from "./names.js";
+import { readAlgorithm, readPublicKey } from "./key.js";
+import { type AlternativeNames, parseGeneralNames, SUBJECT_ALT_NAME_OID } from "./names.js";
 import type { SignedContent } from "./signature.js";
 import { type NameAttributes, readAttributes } from "./subject.js";
 
@@ -23,11 +23,11 @@ export interface Certificate extends SignedContent {
   /** Whether the certificate may sign others. Always true before X.509 version 3. */
   readonly canSign: boolean;
   /** Whether the certificate says that it is a certificate authority. */
-  readonly isAuthority: boolean;
+  readonly isCA: boolean;
   /** The maximum number of intermediate CAs between this certificate and the leaf. */
-  readonly maxPath: number;
+  readonly maxPathLength: number;
   /** The OIDs of the extended key usages. An empty list allows any usage. */
-  readonly purposes: readonly string[];
+  readonly extendedKeyUsages: readonly string[];
   /** The key identifier, or an empty buffer if there is none. */
   readonly keyId: Buffer;
   /** The unparsed subjectAltName extension. */
@@ -72,7 +72,7 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
 
-  const fields = toBeSigned.rest();
+  const fields = toBeSigned.readRemaining();
   const version = takeVersion(fields);
   const notBefore = Date.parse(validFrom);
   const notAfter = Date.parse(validTo);
@@ -82,7 +82,7 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
     throw new DerError("x509: malformed certificate");
 
   const publicKeyInfo = new DerReader(publicKey.content);
-  const key = readKey(readAlgorithm(publicKeyInfo), publicKeyInfo.bits());
+  const key = readPublicKey(readAlgorithm(publicKeyInfo), publicKeyInfo.bits());
   // Called only to reject a malformed issuer.
   readAttributes(issuer.encoded, "refuse");
   const extensions = readExtensions(
@@ -95,14 +95,14 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
     attributes: readAttributes(subject.encoded, "refuse"),
     notBefore,
     notAfter,
-    signed,
+    signedBytes: signed,
     signature,
     algorithm,
     key,
     ...parseConstraints(extensions, version),
-    purposes: readPurposes(extensions.get(EXTENDED_KEY_USAGE)),
+    extendedKeyUsages: readPurposes(extensions.get(EXTENDED_KEY_USAGE)),
     keyId: extensions.get(KEY_ID)?.value.octets() ?? Buffer.alloc(0),
-    rawNames: extensions.get(ALTERNATIVE_NAMES)?.raw,
+    rawNames: extensions.get(SUBJECT_ALT_NAME_OID)?.raw,
     unhandledExtensions: [...extensions]
       .filter(([type, { critical }]) => critical && !KNOWN_EXTENSIONS.has(type))
       .map(([type]) => type),
@@ -110,11 +110,15 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
 }
 
 /** Parses a certificate in DER, including its alternative names. Returns undefined if it is malformed. */
-export function tryParseCertificate(der: Buffer): (Certificate & { readonly names: AlternativeNames }) | undefined {
+export function tryParseCertificate(
+  der: Buffer,
+): (Certificate & { readonly alternativeNames: AlternativeNames }) | undefined {
   try {
     const certificate = readCertificate(new X509Certificate(der));
     // Unlike Go, OpenSSL also accepts PEM and trailing data.
-    return certificate.raw.equals(der) ? { ...certificate, names: parseGeneralNames(certificate.rawNames) } : undefined;
+    return certificate.raw.equals(der)
+      ? { ...certificate, alternativeNames: parseGeneralNames(certificate.rawNames) }
+      : undefined;
   } catch {
     return undefined;
   }
@@ -129,7 +133,7 @@ interface DerExtension {
 function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerExtension> {
   const result = new Map<string, DerExtension>();
   if (!field) return result;
-  const entries = new DerReader(field.content).sequence("").reader.rest(TAG.sequence);
+  const entries = new DerReader(field.content).sequence("").reader.readRemaining(TAG.sequence);
   for (const { content } of entries) {
     const reader = new DerReader(content);
     const type = reader.oid();
@@ -143,7 +147,7 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
 
 function readPurposes(extendedKeyUsage: DerExtension | undefined): string[] {
   if (!extendedKeyUsage) return [];
-  const oids = extendedKeyUsage.value.sequence("").reader.rest();
+  const oids = extendedKeyUsage.value.sequence("").reader.readRemaining();
   return oids.map(({ content }) => parseOid(content));
 }
 
@@ -162,14 +166,14 @@ function allowsCertificateSigning(keyUsage: DerExtension | undefined): boolean {
 function parseConstraints(
   extensions: ReadonlyMap<string, DerExtension>,
   version: number,
-): Pick<Certificate, "canSign" | "isAuthority" | "maxPath"> {
+): Pick<Certificate, "canSign" | "isCA" | "maxPathLength"> {
   const constraints = extensions.get(BASIC_CONSTRAINTS)?.value.sequence("").reader;
-  const isAuthority = constraints?.optionalBoolean() ?? false;
-  const maxPath =
+  const isCA = constraints?.optionalBoolean() ?? false;
+  const maxPathLength =
     constraints && !constraints.atEnd
       ? Number.parseInt(constraints.integer("int").toString("hex"), 16)
       : Number.POSITIVE_INFINITY;
   const predatesConstraints = !constraints && version < VERSION_3;
-  const canSign = allowsCertificateSigning(extensions.get(KEY_USAGE)) && (isAuthority || predatesConstraints);
-  return { canSign, isAuthority, maxPath };
+  const canSign = allowsCertificateSigning(extensions.get(KEY_USAGE)) && (isCA || predatesConstraints);
+  return { canSign, isCA, maxPathLength };
 }

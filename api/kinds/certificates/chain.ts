@@ -17,7 +17,7 @@ interface ChainVerifyOptions {
   readonly intermediates: readonly Certificate[];
   readonly authorities: readonly Certificate[];
   /** The OID of the required extended key usage, such as CLIENT_AUTH. */
-  readonly purpose: string;
+  readonly extendedKeyUsage: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -29,7 +29,7 @@ export function verifyChain({
   certificate,
   intermediates,
   authorities,
-  purpose,
+  extendedKeyUsage,
   now,
 }: ChainVerifyOptions): ChainVerifyResult {
   const leafError = validateChainCertificate(certificate, [], now);
@@ -46,8 +46,10 @@ export function verifyChain({
         : `x509: certificate signed by unknown authority${search.hint}`,
     };
 
-  const allowsPurpose = ({ purposes }: Certificate): boolean =>
-    purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE);
+  const allowsPurpose = ({ extendedKeyUsages }: Certificate): boolean =>
+    extendedKeyUsages.length === 0 ||
+    extendedKeyUsages.includes(extendedKeyUsage) ||
+    extendedKeyUsages.includes(ANY_PURPOSE);
   const chain = chains.find((candidate) => candidate.every(allowsPurpose));
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
@@ -56,7 +58,7 @@ const SIGNATURE_LIMIT_MESSAGE = "x509: signature check attempts limit reached wh
 
 /** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
-  { unhandledExtensions, notBefore, notAfter, maxPath }: Certificate,
+  { unhandledExtensions, notBefore, notAfter, maxPathLength }: Certificate,
   chainSoFar: readonly Certificate[],
   now: number,
 ): string | undefined {
@@ -66,7 +68,7 @@ function validateChainCertificate(
   if (!(now >= notBefore)) return `${messagePrefix} ${formatTime(now)} is before ${formatTime(notBefore)}`;
   if (!(now <= notAfter)) return `${messagePrefix} ${formatTime(now)} is after ${formatTime(notAfter)}`;
   // The chain starts with the leaf, which does not count as an intermediate.
-  return chainSoFar.length - 1 > maxPath ? "x509: too many intermediates for path length constraint" : undefined;
+  return chainSoFar.length - 1 > maxPathLength ? "x509: too many intermediates for path length constraint" : undefined;
 }
 
 class ChainSearch {
@@ -94,7 +96,7 @@ class ChainSearch {
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const findIssuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
     const completeChains = findIssuers(this.authorities).map((authority) => [...chain, authority]);
-    const issuingIntermediates = findIssuers(this.intermediates.filter(({ isAuthority }) => isAuthority));
+    const issuingIntermediates = findIssuers(this.intermediates.filter(({ isCA }) => isCA));
     const longerChains = issuingIntermediates.flatMap((intermediate) => this.buildChains([...chain, intermediate]));
     return [...completeChains, ...longerChains];
   }

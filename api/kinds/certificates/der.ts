@@ -42,7 +42,7 @@ export const TAG = {
 export interface DerElement {
   readonly class: number;
   readonly tag: number;
-  readonly compound: boolean;
+  readonly isCompound: boolean;
   readonly content: Buffer;
   readonly encoded: Buffer;
 }
@@ -133,7 +133,7 @@ export class DerReader {
   }
 
   /** Reads the next element, whatever its tag. */
-  any(): DerElement {
+  readAny(): DerElement {
     if (this.atEnd) throw syntaxError("sequence truncated");
     return this.#take(parseHeader(this.bytes, this.#offset));
   }
@@ -153,7 +153,7 @@ export class DerReader {
    * Reads all remaining elements, which must have `tag` if it is given. All headers are checked first. Source:
    * parseSequenceOf.
    */
-  rest(tag?: number): DerElement[] {
+  readRemaining(tag?: number): DerElement[] {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
       const header = parseHeader(this.bytes, offset);
       if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
@@ -162,12 +162,12 @@ export class DerReader {
       if (offset > this.bytes.length) throw syntaxError("truncated sequence");
     }
     const result: DerElement[] = [];
-    while (!this.atEnd) result.push(this.any());
+    while (!this.atEnd) result.push(this.readAny());
     return result;
   }
 
   /** Reads an element with a context-specific tag. */
-  context(tag: number): DerReader {
+  contextSpecific(tag: number): DerReader {
     if (this.atEnd) throw syntaxError("sequence truncated");
     const header = parseHeader(this.bytes, this.#offset);
     // Go's message also includes a memory address, which is omitted here.
@@ -219,7 +219,7 @@ export class DerReader {
     return {
       class: header.class,
       tag: header.tag,
-      compound: header.compound,
+      isCompound: header.compound,
       content: this.bytes.subarray(header.contentOffset, end),
       encoded,
     };

@@ -12,7 +12,7 @@ export interface AlgorithmIdentifier {
 export function readAlgorithm(reader: DerReader): AlgorithmIdentifier {
   const fields = reader.sequence("AlgorithmIdentifier").reader;
   const type = fields.oid();
-  return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.any().encoded };
+  return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.readAny().encoded };
 }
 
 // The OIDs of the key algorithms.
@@ -35,7 +35,7 @@ const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number
  * Parses a public key. Returns undefined if the key cannot sign or its algorithm is unknown. Throws DerError if it is
  * malformed.
  */
-export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
+export function readPublicKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
   if (type === RSA) return parseRsaKey(parameters, bits);
   if (type === EC) return parseEcKey(parameters, bits);
   if (type === ED25519) return parseEd25519Key(parameters, bits);

@@ -30,7 +30,7 @@ const sanNotAllowed = (sanType: string): string => `${sanType} subjectAltNames a
 /** Returns an error message if a CSR is invalid for a kubelet client certificate. */
 export function validateKubeletClientCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!hasNodesOrganization(request)) return WRONG_ORGANIZATION;
-  const { dns, email, ip, uri } = request.names;
+  const { dns, email, ip, uri } = request.alternativeNames;
   if (dns.length > 0) return sanNotAllowed("DNS");
   if (email.length > 0) return sanNotAllowed("Email");
   if (ip.length > 0) return sanNotAllowed("IP");
@@ -41,7 +41,7 @@ export function validateKubeletClientCSR(request: CertificateRequest, usages: re
 /** Returns an error message if a CSR is invalid for a kubelet serving certificate. */
 export function validateKubeletServingCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!hasNodesOrganization(request)) return WRONG_ORGANIZATION;
-  const { dns, email, ip, uri } = request.names;
+  const { dns, email, ip, uri } = request.alternativeNames;
   if (dns.length === 0 && ip.length === 0) return "DNS or IP subjectAltName is required";
   if (email.length > 0) return sanNotAllowed("Email");
   if (uri.length > 0) return sanNotAllowed("URI");

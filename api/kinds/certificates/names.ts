@@ -12,7 +12,7 @@ export interface AlternativeNames {
   readonly uri: readonly string[];
 }
 
-export const ALTERNATIVE_NAMES = "2.5.29.17";
+export const SUBJECT_ALT_NAME_OID = "2.5.29.17";
 const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 /** The context-specific ASN.1 tag for each type of alternative name (X.509's GeneralName). */
 const TAGS = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
@@ -22,7 +22,7 @@ function readExtensionRequest(attribute: Buffer): Buffer | undefined {
   try {
     const reader = new DerReader(attribute).sequence("").reader;
     const type = reader.oid();
-    const [first] = new DerReader(reader.expect(TAG.set, true, "").content).rest();
+    const [first] = new DerReader(reader.expect(TAG.set, true, "").content).readRemaining();
     return type === EXTENSION_REQUEST ? first?.encoded : undefined;
   } catch (error) {
     if (error instanceof DerError) return undefined;
@@ -39,18 +39,18 @@ function readRequestedExtension({ content }: DerElement): { readonly type: strin
 }
 
 /** Extracts the subject alternative names from a CSR's attributes. Throws DerError. */
-export function readNames(attributes: readonly Buffer[]): AlternativeNames {
+export function readAlternativeNames(attributes: readonly Buffer[]): AlternativeNames {
   const extensions = new Map<string, Buffer>();
   for (const attribute of attributes) {
     const requested = readExtensionRequest(attribute);
     if (!requested) continue;
-    const elements = new DerReader(requested).sequence("").reader.rest(TAG.sequence);
+    const elements = new DerReader(requested).sequence("").reader.readRemaining(TAG.sequence);
     for (const { type, value } of elements.map(readRequestedExtension)) {
       if (extensions.has(type)) throw new DerError("x509: certificate request contains duplicate requested extensions");
       extensions.set(type, value);
     }
   }
-  return parseGeneralNames(extensions.get(ALTERNATIVE_NAMES));
+  return parseGeneralNames(extensions.get(SUBJECT_ALT_NAME_OID));
 }
 
 /** Parses the value of a subjectAltName extension, if there is one. Throws DerError. */
@@ -62,10 +62,10 @@ export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
     () => new DerReader(value).sequence("").reader,
   );
   while (!names.atEnd) {
-    const name = withErrorMessage("x509: invalid subject alternative name", () => names.any());
+    const name = withErrorMessage("x509: invalid subject alternative name", () => names.readAny());
     // Reject multi-byte tags, and skip all but primitive elements with a context-specific tag (class 2).
     if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
-    if (name.class !== 2 || name.compound) continue;
+    if (name.class !== 2 || name.isCompound) continue;
     if (name.tag === TAGS.email) result.email.push(readAscii(name, "rfc822Name"));
     if (name.tag === TAGS.dns) result.dns.push(readAscii(name, "dNSName"));
     if (name.tag === TAGS.uri) result.uri.push(parseUri(readAscii(name, "uniformResourceIdentifier")));
@@ -110,7 +110,7 @@ const IPV4_MAPPED_PREFIX = Buffer.from("00000000000000000000ffff", "hex");
 /**
  * Encodes the subjectAltName extension, or returns undefined if there are no names. IPv4 addresses always use 4 bytes.
  */
-export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
+export function writeAlternativeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
   const encodeTextNames = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
     list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
   const shortenIPv4 = (address: Buffer): Buffer =>

@@ -4,18 +4,18 @@
  */
 import type { KeyObject } from "node:crypto";
 import { DerError, DerReader } from "./der.js";
-import { readAlgorithm, readKey } from "./key.js";
-import { type AlternativeNames, readNames } from "./names.js";
+import { readAlgorithm, readPublicKey } from "./key.js";
+import { type AlternativeNames, readAlternativeNames } from "./names.js";
 import { pemBlocks } from "./pem.js";
 import { type SignedContent, verifySignature } from "./signature.js";
 import { type CertificateSubject, readSubject } from "./subject.js";
 
 /** Thrown for an invalid certificate request. The message matches Go's. */
-export class RequestError extends Error {}
+export class CertificateRequestError extends Error {}
 
 export interface CertificateRequest extends SignedContent {
   readonly subject: CertificateSubject;
-  readonly names: AlternativeNames;
+  readonly alternativeNames: AlternativeNames;
   /** Absent for a key that cannot sign. */
   readonly key?: KeyObject;
 }
@@ -29,11 +29,12 @@ type SignedRequest = CertificateRequest & { readonly key: KeyObject };
  */
 export function parseCertificateRequest(data: string | undefined): CertificateRequest {
   const [block] = pemBlocks(data);
-  if (block?.type !== "CERTIFICATE REQUEST") throw new RequestError("PEM block type must be CERTIFICATE REQUEST");
+  if (block?.type !== "CERTIFICATE REQUEST")
+    throw new CertificateRequestError("PEM block type must be CERTIFICATE REQUEST");
   try {
     return parse(block.bytes);
   } catch (error) {
-    throw error instanceof DerError ? new RequestError(error.message) : error;
+    throw error instanceof DerError ? new CertificateRequestError(error.message) : error;
   }
 }
 
@@ -54,13 +55,13 @@ function parse(bytes: Buffer): CertificateRequest {
 
   // Skip the version.
   toBeSigned.int64("int");
-  const name = toBeSigned.any().encoded;
+  const name = toBeSigned.readAny().encoded;
   const info = toBeSigned.sequence("publicKeyInfo").reader;
   const keyAlgorithm = readAlgorithm(info);
   const keyBits = info.bits();
   const attributes = toBeSigned
-    .context(0)
-    .rest()
+    .contextSpecific(0)
+    .readRemaining()
     .map((attribute) => attribute.encoded);
 
   const algorithm = readAlgorithm(request);
@@ -68,11 +69,11 @@ function parse(bytes: Buffer): CertificateRequest {
   if (!outer.atEnd) throw new DerError("asn1: syntax error: trailing data");
 
   // Parse the key only after the request's structure, so that errors occur in the same order as in Go.
-  const key = readKey(keyAlgorithm, keyBits);
+  const key = readPublicKey(keyAlgorithm, keyBits);
   return {
     subject: readSubject(name),
-    names: readNames(attributes),
-    signed,
+    alternativeNames: readAlternativeNames(attributes),
+    signedBytes: signed,
     signature,
     algorithm,
     ...(key ? { key } : {}),
@@ -82,5 +83,5 @@ function parse(bytes: Buffer): CertificateRequest {
 /** Throws RequestError unless the request is signed with its own key. */
 export function checkSignature(request: CertificateRequest): asserts request is SignedRequest {
   const error = verifySignature(request, request.key, "sha1");
-  if (error !== undefined) throw new RequestError(error);
+  if (error !== undefined) throw new CertificateRequestError(error);
 }

@@ -77,7 +77,7 @@ function validateRsaKey(key: KeyObject): string | undefined {
 export interface SignedContent {
   readonly algorithm: AlgorithmIdentifier;
   /** The bytes that the signature covers. */
-  readonly signed: Buffer;
+  readonly signedBytes: Buffer;
   readonly signature: Buffer;
 }
 
@@ -86,7 +86,7 @@ export interface SignedContent {
  * case only for CSRs.
  */
 export function verifySignature(
-  { algorithm, signed, signature }: SignedContent,
+  { algorithm, signedBytes, signature }: SignedContent,
   key: KeyObject | undefined,
   sha1: "sha1" | "no sha1",
 ): string | undefined {
@@ -107,6 +107,6 @@ export function verifySignature(
     algorithm.oid === PSS
       ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
       : {};
-  if (verify(scheme.hash, signed, { key, ...padding }, signature)) return undefined;
+  if (verify(scheme.hash, signedBytes, { key, ...padding }, signature)) return undefined;
   return keyAlgorithm === "RSA" ? "crypto/rsa: verification error" : `x509: ${keyAlgorithm} verification failure`;
 }

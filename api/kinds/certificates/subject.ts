@@ -54,11 +54,11 @@ export function subjectOf(texts: NameAttributes): CertificateSubject {
 export function readAttributes(name: Buffer, onOtherTypes: "skip" | "refuse"): NameAttributes {
   const texts = new Map<string, string[]>();
   // A name is a sequence of sets. Each member of a set is an attribute's OID followed by its value.
-  for (const values of new DerReader(name).sequence("RDNSequence").reader.rest(TAG.set)) {
-    for (const { content } of new DerReader(values.content).rest(TAG.sequence)) {
+  for (const values of new DerReader(name).sequence("RDNSequence").reader.readRemaining(TAG.set)) {
+    for (const { content } of new DerReader(values.content).readRemaining(TAG.sequence)) {
       const attribute = new DerReader(content);
       const type = attribute.oid();
-      const text = decodeDerString(attribute.any());
+      const text = decodeDerString(attribute.readAny());
       if (text === undefined) {
         if (onOtherTypes === "skip") continue;
         throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");

@@ -68,9 +68,9 @@ const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknow
  * Decodes a DER string. Returns undefined for non-strings and for types that Go does not support (UniversalString,
  * VisibleString, GeneralString).
  */
-export function decodeDerString({ class: tagClass, compound, tag, content }: DerElement): string | undefined {
+export function decodeDerString({ class: tagClass, isCompound, tag, content }: DerElement): string | undefined {
   // Only primitive elements of the universal class can be strings.
-  if (tagClass !== UNIVERSAL_CLASS || compound) return undefined;
+  if (tagClass !== UNIVERSAL_CLASS || isCompound) return undefined;
   NON_STRING_VALIDATORS[tag]?.(content);
   return STRING_DECODERS[tag]?.(content);
 }

@@ -6,7 +6,7 @@
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec, Subject } from "../schema/api/flowcontrol.v1.js";
 
 /** The annotation that tells the server to keep the spec up to date. */
-export const AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
+export const AUTO_UPDATE_SPEC_ANNOTATION = "apf.kubernetes.io/autoupdate-spec";
 
 const group = (name: string): Subject => ({ kind: "Group", group: { name } });
 const user = (name: string): Subject => ({ kind: "User", user: { name } });

@@ -5,9 +5,9 @@
  */
 import type { Kind, TableColumn } from "../kind.js";
 import { printer } from "../printing.js";
-import { addLists, type ResourceList, type SomeList } from "../resource-list.js";
+import { addResourceLists, type ResourceList, type ResourceListLike } from "../resource-list.js";
 import type { NodeMetrics, PodMetrics } from "../schema/api/metrics.v1beta1.js";
-import { builtIn } from "../schema/schema.js";
+import { builtInSchema } from "../schema/schema.js";
 
 const COLUMNS: readonly TableColumn[] = [
   { name: "Name", type: "string", format: "name", description: "Name of the resource" },
@@ -20,7 +20,7 @@ const metricsKind = <T extends NodeMetrics | PodMetrics>(
   resource: string,
   kind: string,
   namespaced: boolean,
-  usageOf: (object: T) => SomeList,
+  usageOf: (object: T) => ResourceListLike,
 ): Kind<T> => ({
   group: "metrics.k8s.io",
   version: "v1beta1",
@@ -30,7 +30,7 @@ const metricsKind = <T extends NodeMetrics | PodMetrics>(
   singular: "",
   namespaced,
   verbs: ["get", "list"],
-  schema: builtIn(`io.k8s.metrics.pkg.apis.metrics.v1beta1.${kind}`),
+  schema: builtInSchema(`io.k8s.metrics.pkg.apis.metrics.v1beta1.${kind}`),
   computed: true,
   printer: printer(COLUMNS, (object) => {
     const { cpu = "0", memory = "0" } = (usageOf(object) ?? {}) as ResourceList;
@@ -41,13 +41,13 @@ const metricsKind = <T extends NodeMetrics | PodMetrics>(
 const nodeMetrics: Kind<NodeMetrics> = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
 
 const podMetrics: Kind<PodMetrics> = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
-  containers.reduce((sum: ResourceList, { usage }) => addLists(sum, usage), {}),
+  containers.reduce((sum: ResourceList, { usage }) => addResourceLists(sum, usage), {}),
 );
 
 export const METRICS_KINDS: readonly Kind[] = [nodeMetrics, podMetrics];
 
 /** The name of the metrics APIService. */
-export const METRICS_API = "v1beta1.metrics.k8s.io";
+export const METRICS_API_SERVICE_NAME = "v1beta1.metrics.k8s.io";
 
 /** The role that adds metrics to the permissions of the role `view`. */
-export const METRICS_READER = "system:aggregated-metrics-reader";
+export const METRICS_READER_ROLE = "system:aggregated-metrics-reader";

@@ -31,7 +31,7 @@ import {
   type PodViolation,
   toSubject,
 } from "./pod.js";
-import { LATEST, type Standard } from "./standards.js";
+import { LATEST, type PodSecurityStandard } from "./standards.js";
 
 /**
  * The checks by name, in the order in which violations are reported. A check can have several variants, each keyed by
@@ -92,7 +92,7 @@ function checksForVersion(checks: PodSecurityChecks, version: number): Map<strin
   return selected;
 }
 
-function composeChecks(level: Standard["level"], version: number): readonly PodSecurityCheck[] {
+function composeChecks(level: PodSecurityStandard["level"], version: number): readonly PodSecurityCheck[] {
   const baseline = checksForVersion(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
 
@@ -103,7 +103,7 @@ function composeChecks(level: Standard["level"], version: number): readonly PodS
 
 const checksCache = new Map<string, readonly PodSecurityCheck[]>();
 
-function selectChecks({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
+function selectChecks({ level, version }: PodSecurityStandard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
   // A release without this feature does not know the sysctls that 1.37 allows, so the newest checks that it can use are
   // those of 1.36.
@@ -117,7 +117,7 @@ function selectChecks({ level, version }: Standard, features: Features): readonl
 
 /** Returns the violations of a standard in a pod or a pod template. */
 export function evaluatePodSecurity(
-  standard: Standard,
+  standard: PodSecurityStandard,
   metadata: Pick<ObjectMeta, "annotations">,
   spec: PodSpec,
   { features }: Release,
@@ -129,9 +129,9 @@ export function evaluatePodSecurity(
 }
 
 /** Joins the reasons of violations, as in `host namespaces, privileged`. */
-export const reasonsOf = (violations: readonly PodViolation[]): string =>
+export const formatViolationReasons = (violations: readonly PodViolation[]): string =>
   violations.map(({ reason }) => reason).join(", ");
 
 /** Joins the reasons of violations with their details, as in `host namespaces (hostPID=true)`. */
-export const detailsOf = (violations: readonly PodViolation[]): string =>
+export const formatViolationDetails = (violations: readonly PodViolation[]): string =>
   violations.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");

@@ -52,13 +52,13 @@ export const isForWindows = ({ spec }: PodSecuritySubject): boolean => spec.os?.
 export const sortedUnique = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 /** Quotes and joins values without escaping them, as in `"a", "b"`. */
-export const quoted = (values: readonly string[]): string => values.map((value) => `"${value}"`).join(", ");
+export const joinQuoted = (values: readonly string[]): string => values.map((value) => `"${value}"`).join(", ");
 
 export const plural = (word: string, { length }: readonly unknown[]): string => (length === 1 ? word : `${word}s`);
 
 /** Formats a noun and names, as in `container "a"` or `containers "a", "b"`. */
 export const formatNames = (word: string, names: readonly string[]): string =>
-  `${plural(word, names)} ${quoted(names)}`;
+  `${plural(word, names)} ${joinQuoted(names)}`;
 
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 

@@ -4,14 +4,14 @@
  */
 import { duplicate, type FieldError, invalid } from "../../machinery/field.js";
 import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../machinery/names.js";
-import { aggregate } from "../go-fmt.js";
+import { aggregateMessages } from "../go-fmt.js";
 import {
   LATEST,
   MODES,
   type ModeStandards,
   type PodSecurityLevel,
   type PodSecurityMode,
-  type Standard,
+  type PodSecurityStandard,
   validateLevel,
   validateVersion,
 } from "./standards.js";
@@ -62,12 +62,12 @@ export function validatePodSecuritySettings({
   exemptions = {},
 }: PodSecuritySettings): string | undefined {
   const invalidDefaults = validateDefaults(defaults);
-  if (invalidDefaults.length > 0) return `PodSecurity configuration error: ${aggregate(invalidDefaults)}`;
+  if (invalidDefaults.length > 0) return `PodSecurity configuration error: ${aggregateMessages(invalidDefaults)}`;
   const errors = EXEMPTIONS.flatMap(({ field, validate }) =>
     validateExemptionList(exemptions[field] ?? [], `exemptions.${field}`, validate),
   );
   return errors.length > 0
-    ? `PodSecurity invalid: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`
+    ? `PodSecurity invalid: ${aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`))}`
     : undefined;
 }
 
@@ -87,9 +87,9 @@ function validateExemptionList(
 }
 
 export function defaultPolicy({ defaults = {} }: PodSecuritySettings): ModeStandards {
-  const standard = (mode: PodSecurityMode): [PodSecurityMode, Standard] => [
+  const standard = (mode: PodSecurityMode): [PodSecurityMode, PodSecurityStandard] => [
     mode,
     { level: defaults[mode] || "privileged", version: defaults[`${mode}-version`] || LATEST },
   ];
-  return Object.fromEntries(MODES.map(standard)) as Record<PodSecurityMode, Standard>;
+  return Object.fromEntries(MODES.map(standard)) as Record<PodSecurityMode, PodSecurityStandard>;
 }

@@ -9,7 +9,7 @@ const LEVELS = ["privileged", "baseline", "restricted"] as const;
 export type PodSecurityLevel = (typeof LEVELS)[number];
 
 /** A Pod Security level, together with the Kubernetes version whose definition of that level applies. */
-export interface Standard {
+export interface PodSecurityStandard {
   readonly level: PodSecurityLevel;
   /** `latest` or `v1.MINOR`. */
   readonly version: string;
@@ -21,18 +21,18 @@ export interface Standard {
  */
 export const MODES = ["enforce", "audit", "warn"] as const;
 export type PodSecurityMode = (typeof MODES)[number];
-export type ModeStandards = Readonly<Record<PodSecurityMode, Standard>>;
+export type ModeStandards = Readonly<Record<PodSecurityMode, PodSecurityStandard>>;
 
-export const PREFIX = "pod-security.kubernetes.io/";
+export const POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/";
 export const LATEST = "latest";
 const LEVEL_TEXT = `must be one of ${LEVELS.join(", ")}`;
 const VERSION_TEXT = 'must be "latest" or "v1.x"';
 
-const PRIVILEGED: Standard = { level: "privileged", version: LATEST };
+const PRIVILEGED: PodSecurityStandard = { level: "privileged", version: LATEST };
 export const ALL_PRIVILEGED: ModeStandards = { enforce: PRIVILEGED, audit: PRIVILEGED, warn: PRIVILEGED };
 
 /** Formats a standard for messages, as in `restricted:v1.30`. */
-export const nameOf = ({ level, version }: Standard): string => `${level}:${version}`;
+export const formatStandard = ({ level, version }: PodSecurityStandard): string => `${level}:${version}`;
 
 export const isStricter = (a: PodSecurityLevel, b: PodSecurityLevel): boolean => LEVELS.indexOf(a) > LEVELS.indexOf(b);
 export const isFullyPrivileged = (policy: ModeStandards): boolean =>
@@ -41,7 +41,9 @@ export const isFullyPrivileged = (policy: ModeStandards): boolean =>
 /** Whether two policies have the same effect. The privileged level is the same in all versions. */
 export const isEquivalent = (a: ModeStandards, b: ModeStandards): boolean =>
   MODES.every(
-    (mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]),
+    (mode) =>
+      (a[mode].level === "privileged" && b[mode].level === "privileged") ||
+      formatStandard(a[mode]) === formatStandard(b[mode]),
   );
 
 /** Returns an error message if the level is invalid. */
@@ -56,11 +58,11 @@ export function validateVersion(text: string): string | undefined {
 }
 
 const labelsOf = (mode: PodSecurityMode): { readonly level: string; readonly version: string } => ({
-  level: PREFIX + mode,
-  version: `${PREFIX}${mode}-version`,
+  level: POD_SECURITY_LABEL_PREFIX + mode,
+  version: `${POD_SECURITY_LABEL_PREFIX}${mode}-version`,
 });
 /** The keys of the namespace labels that set each mode's level and version. */
-export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf>>> = {
+export const MODE_LABEL_KEYS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf>>> = {
   enforce: labelsOf("enforce"),
   audit: labelsOf("audit"),
   warn: labelsOf("warn"),
@@ -81,18 +83,25 @@ type PolicyLabels = Readonly<Record<string, string>>;
  * If the namespace has an `enforce` label but no `warn` label, raises the warning level to the enforced level. Users
  * who create a workload are then warned that its pods will be rejected.
  */
-function effectiveWarnStandard(labels: PolicyLabels, enforce: Standard, warn: Standard): Standard {
-  const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
-  const hasWarnLevel = LABELS.warn.level in labels;
+function effectiveWarnStandard(
+  labels: PolicyLabels,
+  enforce: PodSecurityStandard,
+  warn: PodSecurityStandard,
+): PodSecurityStandard {
+  const hasEnforceLevel = validateLevel(labels[MODE_LABEL_KEYS.enforce.level] ?? "") === undefined;
+  const hasWarnLevel = MODE_LABEL_KEYS.warn.level in labels;
   if (!hasEnforceLevel || hasWarnLevel || !isStricter(enforce.level, warn.level)) return warn;
-  const version = LABELS.warn.version in labels ? warn.version : enforce.version;
+  const version = MODE_LABEL_KEYS.warn.version in labels ? warn.version : enforce.version;
   return { level: enforce.level, version };
 }
 
 /** Parses the Pod Security policy from a namespace's labels. If a label is missing, its value comes from `defaults`. */
 export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
-  if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
+  if (
+    !labels ||
+    !MODES.some((mode) => MODE_LABEL_KEYS[mode].level in labels || MODE_LABEL_KEYS[mode].version in labels)
+  )
     return { policy: defaults, errors };
 
   /** Returns a label's value, or undefined if it is absent. For an invalid value, records an error and returns "". */
@@ -103,9 +112,9 @@ export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStan
     errors.push(invalid(`metadata.labels[${label}]`, value, error));
     return "";
   };
-  const readStandard = (mode: PodSecurityMode): Standard => {
-    const level = readLabel(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
-    const version = readLabel(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
+  const readStandard = (mode: PodSecurityMode): PodSecurityStandard => {
+    const level = readLabel(MODE_LABEL_KEYS[mode].level, validateLevel) ?? defaults[mode].level;
+    const version = readLabel(MODE_LABEL_KEYS[mode].version, validateVersion) ?? defaults[mode].version;
     const levelIfInvalid = mode === "enforce" ? "restricted" : "privileged";
     return {
       level: (level || levelIfInvalid) as PodSecurityLevel,

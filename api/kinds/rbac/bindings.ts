@@ -6,7 +6,7 @@ import { type FieldError, invalid, notSupportedText, required } from "../../mach
 import type { Printer } from "../kind.js";
 import { emptyStruct } from "../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
-import { revisedBy } from "../releases/revised-errors.js";
+import { withFeatureRevision } from "../releases/revised-errors.js";
 import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
 import { validateDNS1123Subdomain, validateRequired } from "../validation/core.js";
 import { FIELD_IS_IMMUTABLE } from "../validation/metadata.js";
@@ -60,7 +60,9 @@ export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding):
 
   const errorWith = (message: string): FieldError => invalid("roleRef", roleRef, message);
   return [
-    revisedBy("CorrectedValidationErrors", errorWith("cannot change roleRef"), () => errorWith(FIELD_IS_IMMUTABLE)),
+    withFeatureRevision("CorrectedValidationErrors", errorWith("cannot change roleRef"), () =>
+      errorWith(FIELD_IS_IMMUTABLE),
+    ),
   ];
 }
 

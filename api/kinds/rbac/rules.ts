@@ -80,5 +80,5 @@ export const quoteAll = (list: readonly string[]): string => `[${list.map(quote)
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
 /** Formats the missing permissions, one per line, for a privilege escalation error. */
-export const describeMissing = (missing: readonly PolicyRule[]): string =>
+export const describeMissingRules = (missing: readonly PolicyRule[]): string =>
   [...new Set(compact(missing).map(formatRule))].sort(byBytes).join("\n");

@@ -9,7 +9,7 @@ import { type KindSchema, memoizePerSchema } from "../schema/schema.js";
 import type { FieldNames } from "./types.js";
 
 /** A path from the root of an object, as field names and list indexes. */
-export type FieldSteps = readonly (string | number)[];
+export type FieldPathSegments = readonly (string | number)[];
 
 /**
  * The fields to visit in one struct. A field without `nested` is removed. A field with `nested` is kept, but contains
@@ -46,7 +46,7 @@ const getPlanner = memoizePerSchema((names: FieldNames) => {
 });
 
 /** Appends the paths of the fields to remove to `found`. `path` is a stack that leads to `value`. */
-function findInStruct(plan: RemovalPlan, value: unknown, path: (string | number)[], found: FieldSteps[]): void {
+function findInStruct(plan: RemovalPlan, value: unknown, path: (string | number)[], found: FieldPathSegments[]): void {
   if (!isObject(value)) return;
   for (const { name, type, nested } of plan) {
     const child = value[name];
@@ -60,7 +60,12 @@ function findInStruct(plan: RemovalPlan, value: unknown, path: (string | number)
 }
 
 /** Calls `findInStruct` for each item of a list or map. */
-function findInCollection(plan: RemovalPlan, items: unknown, path: (string | number)[], found: FieldSteps[]): void {
+function findInCollection(
+  plan: RemovalPlan,
+  items: unknown,
+  path: (string | number)[],
+  found: FieldPathSegments[],
+): void {
   const visit = (item: unknown, step: string | number): void => {
     path.push(step);
     findInStruct(plan, item, path, found);
@@ -71,8 +76,8 @@ function findInCollection(plan: RemovalPlan, items: unknown, path: (string | num
 }
 
 /** Returns the paths of the named fields in a value. Parts with an unexpected type are skipped. */
-export function findFields(names: FieldNames, schema: KindSchema, value: unknown): readonly FieldSteps[] {
-  const found: FieldSteps[] = [];
+export function findFields(names: FieldNames, schema: KindSchema, value: unknown): readonly FieldPathSegments[] {
+  const found: FieldPathSegments[] = [];
   if (schema.builtIn) findInStruct(getPlanner(names)(schema.name), value, [], found);
   return found;
 }
@@ -83,7 +88,7 @@ const shallowCopy = (value: unknown): object => (Array.isArray(value) ? [...valu
  * Returns a copy of `value` with `replacement` at each path. If `replacement` is undefined, those fields are deleted.
  * Unchanged parts are shared with `value`.
  */
-export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replacement?: unknown): T {
+export function replaceFields<T>(value: T, paths: readonly FieldPathSegments[], replacement?: unknown): T {
   if (paths.length === 0) return value;
   const copies = new Set<unknown>();
   const copyOnce = (parent: unknown): Record<string, unknown> => {
@@ -108,7 +113,7 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
 }
 
 /** Formats a field path, such as `spec.containers[0].restartPolicyRules`. */
-export const stepsText = (steps: FieldSteps): string =>
+export const formatFieldPath = (steps: FieldPathSegments): string =>
   steps
     .map((step, index) => {
       if (typeof step === "number") return `[${step}]`;
@@ -122,11 +127,11 @@ const CONTAINERS: FieldNames = { "io.k8s.api.core.v1.PodSpec": ["containers"] };
 export function findPodSpec(
   schema: KindSchema,
   object: unknown,
-): { readonly spec: PodSpec; readonly steps: FieldSteps } | undefined {
+): { readonly spec: PodSpec; readonly pathSegments: FieldPathSegments } | undefined {
   // The pod spec is the parent of the `containers` field.
-  const steps = findFields(CONTAINERS, schema, object)[0]?.slice(0, -1);
-  return steps && { spec: valueAt(object, steps) as PodSpec, steps };
+  const pathSegments = findFields(CONTAINERS, schema, object)[0]?.slice(0, -1);
+  return pathSegments && { spec: valueAt(object, pathSegments) as PodSpec, pathSegments };
 }
 
-export const valueAt = (object: unknown, steps: FieldSteps): unknown =>
+export const valueAt = (object: unknown, steps: FieldPathSegments): unknown =>
   steps.reduce((at, step) => (at as Record<string, unknown>)[step], object);

@@ -103,7 +103,7 @@ export const fieldsAbsentFromStructs = ({ compiledVersion }: Release): FieldName
   RELEASE_FACTS[compiledVersion].unknownFields;
 
 /** Whether a release serves a built-in resource, or a subresource such as `csinodes/status`. */
-export const serves = (
+export const servesResource = (
   release: Release,
   { group, version, resource }: Readonly<Record<"group" | "version" | "resource", string>>,
 ): boolean => !release.missingResources.includes(`${group}/${version}/${resource}`);

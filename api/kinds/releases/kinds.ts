@@ -1,7 +1,7 @@
 import type { Kind } from "../kind.js";
 import { KINDS } from "../registry.js";
 import { memoizePerSchema } from "../schema/schema.js";
-import { type Release, serves } from "./index.js";
+import { type Release, servesResource } from "./index.js";
 import { withRewordedColumns } from "./reworded-columns.js";
 
 /** Adapts a kind to a release. Returns the kind itself if nothing differs. */
@@ -28,5 +28,5 @@ function withoutMissingSubresources(kind: Kind, release: Release): Kind {
 
 /** Returns the built-in kinds that a release serves, with only the subresources that it has. */
 export const getBuiltInKinds = memoizePerSchema((release: Release): readonly Kind[] =>
-  KINDS.filter((kind) => serves(release, kind)).map((kind) => adaptKind(kind, release)),
+  KINDS.filter((kind) => servesResource(release, kind)).map((kind) => adaptKind(kind, release)),
 );

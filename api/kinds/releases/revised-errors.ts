@@ -14,7 +14,7 @@ const revisions = new WeakMap<FieldError, { readonly feature: Feature; readonly 
  * Registers a replacement for `error`, and returns `error` itself. `applyRevisions` uses the replacement if the release
  * has `feature`.
  */
-export function revisedBy(feature: Feature, error: FieldError, replace: ErrorReplacement): FieldError {
+export function withFeatureRevision(feature: Feature, error: FieldError, replace: ErrorReplacement): FieldError {
   revisions.set(error, { feature, replace });
   return error;
 }

@@ -3,7 +3,7 @@ import type { Kind } from "../kind.js";
 import { type ApiObject, overwriteObject } from "../object.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import { type KindSchema, memoizePerSchema } from "../schema/schema.js";
-import { type FieldSteps, findFields, findPodSpec, replaceFields, valueAt } from "./fields.js";
+import { type FieldPathSegments, findFields, findPodSpec, replaceFields, valueAt } from "./fields.js";
 import { collectGatedFields, type Release } from "./index.js";
 import type { FieldNames } from "./types.js";
 
@@ -52,14 +52,14 @@ function withoutDependents(release: Release, disabled: FieldNames, schema: KindS
   const pod = findPodSpec(schema, object);
   if (!pod) return object;
   const spec = dropsImageVolumes ? withoutImageVolumes(pod.spec) : pod.spec;
-  return replaceFields(object, [pod.steps], dropsPolicies ? withoutRestartPolicies(spec) : spec);
+  return replaceFields(object, [pod.pathSegments], dropsPolicies ? withoutRestartPolicies(spec) : spec);
 }
 
 /**
  * If `path` is the stop signal of a lifecycle without hooks, returns the path of the whole lifecycle, so that it is
  * dropped too. Source: dropContainerStopSignals.
  */
-function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
+function widenToLifecycle(object: ApiObject, path: FieldPathSegments): FieldPathSegments {
   if (path.at(-1) !== "stopSignal") return path;
   const lifecyclePath = path.slice(0, -1);
   const hasHook = ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecyclePath, hook]));
@@ -67,11 +67,11 @@ function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
 }
 
 /** Matches `healthStatus` in a StatefulSet's claim templates. Upstream drops that field only from actual claims. */
-const isClaimTemplateHealth = (path: FieldSteps): boolean =>
+const isClaimTemplateHealth = (path: FieldPathSegments): boolean =>
   path[1] === "volumeClaimTemplates" && path.at(-1) === "healthStatus";
 
 /** The precedence of the sources in a volume (`volumes`) and in an item of a projected volume (`sources`). */
-const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
+const SOURCE_ORDER: Readonly<Record<string, FieldPathSegments | undefined>> = {
   volumes: ["secret", "configMap", "downwardAPI", "projected"],
   sources: ["secret", "downwardAPI", "configMap", "serviceAccountToken", "clusterTrustBundle", "podCertificate"],
 };
@@ -81,7 +81,7 @@ const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
  * If it has several, these fields are dropped only from the first, so errors still print them for the others. Source:
  * dropDisabledAtomicWriteVolumeUserFields.
  */
-function isUserOfExtraSource(object: ApiObject, path: FieldSteps): boolean {
+function isUserOfExtraSource(object: ApiObject, path: FieldPathSegments): boolean {
   if (path.at(-1) !== "user" && path.at(-1) !== "defaultUser") return false;
   return path.some((step, index) => {
     const sourceOrder = SOURCE_ORDER[step];

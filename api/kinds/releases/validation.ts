@@ -12,7 +12,7 @@ import type { Job } from "../schema/api/batch.v1.js";
 import type { Container } from "../schema/api/core.v1.js";
 import type { IngressSpec } from "../schema/api/networking.v1.js";
 import { withDeclarativeErrors } from "../validation/declarative/index.js";
-import { findPodSpec, stepsText } from "./fields.js";
+import { findPodSpec, formatFieldPath } from "./fields.js";
 import type { Release } from "./index.js";
 import { applyRevisions } from "./revised-errors.js";
 
@@ -72,7 +72,12 @@ function restartRuleErrors({ release, kind, object }: ValidatedWrite): FieldErro
   const pod = findPodSpec(kind.schema, object);
   const errorsInList = (list: "containers" | "initContainers"): FieldError[] =>
     pod?.spec[list]?.flatMap((container, i) =>
-      containerRestartErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers"),
+      containerRestartErrors(
+        release,
+        container,
+        formatFieldPath([...pod.pathSegments, list, i]),
+        list === "initContainers",
+      ),
     ) ?? [];
   return [...errorsInList("containers"), ...errorsInList("initContainers")];
 }

@@ -52,21 +52,21 @@ function truncateKey(key: string, max: number): string {
 
 export interface KeyRules {
   /** The maximum number of entries, or a negative number for no limit. */
-  readonly max: number;
+  readonly maxEntries: number;
   /** Longer keys are truncated in error paths. */
   readonly maxKeyLength: number;
-  readonly rule: ItemRule<string>;
+  readonly validateKey: ItemRule<string>;
 }
 
 /** Validates a map in key order. Upstream's order is random. */
 export function validateMap<T>(
   map: Readonly<Record<string, T>> | null | undefined,
-  { max, maxKeyLength, rule: keyRule }: KeyRules,
+  { maxEntries, maxKeyLength, validateKey: keyRule }: KeyRules,
   rule: ItemRule<T>,
   path: string,
 ): FieldError[] {
   const keys = Object.keys(map ?? {}).sort();
-  if (max >= 0 && keys.length > max) return [tooMany(path, keys.length, max)];
+  if (maxEntries >= 0 && keys.length > maxEntries) return [tooMany(path, keys.length, maxEntries)];
   return keys.flatMap((key) => [
     ...keyRule(key, path),
     ...rule((map as Record<string, T>)[key], `${path}[${truncateKey(key, maxKeyLength)}]`),

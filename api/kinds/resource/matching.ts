@@ -4,7 +4,7 @@
  */
 
 import { CelMap } from "../../cel/evaluate/maps.js";
-import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
+import { type CelProgram, compileProgram } from "../../cel/evaluate/program.js";
 import { type CelValue, typeName } from "../../cel/evaluate/values.js";
 import { QuantityValue } from "../../cel/library/quantity.js";
 import { parseSemver } from "../../cel/library/semver.js";
@@ -48,7 +48,7 @@ function attributeValue({ int, bool, string, version }: DeviceAttribute): CelVal
 }
 
 /** Converts a device to the CEL value that selector expressions read. */
-export const celDevice = (device: Device, driver: string): CelValue => ({
+export const deviceToCel = (device: Device, driver: string): CelValue => ({
   driver,
   allowMultipleAllocations: device.allowMultipleAllocations ?? false,
   attributes: groupByDomain(device.attributes, driver, attributeValue),
@@ -66,7 +66,7 @@ export class SelectorPrograms {
     const cached = this.programs.get(expression);
     if (cached) return cached;
     const checked = compileSelector(expression);
-    const program = "error" in checked ? checked : programOf(checked);
+    const program = "error" in checked ? checked : compileProgram(checked);
     if (this.programs.size >= MAX_CACHED_PROGRAMS) {
       const [oldestExpression] = this.programs.keys();
       this.programs.delete(oldestExpression);
@@ -75,7 +75,7 @@ export class SelectorPrograms {
     return program;
   }
 
-  /** Evaluates selectors against a device that was converted with `celDevice`. */
+  /** Evaluates selectors against a device that was converted with `deviceToCel`. */
   match(selectors: readonly DeviceSelector[] | undefined, device: CelValue): DeviceMatchResult {
     for (const [i, { cel }] of (selectors ?? []).entries()) {
       const program = this.programFor(cel?.expression ?? "");

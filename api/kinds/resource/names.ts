@@ -1,6 +1,6 @@
 /** Names in resource.k8s.io. Source: pkg/apis/resource/validation. */
 
-import { type FieldError, invalid, quote, required, tooLong, typed } from "../../machinery/field.js";
+import { type FieldError, invalid, printAsJson, quote, required, tooLong } from "../../machinery/field.js";
 import { byteLength, isCIdentifier, isValidLabelValue, nameIsDNSSubdomain } from "../../machinery/names.js";
 import { validateCSIDriverName } from "../core/pod/volume-sources.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../validation/core.js";
@@ -53,7 +53,9 @@ export function validateQualifiedName(name: string, path: string): FieldError[] 
 export function validateFullyQualifiedName(name: string, path: string): FieldError[] {
   const errors = validateQualifiedName(name, path);
   if (!name.includes("/"))
-    errors.push(invalid(path, typed(name), "a fully qualified name must be a domain and a name separated by a slash"));
+    errors.push(
+      invalid(path, printAsJson(name), "a fully qualified name must be a domain and a name separated by a slash"),
+    );
   return errors;
 }
 

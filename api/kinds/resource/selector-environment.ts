@@ -2,7 +2,7 @@
  * The CEL environment for device selectors. Source: k8s.io/dynamic-resource-allocation/cel/compile.go, with
  * DRAConsumableCapacity and without DRAListTypeAttributes.
  */
-import { programOf } from "../../cel/evaluate/program.js";
+import { compileProgram } from "../../cel/evaluate/program.js";
 import { CelEnvironment, type CheckedExpression, typeText } from "../../cel/index.js";
 
 const DEVICE = "kubernetes.DRADevice";
@@ -22,7 +22,7 @@ const getEnvironment = (): CelEnvironment => {
       },
     },
     // Enables the `cel.bind` macro.
-    bind: true,
+    hasBindMacro: true,
   });
   return environment;
 };
@@ -40,6 +40,6 @@ export function validateSelectorExpression(expression: string): string {
   const { type } = compiled;
   if (type.kind !== "bool" && type.kind !== "any")
     return `must evaluate to bool or the unknown type, not ${typeText(type)}`;
-  const program = programOf(compiled);
+  const program = compileProgram(compiled);
   return "error" in program ? `program instantiation failed: ${program.error}` : "";
 }

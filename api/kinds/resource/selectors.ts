@@ -4,7 +4,7 @@
  */
 import { isRawObject } from "../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../machinery/field.js";
-import { repeats } from "../../machinery/lists.js";
+import { flagDuplicates } from "../../machinery/lists.js";
 import { byteLength } from "../../machinery/names.js";
 import type {
   DeviceSelector,
@@ -94,13 +94,13 @@ function validateDistinctConditions(
   path: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const isDuplicate = repeats(conditions);
+  const isDuplicate = flagDuplicates(conditions);
   for (const [i, name] of conditions.entries()) {
     if (isDuplicate[i]) errors.push(duplicate(`${path}.bindingConditions[${i}]`, name));
   }
 
   const failurePath = `${path}.bindingFailureConditions`;
-  const isDuplicateFailure = repeats(failureConditions);
+  const isDuplicateFailure = flagDuplicates(failureConditions);
   const conditionNames = new Set(conditions);
   for (const [i, name] of failureConditions.entries()) {
     if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));

@@ -39,7 +39,7 @@ const FILE = "./descriptions.json";
 let file: DescriptionsFile | undefined;
 
 /** Returns a release's descriptions. The file is read on first use, and shared by all clusters. */
-export function descriptions({ compiledVersion }: Release): Descriptions {
+export function loadDescriptions({ compiledVersion }: Release): Descriptions {
   file ??= JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile;
   const { texts } = file;
   const { definitions, parameters, structs, groupVersions } = file.versions[compiledVersion];

@@ -1,5 +1,5 @@
 import generated from "./facts.json" with { type: "json" };
-import { type BuiltInSchema, builtIn, type KindSchema } from "./schema.js";
+import { type BuiltInSchema, builtInSchema, type KindSchema } from "./schema.js";
 import type { FieldFact, SchemaFacts, StructFact, TypeRef } from "./types.js";
 
 export type {
@@ -24,7 +24,7 @@ export const schemaFacts = (): SchemaFacts => generated as unknown as SchemaFact
 export const structFact = (name: string): StructFact | undefined => schemaFacts().structs[name];
 
 /** Like `structFact`, but throws if the struct does not exist. */
-export function mustStruct(name: string): StructFact {
+export function requireStructFact(name: string): StructFact {
   const found = structFact(name);
   if (!found) throw new Error(`no schema facts of ${name}`);
   return found;
@@ -49,7 +49,7 @@ export const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 export const fieldFact = (struct: string, field: string): FieldFact | undefined => fieldsOf(struct).get(field);
 
 /** Returns the definition name of a built-in kind or list kind, or undefined if unknown. The core group is `""`. */
-export function gvkType(group: string, version: string, kind: string): string | undefined {
+export function findDefinitionName(group: string, version: string, kind: string): string | undefined {
   if (!byKind) {
     byKind = new Map();
     for (const [name, struct] of Object.entries(schemaFacts().structs)) {
@@ -61,8 +61,8 @@ export function gvkType(group: string, version: string, kind: string): string | 
 
 /** Looks up a built-in kind's schema. */
 export function schemaOfKind(group: string, version: string, kind: string): BuiltInSchema | undefined {
-  const name = gvkType(group, version, kind);
-  return name === undefined ? undefined : builtIn(name);
+  const name = findDefinitionName(group, version, kind);
+  return name === undefined ? undefined : builtInSchema(name);
 }
 
 /** Whether objects of this schema can be encoded as protobuf. Custom objects cannot. */
@@ -77,7 +77,7 @@ export const isStoredAsJson = (struct: string): boolean =>
   struct.startsWith("io.k8s.apiextensions-apiserver.") || struct.startsWith("io.k8s.api.authorization.");
 
 /** Extracts the Go type name, such as `Pod`, from an OpenAPI definition name. */
-export const bareName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
+export const unqualifiedTypeName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
 
 const SPECIAL_PACKAGE: Readonly<Record<string, string>> = {
   Quantity: "resource",

@@ -28,7 +28,7 @@ const builtInSchemas = new Map<string, BuiltInSchema>();
 /**
  * Returns the shared schema of a built-in struct. Its data is loaded lazily, so unused kinds cost nothing at startup.
  */
-export function builtIn(name: string): BuiltInSchema {
+export function builtInSchema(name: string): BuiltInSchema {
   let schema = builtInSchemas.get(name);
   if (!schema) {
     schema = { builtIn: true, name };

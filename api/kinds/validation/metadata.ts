@@ -8,24 +8,24 @@ import {
   forbidden,
   invalid,
   notSupported,
+  printAsJson,
   quote,
   required,
   tooLong,
-  typed,
 } from "../../machinery/field.js";
 import type { Int64 } from "../../machinery/int64.js";
 import {
   byteLength,
-  IS_NEGATIVE,
   isDNS1123Label,
   isQualifiedName,
   isValidLabelValue,
   type NameRule,
+  NEGATIVE_VALUE_MESSAGE,
   nameIsPathSegment,
   regexError,
 } from "../../machinery/names.js";
 import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
-import { revisedBy } from "../releases/revised-errors.js";
+import { withFeatureRevision } from "../releases/revised-errors.js";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
 import { timeOrNull } from "../time.js";
@@ -109,7 +109,7 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
   const itemPath = `${path}[${index}]`;
   /** Builds the error for one field. Newer releases add the list index to the path, and use different messages. */
   const fieldError = (field: keyof OwnerReference, detail: string): FieldError =>
-    revisedBy("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
+    withFeatureRevision("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
       ref[field]
         ? invalid(`${itemPath}.${field}`, ref[field], "must be <group>/<version> or <version>")
         : required(`${itemPath}.${field}`, "must not be empty"),
@@ -123,7 +123,9 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
   if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
     const eventOwnerError = (field: string): FieldError =>
       invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
-    errors.push(revisedBy("CorrectedValidationErrors", eventOwnerError(path), () => eventOwnerError(itemPath)));
+    errors.push(
+      withFeatureRevision("CorrectedValidationErrors", eventOwnerError(path), () => eventOwnerError(itemPath)),
+    );
   }
   return errors;
 }
@@ -178,8 +180,8 @@ export function validateFieldManager(manager: string, path: string): FieldError[
 }
 
 function unknownOperationError({ operation }: ManagedFieldsEntry, path: string): FieldError {
-  const error = invalid(path, typed(operation), "must be `Apply` or `Update`");
-  return revisedBy("CorrectedValidationErrors", error, () =>
+  const error = invalid(path, printAsJson(operation), "must be `Apply` or `Update`");
+  return withFeatureRevision("CorrectedValidationErrors", error, () =>
     operation ? notSupported(path, operation, ["Apply", "Update"]) : required(path, "must not be empty"),
   );
 }
@@ -357,10 +359,10 @@ export const validateImmutableType = (
   old: string | undefined,
   path: string,
 ): FieldError[] =>
-  value === old ? [] : [invalid(path, value === undefined ? undefined : typed(value), FIELD_IS_IMMUTABLE)];
+  value === old ? [] : [invalid(path, value === undefined ? undefined : printAsJson(value), FIELD_IS_IMMUTABLE)];
 
 export function validateNonnegative(value: Int64, path: string): FieldError[] {
-  return value < 0 ? [invalid(path, value, IS_NEGATIVE)] : [];
+  return value < 0 ? [invalid(path, value, NEGATIVE_VALUE_MESSAGE)] : [];
 }
 
 /** Exceptions for the validation of a label selector. */
@@ -409,7 +411,9 @@ export function validateLabelSelectorRequirement(
       break;
     default:
       if (!options.allowUnknownOperatorInRequirement)
-        errors.push(invalid(`${fieldPath}.operator`, typed(requirement.operator), "not a valid selector operator"));
+        errors.push(
+          invalid(`${fieldPath}.operator`, printAsJson(requirement.operator), "not a valid selector operator"),
+        );
   }
 
   errors.push(...validateLabelName(requirement.key ?? "", `${fieldPath}.key`));
@@ -435,7 +439,9 @@ function validateConditionType(type: string, path: string): FieldError[] {
   if (type !== "") return errors;
   // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
   return errors.map((error, i) =>
-    revisedBy("CorrectedValidationErrors", error, () => (i === 0 ? required(error.field, "is required") : [])),
+    withFeatureRevision("CorrectedValidationErrors", error, () =>
+      i === 0 ? required(error.field, "is required") : [],
+    ),
   );
 }
 
@@ -443,7 +449,7 @@ function validateConditionStatus(status: string, path: string): FieldError[] {
   const supported = ["False", "True", "Unknown"];
   if (supported.includes(status)) return [];
   const error = notSupported(path, status, supported);
-  return [status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field))];
+  return [status ? error : withFeatureRevision("CorrectedValidationErrors", error, () => required(error.field))];
 }
 
 function validateConditionReason(reason: string, path: string): FieldError[] {
@@ -481,7 +487,9 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
     const type = condition.type ?? "";
     if (seen.has(type))
       errors.push(
-        revisedBy("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () => duplicate(itemPath, type)),
+        withFeatureRevision("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () =>
+          duplicate(itemPath, type),
+        ),
       );
     seen.add(type);
     return [...errors, ...validateCondition(condition, itemPath)];

@@ -1,5 +1,5 @@
-import { type FieldError, invalid, quote, typed } from "../../machinery/field.js";
-import { type Int64, wholeNumber } from "../../machinery/int64.js";
+import { type FieldError, invalid, printAsJson, quote } from "../../machinery/field.js";
+import { type Int64, parseBoundedBigInt } from "../../machinery/int64.js";
 import { isValidPercent } from "../../machinery/names.js";
 import { validateNonnegative } from "./metadata.js";
 
@@ -10,7 +10,7 @@ const MAX_INT64 = 2n ** 63n - 1n;
 export function validateInt64(text: string): string | undefined {
   const parseError = (reason: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${reason}`;
   if (!/^[+-]?\d+$/.test(text)) return parseError("invalid syntax");
-  const n = wholeNumber(text);
+  const n = parseBoundedBigInt(text);
   return n > MAX_INT64 || n < MIN_INT64 ? parseError("value out of range") : undefined;
 }
 
@@ -18,7 +18,7 @@ type IntOrString = number | string;
 
 export function validatePositiveIntOrPercent(value: IntOrString, path: string): FieldError[] {
   return typeof value === "string"
-    ? isValidPercent(value).map((text) => invalid(path, typed(value), text))
+    ? isValidPercent(value).map((text) => invalid(path, printAsJson(value), text))
     : validateNonnegative(value, path);
 }
 

@@ -1,6 +1,6 @@
 /** Validates the address of a webhook: a URL or a service. Source: apiserver pkg/util/webhook/validation.go. */
 import { type FieldError, invalid, required } from "../../machinery/field.js";
-import { repeats } from "../../machinery/lists.js";
+import { flagDuplicates } from "../../machinery/lists.js";
 import { isDNS1035Label, isDNS1123Subdomain, isValidPortNum } from "../../machinery/names.js";
 import { parseURL } from "../../machinery/url.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
@@ -56,7 +56,7 @@ export function validateReviewVersions(
   emptyListDetail = "",
 ): FieldError[] {
   if (versions.length === 0) return [required(path, emptyListDetail)];
-  const isDuplicate = repeats(versions);
+  const isDuplicate = flagDuplicates(versions);
   const errors = versions.flatMap((version, i) =>
     isDuplicate[i]
       ? [invalid(`${path}[${i}]`, version, "duplicate version")]

@@ -1,5 +1,5 @@
-import { oneLine } from "../../../api/kinds/text.js";
-import { IGNORED_STATUS, PRUNED_FIELDS } from "../../../server/audit/diagnosis.js";
+import { escapeControlCharacters } from "../../../api/kinds/text.js";
+import { IGNORED_STATUS_ANNOTATION, PRUNED_FIELDS_ANNOTATION } from "../../../server/audit/diagnosis.js";
 import type { CallContext } from "../context.js";
 import { describeRequest } from "./refused-requests.js";
 
@@ -10,7 +10,7 @@ export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "r
     const { verb, annotations = {}, objectRef = {}, responseStatus } = event;
     if ((responseStatus?.code ?? 0) >= 400 || verb === "get") continue;
     const { apiGroup, apiVersion, resource, namespace, name, subresource } = objectRef;
-    const { [PRUNED_FIELDS]: pruned, [IGNORED_STATUS]: ignored } = annotations;
+    const { [PRUNED_FIELDS_ANNOTATION]: pruned, [IGNORED_STATUS_ANNOTATION]: ignored } = annotations;
 
     // This key omits the object's name, so that the same pruned fields are reported only once per resource type.
     if (pruned)
@@ -29,5 +29,5 @@ export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "r
         `${describeRequest(event)}: the API server ignored ${ignored}, because the CRD has a status subresource. Write the status to ${resource}/status`,
       );
   }
-  return [...entries.values()].map((entry) => oneLine(entry));
+  return [...entries.values()].map((entry) => escapeControlCharacters(entry));
 }

@@ -1,6 +1,6 @@
 import { inEnglish } from "../../../client/component/phrase.js";
 import { formatFinding, translateFinding } from "../../check/finding.js";
-import { inspect, listSubjects } from "../../check/inspect.js";
+import { listSubjects, runCheckRules } from "../../check/inspect.js";
 import { readinessOf } from "../../check/rules/readiness.js";
 import type { CallContext } from "../context.js";
 
@@ -8,6 +8,6 @@ import type { CallContext } from "../context.js";
 export const describeOtherErrors = ({ checkContext }: CallContext): string[] =>
   listSubjects(checkContext.informers)
     .filter((subject) => readinessOf(checkContext, subject) === true)
-    .flatMap((subject) => inspect(checkContext, subject, inEnglish))
+    .flatMap((subject) => runCheckRules(checkContext, subject, inEnglish))
     .filter(({ severity }) => severity === "error")
     .map((finding) => formatFinding(translateFinding(finding, inEnglish), inEnglish).join("\n"));

@@ -1,4 +1,4 @@
-import { oneLine } from "../../../api/kinds/text.js";
+import { escapeControlCharacters } from "../../../api/kinds/text.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
 import { FAULT_ANNOTATION } from "../../../server/faults/requests.js";
 import type { CallContext } from "../context.js";
@@ -63,5 +63,7 @@ export function describeRefusedRequests({ recordedRequests, kinds }: CallContext
       failures.set(key, { text: describeFailure(event, kinds), times });
     }
   }
-  return [...failures].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));
+  return [...failures].map(([key, { text, times }]) =>
+    escapeControlCharacters(`${key}${times > 1 ? `, ${times} times` : ""}${text}`),
+  );
 }

@@ -4,7 +4,7 @@ import { isKind } from "../../../api/kinds/conventions.js";
 import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../../client/component/phrase.js";
 import { type ConfigReference, configReferences } from "../../../client/helpers/config-references.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { podSpecField, templateOf } from "../workloads.js";
 import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
@@ -17,14 +17,16 @@ const normalize = (path: string): string => posix.resolve("/", path);
 const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 /** Whether the container runs the database server rather than a client, such as a backup Job. */
-function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
+function runsServer({ command = [], args = [] }: Container, { executablePattern }: DatabaseImage): boolean {
   const argv = [...command, ...args];
   // Assume that the image's default server runs if there are no arguments, or they start with an option or a config
   // file.
   if (argv.length === 0 || argv[0].startsWith("-") || argv[0].endsWith(".conf")) return true;
   // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
   // `entrypoint.sh`.
-  const invocation = new RegExp(`(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${server})(\\s|$)`);
+  const invocation = new RegExp(
+    `(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${executablePattern})(\\s|$)`,
+  );
   // An argument with whitespace may be a script, so it is also tested by itself.
   return [argv.join(" "), ...argv.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
 }
@@ -48,7 +50,7 @@ function readVariable({ env = [], envFrom = [] }: Container, name: string, readC
 /** Finds the data directory in a command line or a configuration file. Comment lines are ignored. */
 function findDirectorySetting(image: DatabaseImage, text = ""): string | undefined {
   // Captures the value after the setting's name, as in `--datadir=/data` or `dbPath: "/data"`.
-  const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
+  const setting = new RegExp(`(?:${image.dataDirSettingPattern})[ =:"']+([^\\s"';]+)`, "m");
   const withoutComments = text.replace(/^[ \t]*#.*/gm, "");
   return setting.exec(withoutComments)?.[1];
 }
@@ -71,7 +73,7 @@ function findDataDirectory(
   // In order of precedence: the command line, files, the environment, the working directory, the default.
   const directory =
     configured ??
-    (image.variable && readVariable(container, image.variable, readConfig)) ??
+    (image.dataDirEnvVar && readVariable(container, image.dataDirEnvVar, readConfig)) ??
     (image.usesWorkingDir && container.workingDir) ??
     image.dataDirectory;
   return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
@@ -130,7 +132,7 @@ function findMisplacedData(
   };
 }
 
-export const checkDataDirectories: Rule = ({ informers }, subject) => {
+export const checkDataDirectories: CheckRule = ({ informers }, subject) => {
   const { ref, object } = subject;
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];

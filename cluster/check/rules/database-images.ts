@@ -3,14 +3,14 @@ import { parseReference } from "../../../kubelet/images/reference.js";
 
 export interface DatabaseImage {
   /** A regular expression for the name of the server's executable. */
-  readonly server: string;
+  readonly executablePattern: string;
   readonly dataDirectory: string;
   /** The `VOLUME` of the Dockerfile. */
   readonly volume: string;
   /** A regular expression for the flags and configuration keys that set the data directory. */
-  readonly setting: string;
+  readonly dataDirSettingPattern: string;
   /** The environment variable that sets the data directory. */
-  readonly variable?: string;
+  readonly dataDirEnvVar?: string;
   /** Set if the container's `workingDir` replaces the default data directory. */
   readonly usesWorkingDir?: true;
 }
@@ -20,21 +20,33 @@ const storedAt = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume">
   volume: path,
 });
 
-const MYSQL: DatabaseImage = { server: "mysqld|mariadbd", setting: "datadir", ...storedAt("/var/lib/mysql") };
+const MYSQL: DatabaseImage = {
+  executablePattern: "mysqld|mariadbd",
+  dataDirSettingPattern: "datadir",
+  ...storedAt("/var/lib/mysql"),
+};
 const POSTGRES: DatabaseImage = {
-  server: "postgres",
+  executablePattern: "postgres",
   // Matches `data_directory`, the flag `-D`, or the assignment `PGDATA=`.
-  setting: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
-  variable: "PGDATA",
+  dataDirSettingPattern: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
+  dataDirEnvVar: "PGDATA",
   ...storedAt("/var/lib/postgresql/data"),
 };
 
 const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
   ["mariadb", MYSQL],
-  ["mongo", { server: "mongod", setting: "db[Pp]ath", ...storedAt("/data/db") }],
+  ["mongo", { executablePattern: "mongod", dataDirSettingPattern: "db[Pp]ath", ...storedAt("/data/db") }],
   ["mysql", MYSQL],
   ["postgres", POSTGRES],
-  ["redis", { server: "redis-server", setting: "--dir|^[ \\t]*dir(?= )", usesWorkingDir: true, ...storedAt("/data") }],
+  [
+    "redis",
+    {
+      executablePattern: "redis-server",
+      dataDirSettingPattern: "--dir|^[ \\t]*dir(?= )",
+      usesWorkingDir: true,
+      ...storedAt("/data"),
+    },
+  ],
 ]);
 
 /**

@@ -6,7 +6,7 @@ import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
 import { scaledValueFromIntOrPercent } from "../../../controllers/runtime/int-or-percent.js";
 import { listByLabels } from "../../../controllers/runtime/label-index.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { templateOf, topWorkloadOf } from "../workloads.js";
 
@@ -39,7 +39,7 @@ function findOverlappingBudget(
   );
 }
 
-export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
+export const checkDisruptionBudget: CheckRule = ({ informers }, { ref, object }) => {
   const budget = object as PodDisruptionBudget;
   const pods = listByLabels(
     informers.informer<Pod>(PODS),

@@ -7,12 +7,12 @@ import type { Secret } from "../../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../../client/component/phrase.js";
 import { configReferences } from "../../../client/helpers/config-references.js";
 import { isPlaceholder } from "../../../controllers/placeholder-secrets/plan.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
 import { subjectOf, templateOf } from "../workloads.js";
 import { findConfig } from "./pod-causes.js";
 
-export const checkPlaceholder: Rule<Secret> = ({ skipHistory }, { ref, object }) => {
+export const checkPlaceholder: CheckRule<Secret> = ({ skipHistory }, { ref, object }) => {
   if (!isPlaceholder(object)) return [];
   const keys = formatList(Object.keys(object.data ?? {}));
   const creators = formatList(skipHistory.forNamespace(ref.namespace).secretCreators.map(formatObject));
@@ -28,7 +28,7 @@ export const checkPlaceholder: Rule<Secret> = ({ skipHistory }, { ref, object })
   ];
 };
 
-export const checkUsedPlaceholders: Rule = (context, subject, translate) => {
+export const checkUsedPlaceholders: CheckRule = (context, subject, translate) => {
   const spec = templateOf(subject)?.spec;
   const references = spec ? configReferences(spec).filter(({ kind }) => kind === "Secret") : [];
   const secrets = new Set(

@@ -9,7 +9,7 @@ import {
 } from "../../../client/helpers/config-references.js";
 import type { Informers } from "../../../client/index.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
-import { ROOT_CA } from "../../../kubelet/volume-manager/volumes.js";
+import { ROOT_CA_CONFIG_MAP } from "../../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { containerStatusesOf } from "../workloads.js";
@@ -56,7 +56,7 @@ function missingObjectCause(
 /** Finds the first required ConfigMap, Secret or key that does not exist. */
 function findMissingConfig(context: CheckContext, pod: Pod): PodCause | undefined {
   for (const reference of configReferences(pod.spec)) {
-    if (reference.isOptional || reference.name === ROOT_CA) continue;
+    if (reference.isOptional || reference.name === ROOT_CA_CONFIG_MAP) continue;
     const config = findConfig(context.informers, pod.metadata.namespace, reference);
     const cause = config ? missingKeyCause(reference, config) : missingObjectCause(context, pod, reference);
     if (cause) return cause;

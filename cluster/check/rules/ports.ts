@@ -3,7 +3,7 @@ import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
 import type { Container, ContainerPort, PodSpec, Service, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { podSpecField, templateOf } from "../workloads.js";
 import { selectedPodSpecs } from "./services.js";
@@ -70,7 +70,7 @@ function undeclaredProbes(spec: PodSpec, container: Container): ProbePortUse[] {
 }
 
 /** Reports probes that use undeclared ports. Probes usually share a port, so each port is reported once. */
-export const checkProbePorts: Rule = (_context, subject) => {
+export const checkProbePorts: CheckRule = (_context, subject) => {
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
   return containersWithFields(spec).flatMap(([container, field]) => {
@@ -91,7 +91,7 @@ export const checkProbePorts: Rule = (_context, subject) => {
 };
 
 /** Reports each `targetPort` of a Service that none of the selected pods declares. */
-export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
+export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service);
   if (specs.length === 0) return [];

@@ -8,24 +8,24 @@ import { isKind } from "../../../api/kinds/conventions.js";
 import type { Pod } from "../../../client/api.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
 import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
-import { explain } from "../../../controllers/why/explain.js";
-import { type DecisionChain, flattenChain, sentence } from "../../../controllers/why/sentence.js";
+import { buildDecisionChains } from "../../../controllers/why/explain.js";
+import { type DecisionChain, flattenChain, formatSentence } from "../../../controllers/why/sentence.js";
 import { createWaitCheck, type WaitVerdict } from "../../calls/conditions.js";
-import type { CheckContext, Rule } from "../context.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
-import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
+import { type CheckSubject, childrenOf, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
 import { findPodCause } from "./pod-causes.js";
 
-const findWaitChains = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
-  explain(ref, (object) => journal.about(object));
+const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
+  buildDecisionChains(ref, (object) => journal.decisionsAbout(object));
 
 /**
  * Returns the workload whose status decides whether `subject` is ready. For a CronJob, that is its latest Job, if it
  * has one. For other kinds, it is `subject` itself.
  */
-function workloadToCheck({ informers }: CheckContext, subject: Subject): Subject | undefined {
+function workloadToCheck({ informers }: CheckContext, subject: CheckSubject): CheckSubject | undefined {
   if (subject.ref.kind !== "CronJob") return subject;
-  const createdAt = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
+  const createdAt = ({ object }: CheckSubject): number => Date.parse(object.metadata.creationTimestamp ?? "");
   return childrenOf(informers, subject)
     .sort((a, b) => createdAt(a) - createdAt(b))
     .at(-1);
@@ -35,7 +35,7 @@ function workloadToCheck({ informers }: CheckContext, subject: Subject): Subject
  * Returns the chains that explain why a claim is unbound. A claim that only waits for its first consumer is not
  * blocked. If a pod uses it, that pod is reported instead.
  */
-const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
+const claimBlockers = (context: CheckContext, claim: CheckSubject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
     ? []
     : findWaitChains(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
@@ -44,7 +44,7 @@ const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =
  * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `never` set if the failure is
  * permanent.
  */
-export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
+export function readinessOf(context: CheckContext, subject: CheckSubject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 ? true : { because: "it is not bound" };
 
@@ -54,7 +54,7 @@ export function readinessOf(context: CheckContext, subject: Subject): WaitVerdic
   if (!kind) return true;
   const { spec, status } = workload.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
-  if (status?.phase === "Failed") return { because: "it has failed", never: true };
+  if (status?.phase === "Failed") return { because: "it has failed", isUnreachable: true };
   return createWaitCheck(kind, "ready")(workload.object);
 }
 
@@ -65,7 +65,7 @@ function fixFromChain(chain: DecisionChain | undefined): Phrase {
 }
 
 /** If the chain of reasons includes a claim, returns the workload's field that declares that claim. */
-function claimField({ ref, object }: Subject, chain: DecisionChain | undefined): string | undefined {
+function claimField({ ref, object }: CheckSubject, chain: DecisionChain | undefined): string | undefined {
   const claimName =
     chain && flattenChain(chain).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
   if (!claimName) return undefined;
@@ -100,7 +100,11 @@ function schedulingField(chain: DecisionChain | undefined, pod: Pod | undefined)
 const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod) && pod.status?.phase !== "Succeeded";
 
 /** Finds the unready pod that the chain leads to, or else the workload's first unready pod. */
-function findBlockingPod(context: CheckContext, workload: Subject, chain: DecisionChain | undefined): Pod | undefined {
+function findBlockingPod(
+  context: CheckContext,
+  workload: CheckSubject,
+  chain: DecisionChain | undefined,
+): Pod | undefined {
   const unreadyPods = podsOf(context.informers, workload).filter(isUnready);
   const blockingPodName = chain && flattenChain(chain).findLast(({ about }) => about.kind === "Pod")?.about.name;
   return unreadyPods.find(({ metadata }) => metadata.name === blockingPodName) ?? unreadyPods.at(0);
@@ -111,7 +115,7 @@ function findBlockingPod(context: CheckContext, workload: Subject, chain: Decisi
  * field that declares a blocked claim is preferred, because it is more precise.
  */
 function workloadField(
-  subject: Subject,
+  subject: CheckSubject,
   chain: DecisionChain | undefined,
   podField: string | undefined,
 ): RawFinding["field"] {
@@ -120,7 +124,7 @@ function workloadField(
   return blockedClaimField ?? podSpecField(subject.ref, podField);
 }
 
-export const checkReadiness: Rule = (context, subject, translate) => {
+export const checkReadiness: CheckRule = (context, subject, translate) => {
   const verdict = readinessOf(context, subject);
   const workload = workloadToCheck(context, subject);
   if (verdict === true || !workload) return [];
@@ -135,10 +139,11 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   const podField = podCause?.field ?? schedulingField(chain, pod);
 
   // The pod cause takes precedence over these defaults.
-  const defaultCode = verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady";
-  const defaultMessage = (): Phrase => verbatim(chain ? sentence(chain, context.now(), translate) : verdict.because);
+  const defaultCode = verdict.isUnreachable && ref.kind !== "Deployment" ? "Failed" : "NotReady";
+  const defaultMessage = (): Phrase =>
+    verbatim(chain ? formatSentence(chain, context.now(), translate) : verdict.because);
 
-  const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.never;
+  const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.isUnreachable;
   return [
     {
       severity: "error",
@@ -153,7 +158,7 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   ];
 };
 
-export const checkClaim: Rule = (context, subject, translate) => {
+export const checkClaim: CheckRule = (context, subject, translate) => {
   const chain = claimBlockers(context, subject).at(-1);
   if (!chain) return [];
   return [
@@ -162,7 +167,7 @@ export const checkClaim: Rule = (context, subject, translate) => {
       code: "UnboundClaim",
       object: subject.ref,
       field: typeof chain.rule === "string" && chain.rule.startsWith("spec.") ? chain.rule : "spec.storageClassName",
-      message: verbatim(sentence(chain, context.now(), translate)),
+      message: verbatim(formatSentence(chain, context.now(), translate)),
       fix: fixFromChain(chain),
       repeatsReasons: true,
     },

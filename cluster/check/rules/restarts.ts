@@ -4,8 +4,8 @@ import type { Pod } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import { parseTime } from "../../../client/helpers/time.js";
-import type { Rule } from "../context.js";
-import { containerField, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import type { CheckRule } from "../context.js";
+import { containerFieldPath, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
@@ -32,7 +32,7 @@ function isRecovering({ state, lastState }: ContainerStatus, now: number): boole
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
   isPodActive(pod) ? containerStatusesOf(pod).filter((status) => isRecovering(status, now)) : [];
 
-export const checkRestarts: Rule = ({ informers, now }, subject) => {
+export const checkRestarts: CheckRule = ({ informers, now }, subject) => {
   for (const pod of podsOf(informers, subject)) {
     for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
       if (restartCount < MIN_REPORTED_RESTARTS) continue;
@@ -46,7 +46,7 @@ export const checkRestarts: Rule = ({ informers, now }, subject) => {
           severity: "error",
           code: "Restarting",
           object: subject.ref,
-          field: podSpecField(subject.ref, containerField(pod.spec, name)),
+          field: podSpecField(subject.ref, containerFieldPath(pod.spec, name)),
           message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
           fix: hasLivenessProbe ? say`${fix}, such as a failing livenessProbe` : fix,
           failedContainer: { pod: pod.metadata.name ?? "", container: name },

@@ -5,9 +5,9 @@
 import type { RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { SERVICE_ACCOUNTS } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 
-export const checkRoleBinding: Rule<RoleBinding> = ({ informers }, { ref, object }) => {
+export const checkRoleBinding: CheckRule<RoleBinding> = ({ informers }, { ref, object }) => {
   const subjects: readonly Subject[] = object.subjects ?? [];
   const accounts = informers.informer(SERVICE_ACCOUNTS);
   return subjects.flatMap(({ kind, name, namespace = ref.namespace ?? "" }) => {

@@ -10,9 +10,9 @@ import { type Phrase, say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
 import { listByLabels } from "../../../controllers/runtime/label-index.js";
-import type { Rule } from "../context.js";
+import type { CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
-import { podsOf, type Subject, templateOf } from "../workloads.js";
+import { type CheckSubject, podsOf, templateOf } from "../workloads.js";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -32,7 +32,7 @@ function selectPods(informers: Informers, namespace = "", labels: Labels = {}): 
     .filter(matches);
 }
 
-export function selectedPodSpecs(informers: Informers, { ref, object }: Subject<Service>): PodSpec[] {
+export function selectedPodSpecs(informers: Informers, { ref, object }: CheckSubject<Service>): PodSpec[] {
   const labels = selectorOf(object);
   return labels ? selectPods(informers, ref.namespace, labels).flatMap(({ spec }) => spec ?? []) : [];
 }
@@ -50,7 +50,7 @@ function findMisspeltKey(selector: Labels, labels: Labels): string | undefined {
  * Warns if a Service selects no pod and one value of its selector looks like a typo of a pod's label. Other Services
  * without pods are not reported, because an operator that mockube did not run might create or label their pods.
  */
-export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
+export const checkServiceSelector: CheckRule<Service> = ({ informers }, service) => {
   const selector = selectorOf(service.object);
   if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
 
@@ -84,7 +84,7 @@ const isMisspelling = (wanted: string, actual: string): boolean =>
  * Warns if a StatefulSet's governing Service is missing or does not select its pods. The Service need not be headless,
  * because CoreDNS has a record for every endpoint with a host name.
  */
-export const checkGoverningService: Rule = ({ informers }, subject) => {
+export const checkGoverningService: CheckRule = ({ informers }, subject) => {
   const { ref, object } = subject;
   if (!isKind(object, "StatefulSet", ref.kind) || object.spec.replicas === 0) return [];
 

@@ -4,10 +4,10 @@ import { isKind } from "../../../api/kinds/conventions.js";
 import type { Pod } from "../../../client/api.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { incompleteDataOf } from "../../../kubelet/logs/skipped.js";
-import type { CheckContext, Rule } from "../context.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
-import { containerField, isHelmTest, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
+import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
 
 function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
   if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
@@ -60,18 +60,18 @@ const allContainerNames = (spec: Pod["spec"]): string[] =>
  * Lists a workload's skipped commands. The pods of a workload are alike, so each command is listed for only one of
  * them.
  */
-function findSkippedCommands(context: CheckContext, subject: Subject): SkippedContainer[] {
+function findSkippedCommands(context: CheckContext, subject: CheckSubject): SkippedContainer[] {
   const skipsByCommand = new Map<string, SkippedContainer>();
   for (const { metadata, spec } of podsOf(context.informers, subject)) {
     for (const name of allContainerNames(spec)) {
-      for (const skip of context.skipped(metadata.uid ?? "", name)) {
+      for (const skip of context.skippedCommands(metadata.uid ?? "", name)) {
         const key = `${name} ${skip.missing ?? skip.source}`;
         if (skipsByCommand.has(key)) continue;
         skipsByCommand.set(key, {
           workload: subject.ref,
           pod: metadata.name ?? "",
           container: name,
-          field: containerField(spec, name),
+          field: containerFieldPath(spec, name),
           skip,
         });
       }
@@ -80,7 +80,7 @@ function findSkippedCommands(context: CheckContext, subject: Subject): SkippedCo
   return [...skipsByCommand.values()];
 }
 
-function isPassedHelmTest({ ref, object }: Subject): boolean {
+function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
   if (!isHelmTest(object)) return false;
   return isKind(object, "Job", ref.kind)
     ? Boolean(object.status?.completionTime)
@@ -88,7 +88,7 @@ function isPassedHelmTest({ ref, object }: Subject): boolean {
 }
 
 /** Reports a workload's skipped commands, and warns if a Helm test passed although its main process was skipped. */
-export const checkSkipped: Rule = (context, subject) => {
+export const checkSkipped: CheckRule = (context, subject) => {
   const skipped = findSkippedCommands(context, subject);
   const skippedTest = isPassedHelmTest(subject) ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
   return [...(skippedTest ? [toTestWarning(skippedTest)] : []), ...skipped.map(toFinding)];

@@ -9,7 +9,7 @@ import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
 import { ETCD_FILES } from "../../state/entries.js";
-import { removeEmpty } from "../../state/make-folder.js";
+import { removeEmptyFolders } from "../../state/make-folder.js";
 import type { ControlPlane, EtcdPort } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
 
@@ -32,8 +32,8 @@ function etcdctlEnvFile(url: string, folder: string): string {
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { config, store } = plane;
-  const { names, addresses } = serverNames(config.host, config.options.san);
-  const { ca, server } = generateCertificates(names, addresses, Date.now());
+  const { dnsNames, addresses } = serverNames(config.host, config.options.san);
+  const { ca, server } = generateCertificates(dnsNames, addresses, Date.now());
   const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
 
   const folder = path.join(plane.folder, "etcd");
@@ -43,7 +43,7 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
     if (store.findLoss?.()) return;
     // Remove only mockube's files, because the user may have put others in the folder.
     for (const name of ETCD_FILES) await rm(path.join(folder, name), { force: true });
-    await removeEmpty([folder]);
+    await removeEmptyFolders([folder]);
   });
 
   // The URL is known only after the listener has its port.
@@ -53,11 +53,11 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
     codec: createValueCodec(() => plane.server.services.kinds.stored),
     url: () => url,
     // An in-memory store has no file, so its size is reported as 0.
-    size: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
-    tls: { ...server, callers: ca.cert },
+    dbSizeBytes: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
+    tls: { ...server, clientCa: ca.cert },
   });
   shutdown.add(() => etcd.stop());
-  const listener = await listenTcp(config.host, port, (socket) => etcd.enter(socket));
+  const listener = await listenTcp(config.host, port, (socket) => etcd.accept(socket));
   shutdown.add(() => listener.close());
   url = `https://${urlHost(config.host)}:${listener.port}`;
 

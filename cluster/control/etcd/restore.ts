@@ -30,7 +30,7 @@ function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, W
  * Restores an etcd snapshot into an empty store, in one commit. Throws if the file is unreadable or not a snapshot, or
  * if the store is not empty.
  */
-export async function restoreSnapshot(store: Store, file: string): Promise<void> {
+export async function restoreEtcdSnapshot(store: Store, file: string): Promise<void> {
   if (store.count("") > 0)
     throw new Error(
       "the state folder already contains a cluster: restore the snapshot into a new folder (--state DIR)",

@@ -4,12 +4,12 @@
  */
 
 import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
-import { decodeBody, expectKind } from "../../../server/codec/body.js";
+import { decodeBody, expectedTypeOf } from "../../../server/codec/body.js";
 import { withSortedKeys } from "../../../server/codec/custom.js";
 import { stringify } from "../../../server/codec/encode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
-import { canonicalize, encodeAt, readWrittenObject } from "../../../server/pipeline/objects.js";
-import { invalidValue, type ValueCodec } from "../../../storage/etcd/index.js";
+import { canonicalize, encodeAtRevision, readWrittenObject } from "../../../server/pipeline/objects.js";
+import { invalidValueError, type ValueCodec } from "../../../storage/etcd/index.js";
 import type { EncodedValue } from "../../../storage/store.js";
 
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
@@ -32,8 +32,12 @@ export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCo
     }
     return undefined;
   };
-  const encodeObject = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): EncodedValue => ({
-    ...encodeAt(object, revision, kind.schema),
+  const encodeObject = (
+    kind: Kind,
+    object: Parameters<typeof encodeAtRevision>[0],
+    revision: number,
+  ): EncodedValue => ({
+    ...encodeAtRevision(object, revision, kind.schema),
     ...(kind.uncached ? { seldomRead: true } : {}),
   });
 
@@ -52,19 +56,21 @@ export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCo
       const kind = findKindForKey(key);
       if (!kind) return () => ({ bytes: value });
       const isProtobuf = value.subarray(0, PROTOBUF_MAGIC.length).equals(PROTOBUF_MAGIC);
-      const { object } = await decodeBody(value, expectKind(kind), { protobuf: isProtobuf }).catch((error: unknown) => {
-        throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
-      });
+      const { object } = await decodeBody(value, expectedTypeOf(kind), { protobuf: isProtobuf }).catch(
+        (error: unknown) => {
+          throw error instanceof DecodeError ? invalidValueError(key, error.message) : error;
+        },
+      );
 
       const { namespace = "", name = "" } = object.metadata ?? {};
-      if (!name) throw invalidValue(key, "it has no metadata.name");
+      if (!name) throw invalidValueError(key, "it has no metadata.name");
       const expectedKey = storageKey(kind, namespace, name);
-      if (expectedKey !== key) throw invalidValue(key, `this object belongs to ${expectedKey}`);
+      if (expectedKey !== key) throw invalidValueError(key, `this object belongs to ${expectedKey}`);
 
       const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
       return (revision) => encodeObject(kind, stored, revision);
     },
-    tombstone(entry, revision) {
+    encodeTombstone(entry, revision) {
       const kind = findKindForKey(entry.key);
       return kind ? encodeObject(kind, readWrittenObject(entry, kind), revision) : { bytes: entry.bytes };
     },

@@ -41,25 +41,25 @@ export async function runAuthorized<T>(
       });
 
   try {
-    const user = await authenticator.request({
+    const user = await authenticator.authenticateRequest({
       headers,
       // An unconnected socket stands in for the real one, so there is no client certificate.
       socket: new Socket(),
-      note: (key, value) => recording?.annotate(key, value),
+      annotateAudit: (key, value) => recording?.annotate(key, value),
     });
     if (!user) throw unauthorized();
-    recording?.authenticated(user);
+    recording?.logUser(user);
 
     const { allowed, reason } = services.authorizer.authorize({ user, verb, path });
-    recording?.authorized(allowed, reason);
+    recording?.logAuthorization(allowed, reason);
     if (!allowed) throw forbiddenStatusError({ user, verb, path }, reason);
 
     const answer = await run();
-    recording?.started(200);
+    recording?.onResponseStarted(200);
     return answer;
   } catch (error) {
     if (error instanceof ApiError) recording?.logResponseObject(error.status, () => JSON.stringify(error.status));
-    recording?.started(error instanceof ApiError ? error.code : 500);
+    recording?.onResponseStarted(error instanceof ApiError ? error.code : 500);
     throw error;
   }
 }

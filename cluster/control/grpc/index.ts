@@ -11,7 +11,7 @@ import { createGrpcInjector } from "../../../api/grpc/server.js";
 import type { ControlPlane } from "../../types.js";
 import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
-import { type ControlMethod, METHODS, toRequestMessage } from "./methods.js";
+import { CONTROL_METHODS, type ControlMethod, toRequestMessage } from "./methods.js";
 
 // Attach the .proto file's comments, so that gRPC reflection returns the API documentation.
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
@@ -23,11 +23,11 @@ Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CON
 const BEFORE_DEADLINE_MS = 100;
 
 /** Converts the fields of a gRPC message to query parameters, except for the field that holds the request body. */
-function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
+function toQueryParameters({ queryParamNames = {}, bodyField }: ControlMethod, fields: GrpcFields): URLSearchParams {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) {
-    if (name === body) continue;
-    const parameter = names[name] ?? name;
+    if (name === bodyField) continue;
+    const parameter = queryParamNames[name] ?? name;
     for (const item of [value].flat()) query.append(parameter, String(item));
   }
   return query;
@@ -46,7 +46,7 @@ async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson>
 const createMethodHandler =
   (plane: ControlPlane, method: ControlMethod): JsonMethod =>
   async (fields, { headers, address, deadline, cancelSignal }) => {
-    const { route, body = "", answer: toResponse = (result) => result } = method;
+    const { route, bodyField = "", toGrpcResponse: toResponse = (result) => result } = method;
     const query = toQueryParameters(method, fields);
     // A wait without its own timeout takes one from the gRPC deadline.
     if (route.startsWith("POST wait") && !query.has("within") && Number.isFinite(deadline))
@@ -54,7 +54,7 @@ const createMethodHandler =
 
     const request = { route, query, headers: headers as IncomingHttpHeaders, address };
     const result = await runAuthorized(plane, request, () =>
-      plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))),
+      plane.controlRoutes()[route](query, Buffer.from(String(fields[bodyField] ?? ""))),
     );
     return result instanceof Readable
       ? streamRequestMessages(addAbortSignal(cancelSignal, result))
@@ -64,10 +64,14 @@ const createMethodHandler =
 /** Creates the gRPC server of the control API. `serving` reports whether the cluster is ready. */
 export function createControlGrpcServer(
   plane: ControlPlane,
-  serving: () => boolean,
-): { enter(socket: Socket): void; stop(): void } {
+  isServing: () => boolean,
+): { accept(socket: Socket): void; stop(): void } {
   const methods = Object.fromEntries(
-    Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]),
+    Object.entries(CONTROL_METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]),
   );
-  return createGrpcInjector({ services: [jsonService(Control, methods, toGrpcError)], serving, tls: plane.config.tls });
+  return createGrpcInjector({
+    services: [jsonService(Control, methods, toGrpcError)],
+    isServing,
+    tls: plane.config.tls,
+  });
 }

@@ -9,12 +9,12 @@ export interface ControlMethod {
   /** The HTTP method and the path of the control route, such as `POST forks`. */
   readonly route: string;
   /** Maps message fields to query parameters, where the names differ. */
-  readonly names?: Readonly<Record<string, string>>;
+  readonly queryParamNames?: Readonly<Record<string, string>>;
   /** The field that is the body of the request. */
-  readonly body?: string;
+  readonly bodyField?: string;
   /** Converts the route's response to a gRPC message in protobuf's JSON format. */
   // biome-ignore lint/suspicious/noExplicitAny: each route has an answer of its own
-  readonly answer?: (answer: any) => GrpcJson;
+  readonly toGrpcResponse?: (answer: any) => GrpcJson;
 }
 
 interface FaultMessage {
@@ -65,7 +65,7 @@ export function toRequestMessage(event: AuditEvent): GrpcJson {
   };
 }
 
-export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, ControlMethod>> = {
+export const CONTROL_METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, ControlMethod>> = {
   CreateFork: { route: "POST forks" },
   ListForks: { route: "GET forks" },
   DeleteFork: { route: "DELETE forks" },
@@ -73,26 +73,33 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   ListSnapshots: { route: "GET snapshots" },
   RestoreSnapshot: { route: "POST snapshots/restore" },
   DeleteSnapshot: { route: "DELETE snapshots" },
-  Load: { route: "POST load", body: "manifests" },
-  Wait: { route: "POST wait", names: { until: "for" }, answer: (object) => ({ object: JSON.stringify(object) }) },
+  Load: { route: "POST load", bodyField: "manifests" },
+  Wait: {
+    route: "POST wait",
+    queryParamNames: { until: "for" },
+    toGrpcResponse: (object) => ({ object: JSON.stringify(object) }),
+  },
   WaitAll: {
     route: "POST wait/all",
-    names: { until: "for" },
-    answer: ({ items }) => ({ objects: items.map(stringifyLossless) }),
+    queryParamNames: { until: "for" },
+    toGrpcResponse: ({ items }) => ({ objects: items.map(stringifyLossless) }),
   },
-  GetObject: { route: "POST objects/get", answer: (object) => ({ object: stringifyLossless(object) }) },
-  ListObjects: { route: "POST objects/list", answer: ({ items }) => ({ objects: items.map(stringifyLossless) }) },
+  GetObject: { route: "POST objects/get", toGrpcResponse: (object) => ({ object: stringifyLossless(object) }) },
+  ListObjects: {
+    route: "POST objects/list",
+    toGrpcResponse: ({ items }) => ({ objects: items.map(stringifyLossless) }),
+  },
   DeleteObject: { route: "POST objects/delete" },
   PatchObject: {
     route: "POST objects/patch",
-    body: "patch",
-    answer: (object) => ({ object: stringifyLossless(object) }),
+    bodyField: "patch",
+    toGrpcResponse: (object) => ({ object: stringifyLossless(object) }),
   },
-  ScaleObject: { route: "POST objects/scale", answer: (object) => ({ object: stringifyLossless(object) }) },
+  ScaleObject: { route: "POST objects/scale", toGrpcResponse: (object) => ({ object: stringifyLossless(object) }) },
   PortForward: { route: "POST port-forward" },
   GetLogs: { route: "POST logs" },
-  Exec: { route: "POST exec", body: "stdin" },
-  Diagnose: { route: "POST diagnose", body: "failure" },
+  Exec: { route: "POST exec", bodyField: "stdin" },
+  Diagnose: { route: "POST diagnose", bodyField: "failure" },
   Why: { route: "GET why" },
   Check: { route: "POST check" },
   GetClock: { route: "GET clock" },
@@ -101,17 +108,19 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   AddFault: { route: "POST faults" },
   ListFaults: {
     route: "GET faults",
-    answer: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({ faults: faults.map(toFaultMessage) }),
+    toGrpcResponse: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({
+      faults: faults.map(toFaultMessage),
+    }),
   },
   RemoveFault: { route: "DELETE faults" },
   ListRequests: {
     route: "GET requests/recorded",
-    answer: ({ items, dropped }) => ({ requests: items.map(toRequestMessage), dropped }),
+    toGrpcResponse: ({ items, dropped }) => ({ requests: items.map(toRequestMessage), dropped }),
   },
   ClearRequests: { route: "POST requests/recorded" },
   WatchRequests: { route: "GET requests" },
-  CreateUser: { route: "POST users", names: { groups: "group", lifetime: "for" } },
+  CreateUser: { route: "POST users", queryParamNames: { groups: "group", lifetime: "for" } },
   GetDns: { route: "GET dns" },
-  QueryDns: { route: "GET dns/query", names: { client: "from" } },
+  QueryDns: { route: "GET dns/query", queryParamNames: { client: "from" } },
   GetPage: { route: "GET page" },
 };

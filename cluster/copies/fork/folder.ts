@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { copyTree } from "../../../controllers/volume/provisioner/copy-tree.js";
-import { removeFolder, reserveTempPath } from "../../state/temporary/index.js";
+import { removeTemporaryFolder, reserveTempPath } from "../../state/temporary/index.js";
 
 /** The folders that pods write to: logs, volumes and the disks of nodes. */
 export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
@@ -26,7 +26,7 @@ export function copyPodDataToTemp(folder: string): string {
     copyPodData(folder, copy);
   } catch (error) {
     // Cleanup is best effort: leftovers are removed when the process exits.
-    removeFolder(copy).catch(() => {});
+    removeTemporaryFolder(copy).catch(() => {});
     throw error;
   }
   return copy;

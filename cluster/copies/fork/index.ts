@@ -16,7 +16,7 @@ import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
 import { createShutdownStack, type ShutdownStack } from "../../shutdown-stack.js";
-import { removeFolder } from "../../state/temporary/index.js";
+import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { clusterStoppedError } from "./child-forks.js";
@@ -52,16 +52,16 @@ function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlP
   shutdown.add(() => store.close());
   origin.pods?.flush();
   const folder = copyPodDataToTemp(origin.folder);
-  shutdown.add(() => removeFolder(folder));
+  shutdown.add(() => removeTemporaryFolder(folder));
   return { store, folder };
 }
 
 /** Starts a fork's components once its API port is open. A failure is recorded in `plane.halted`, and not thrown. */
 async function startForkComponents(plane: ControlPlane, listening: Promise<{ readonly port: number }>): Promise<void> {
-  const { store, clock, context, shutdown } = plane;
+  const { store, clock, controllerContext, shutdown } = plane;
   const { log, options } = plane.config;
   // Mark the fork as busy, so that callers who wait for it to be idle also wait for the components to start.
-  context.activity.begin();
+  controllerContext.activity.begin();
   try {
     const { port } = await listening;
     const compaction = startCompaction(store, {
@@ -74,10 +74,10 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<{ rea
     // Unless DNS is turned off, port 0 lets the system choose a free port.
     await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
   } catch (error) {
-    plane.halted = error as Error;
+    plane.haltError = error as Error;
     log.error({ error: String(error) }, "part of a fork failed to start");
   } finally {
-    context.activity.end();
+    controllerContext.activity.end();
   }
 }
 
@@ -105,14 +105,18 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     );
   const plane = createControlPlane(
     config,
-    { store, clock, folder, seed: origin.random.next(), ensureStarted, audit, forkLease, createControlRoutes },
+    { store, clock, folder, seed: origin.random.nextSeed(), ensureStarted, audit, forkLease, createControlRoutes },
     shutdown,
   );
   childForks.add(stop);
   shutdown.add(() => childForks.delete(stop));
 
   // The components start at the first write, or when the timer fires.
-  const firstWriteWatcher = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
+  const firstWriteWatcher = store.watch({
+    prefix: "",
+    afterRevision: store.revision,
+    onEvents: () => void ensureStarted(),
+  });
   const listening = listenForFork(plane, shutdown).then(async (listener) => {
     url = adminConnection(config, listener.port).server;
     if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
@@ -152,7 +156,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     if (stopping) throw clusterStoppedError();
     // If the origin's controllers are busy, the copied state contains unfinished work, so start the fork's controllers
     // now.
-    if (origin.context.activity.busy) void ensureStarted();
+    if (origin.controllerContext.activity.isBusy) void ensureStarted();
     return {
       server,
       cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }),

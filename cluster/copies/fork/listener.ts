@@ -19,12 +19,12 @@ interface ForkPort {
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
   const { config, clock, server, forkLease } = plane;
   let port = 0;
-  let lazyHttpServer: ReturnType<typeof server.attachedHttp> | undefined;
+  let lazyHttpServer: ReturnType<typeof server.createAttachedHttpServer> | undefined;
 
-  const createHttpServer = async (): ReturnType<typeof server.attachedHttp> => {
+  const createHttpServer = async (): ReturnType<typeof server.createAttachedHttpServer> => {
     const ready = (): boolean => true;
-    const httpServer = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
-    if (isSkipping(clock)) clock.clientTracker.observe(httpServer.server, ready);
+    const httpServer = await server.createAttachedHttpServer(httpServerOptions(plane, () => port, ready));
+    if (isSkipping(clock)) clock.clientTracker.observeServer(httpServer.server, ready);
     routeForkRequests(httpServer.server, plane);
     // Disable the idle timeout, because an open connection holds the lease that keeps the fork alive.
     if (forkLease) httpServer.server.keepAliveTimeout = 0;
@@ -42,7 +42,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     config.tlsTerminator().accept(socket, await getServer());
   };
 
-  const listener = await config.ports.listenOnUnusedPort(() => listenTcp(config.host, 0, onConnection));
+  const listener = await config.portHistory.listenOnUnusedPort(() => listenTcp(config.host, 0, onConnection));
   port = listener.port;
   plane.apiListener = {
     port,

@@ -31,5 +31,5 @@ export interface LeasedFork extends ForkHandle {
 /** Keeps a fork that was created over HTTP or gRPC alive while clients use it. */
 export interface ForkLease extends Pick<ForkHandle, "hold"> {
   /** Counts all forks of the root cluster, including nested forks. */
-  readonly family: { size: number };
+  readonly forkCounter: { size: number };
 }

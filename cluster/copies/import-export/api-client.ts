@@ -1,4 +1,4 @@
-import { jsonText } from "../../../api/machinery/exact.js";
+import { serializeJson } from "../../../api/machinery/exact.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
 import { createLimiter } from "../../../client/limiter.js";
 import { createTransport } from "../../../client/remote/transport.js";
@@ -61,7 +61,7 @@ export function createJsonApiClient(access: ServerAccess): JsonApiClient {
     url: access.url,
     get: (path) => limit(() => request("GET", path)),
     send: (method, path, body, contentType = "application/json") =>
-      limit(() => request(method, path, jsonText(body).text, contentType)),
+      limit(() => request(method, path, serializeJson(body).text, contentType)),
     close: () => server.close(),
   };
 }

@@ -15,8 +15,8 @@ export interface ResourceDescription {
 
 /** A resource or group that could not be read, and why. */
 export interface ReadFailure {
-  readonly what: string;
-  readonly why: string;
+  readonly resource: string;
+  readonly reason: string;
 }
 
 /** Returns a resource's group-qualified name, such as `statefulsets.apps` or `pods`. */
@@ -63,7 +63,7 @@ async function discoverGroup(
   const resourcesByName = new Map<string, ResourceDescription>();
   for (const version of versions) {
     const resources = await discoverResources(client, version).catch((error: Error) => {
-      unread.push({ what: version, why: error.message });
+      unread.push({ resource: version, reason: error.message });
       return [];
     });
     for (const resource of resources) {
@@ -79,15 +79,15 @@ async function discoverGroup(
  */
 export async function discoverPreferredResources(
   client: JsonApiClient,
-): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
+): Promise<{ readonly resources: readonly ResourceDescription[]; readonly readFailures: readonly ReadFailure[] }> {
   const { groups } = await client.get("/apis");
-  const unread: ReadFailure[] = [];
+  const readFailures: ReadFailure[] = [];
   const coreVersions = ["v1"];
   const versionsByGroup: string[][] = [coreVersions, ...groups.map(groupVersions)];
   const resourcesByGroup = await Promise.all(
-    versionsByGroup.map((versions) => discoverGroup(client, versions, unread)),
+    versionsByGroup.map((versions) => discoverGroup(client, versions, readFailures)),
   );
-  return { resources: resourcesByGroup.flat(), unread };
+  return { resources: resourcesByGroup.flat(), readFailures };
 }
 
 /** Returns the versions of a group, with the preferred one first. */

@@ -3,7 +3,7 @@
  * YAMLReader, YAMLOrJSONDecoder.
  */
 
-import { LinesError } from "../../../api/kinds/text.js";
+import { MultilineError } from "../../../api/kinds/text.js";
 import { type ExactJson, toPlainJson } from "../../../server/codec/json.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
 import { readTextFile } from "../../options/text-file.js";
@@ -91,12 +91,12 @@ const describeSecondDocument = (source: string, { line }: SourceDocument): strin
  */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
   const parsed = await yamlToJson(document.text).catch(() => undefined);
-  if (!parsed || parsed.duplicates.length > 0) {
+  if (!parsed || parsed.duplicateKeyErrors.length > 0) {
     // Parse again with padding, so that the error messages have the file's line numbers.
-    const { duplicates } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
+    const { duplicateKeyErrors } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
       throw new Error(`${source}: ${error.message}`);
     });
-    throw new LinesError(duplicates.map((duplicate) => `${source}: yaml: ${duplicate}`));
+    throw new MultilineError(duplicateKeyErrors.map((duplicate) => `${source}: yaml: ${duplicate}`));
   }
   if (parsed.trailingLine !== undefined)
     throw new Error(describeTrailingText(source, document.line + parsed.trailingLine));

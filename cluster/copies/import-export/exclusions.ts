@@ -1,7 +1,7 @@
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
 import type { KindHook } from "../../../api/kinds/kind.js";
 import { groupOf } from "../../../api/kinds/kind.js";
-import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js";
+import { METRICS_API_SERVICE_NAME, METRICS_READER_ROLE } from "../../../api/kinds/metrics/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
@@ -50,12 +50,12 @@ const SYSTEM_OBJECTS: Readonly<Record<string, KindHook<[object: ApiObject], bool
     ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
   "apiregistration.k8s.io/APIService": ({ metadata, spec }: APIService) =>
     metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined ||
-    (metadata.name === METRICS_API && !spec?.service),
+    (metadata.name === METRICS_API_SERVICE_NAME && !spec?.service),
   "certificates.k8s.io/ClusterTrustBundle": isServingTrustBundle,
   "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
   "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isAutoUpdated,
   "networking.k8s.io/ServiceCIDR": ({ metadata }) => metadata.name === "kubernetes",
-  "rbac.authorization.k8s.io/ClusterRole": ({ metadata }) => metadata.name === METRICS_READER,
+  "rbac.authorization.k8s.io/ClusterRole": ({ metadata }) => metadata.name === METRICS_READER_ROLE,
   "scheduling.k8s.io/PriorityClass": ({ metadata }) => (metadata.name ?? "").startsWith("system-"),
 };
 

@@ -27,7 +27,7 @@ export interface ExportOptions {
 
 export interface ExportResult extends FolderSyncResult {
   /** Kinds that could not be read. */
-  readonly unread: readonly ReadFailure[];
+  readonly readFailures: readonly ReadFailure[];
 }
 
 /**
@@ -39,7 +39,7 @@ export async function exportTo(
   client: JsonApiClient,
   options: ExportOptions = {},
 ): Promise<ExportResult> {
-  const { resources, unread } = await discoverPreferredResources(client);
+  const { resources, readFailures: unread } = await discoverPreferredResources(client);
   const exportable = resources.filter((resource) => shouldExport(resource, options));
   const readFailures = [...unread];
   const listings = await Promise.all(
@@ -48,10 +48,10 @@ export async function exportTo(
 
   const syncResult = await syncExportFolder(folder, renderFiles(listings, options), {
     // Keep the old files of resources that could not be read.
-    stays: (relativePath) => readFailures.some(({ what }) => fileBelongsTo(what, relativePath)),
+    shouldKeep: (relativePath) => readFailures.some(({ resource }) => fileBelongsTo(resource, relativePath)),
     isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
   });
-  return { ...syncResult, unread: readFailures };
+  return { ...syncResult, readFailures };
 }
 
 interface ExportListing {
@@ -74,7 +74,7 @@ async function listForExport(
   } catch (error) {
     // An error without a response means that the server is unreachable, so abort the whole export.
     if (!(error instanceof ApiResponseError)) throw error;
-    readFailures.push({ what: qualifiedResourceName(resource), why: error.message });
+    readFailures.push({ resource: qualifiedResourceName(resource), reason: error.message });
     return { resource, objects: [] };
   }
 }

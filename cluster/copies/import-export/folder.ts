@@ -10,16 +10,16 @@ const INDEX_HEADER =
 
 export interface FolderSyncResult {
   /** The number of files after the export. */
-  readonly files: number;
-  readonly changed: number;
-  readonly removed: number;
+  readonly fileCount: number;
+  readonly changedCount: number;
+  readonly removedCount: number;
   /** The files that were kept after their objects were deleted, because the user had edited them. */
-  readonly kept: readonly string[];
+  readonly keptFiles: readonly string[];
 }
 
 interface FolderRules {
   /** Whether to keep a file even though its object was not exported this time. */
-  readonly stays?: (relativePath: string) => boolean;
+  readonly shouldKeep?: (relativePath: string) => boolean;
   /** Whether only the owner of the folder may read the file. */
   readonly isSecret?: (relativePath: string) => boolean;
 }
@@ -34,7 +34,7 @@ const PRIVATE_MODE = 0o600;
 export async function syncExportFolder(
   folder: string,
   files: ReadonlyMap<string, string>,
-  { stays = matchesNothing, isSecret = matchesNothing }: FolderRules = {},
+  { shouldKeep = matchesNothing, isSecret = matchesNothing }: FolderRules = {},
 ): Promise<FolderSyncResult> {
   const oldIndex = await readExportIndex(folder);
   const { newIndex, changes } = await planExport(folder, files, oldIndex);
@@ -54,13 +54,13 @@ export async function syncExportFolder(
   const obsoleteFiles = new Map<string, string>();
   for (const [relativePath, hash] of oldIndex) {
     if (files.has(relativePath)) continue;
-    if (stays(relativePath)) newIndex.set(relativePath, hash);
+    if (shouldKeep(relativePath)) newIndex.set(relativePath, hash);
     else obsoleteFiles.set(relativePath, hash);
   }
-  const { removed, kept } = await removeUneditedFiles(folder, obsoleteFiles);
+  const { removedCount, keptFiles } = await removeUneditedFiles(folder, obsoleteFiles);
 
   await writeExportIndex(folder, newIndex);
-  return { files: files.size, changed: changes.size, removed, kept };
+  return { fileCount: files.size, changedCount: changes.size, removedCount, keptFiles };
 }
 
 interface FolderExportPlan {
@@ -98,18 +98,18 @@ async function planExport(
 async function removeUneditedFiles(
   folder: string,
   hashesByPath: ReadonlyMap<string, string>,
-): Promise<Pick<FolderSyncResult, "removed" | "kept">> {
-  const kept: string[] = [];
-  let removed = 0;
+): Promise<Pick<FolderSyncResult, "removedCount" | "keptFiles">> {
+  const keptFiles: string[] = [];
+  let removedCount = 0;
   for (const [relativePath, hash] of hashesByPath) {
     const existing = await readIfExists(folder, relativePath);
     if (existing === undefined) continue;
     if (contentHash(existing) === hash) {
       await removeFile(folder, relativePath);
-      removed++;
-    } else kept.push(relativePath);
+      removedCount++;
+    } else keptFiles.push(relativePath);
   }
-  return { removed, kept };
+  return { removedCount, keptFiles };
 }
 
 /** Hashes a file's content, ignoring line endings because Git may have converted them. */

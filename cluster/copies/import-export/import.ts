@@ -21,9 +21,9 @@ export interface ImportResult {
   /** Existing objects that already matched the files. */
   readonly unchanged: number;
   /** The namespaces that the import created implicitly, because objects use them and no file defines them. */
-  readonly namespaces: readonly string[];
+  readonly createdNamespaces: readonly string[];
   /** The errors of the server, each with the source location of its object. The other objects were imported. */
-  readonly refused: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** How long to wait until objects can use a new CRD or namespace, in milliseconds. */
@@ -49,13 +49,13 @@ export async function importInto(
   }));
   const crdGroups = new Set(items.flatMap(({ object }) => (isCrd(object) ? [object.spec?.group] : [])));
   const importer = new Importer(client, namespace, crdGroups);
-  const refused: string[] = [];
+  const errors: string[] = [];
   for (const { object, source } of sortByInstallOrder(items)) {
     try {
       await importer.importObject(object);
     } catch (error) {
       if (!(error instanceof ApiResponseError)) throw error;
-      refused.push(
+      errors.push(
         `${source}: ${object.kind} ${object.metadata.name ?? object.metadata.generateName}: ${error.message}`,
       );
     }
@@ -64,8 +64,8 @@ export async function importInto(
     created: importer.created,
     changed: importer.changed,
     unchanged: importer.unchanged,
-    namespaces: importer.namespaces,
-    refused,
+    createdNamespaces: importer.namespaces,
+    errors,
   };
 }
 

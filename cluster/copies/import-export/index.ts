@@ -4,4 +4,4 @@ export { createJsonApiClient } from "./api-client.js";
 export { type ExportResult, exportTo } from "./export.js";
 export { EXPORT_INDEX_FILE } from "./folder.js";
 export { importInto } from "./import.js";
-export { readObjects, readPath } from "./read.js";
+export { parseManifests, readManifestsAtPath } from "./read.js";

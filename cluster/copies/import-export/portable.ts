@@ -1,5 +1,5 @@
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
-import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import type { KindHook } from "../../../api/kinds/kind.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference, SpecAndStatus } from "../../../api/kinds/object.js";
@@ -92,7 +92,7 @@ const SYSTEM_LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Namespace": ["kubernetes.io/metadata.name"],
   "batch/Job": JOB_LABELS,
   // These labels are copied from the pod's node.
-  "/Pod": [REGION, ZONE],
+  "/Pod": [REGION_LABEL, ZONE_LABEL],
 };
 
 type PortableSanitizer = KindHook<[object: SpecAndStatus, exists: (uid: string) => boolean], void>;

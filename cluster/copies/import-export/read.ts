@@ -1,10 +1,10 @@
 import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import { LinesError, textOfFile } from "../../../api/kinds/text.js";
+import { MultilineError, textOfFile } from "../../../api/kinds/text.js";
 import { readTextFile } from "../../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
-import { isTemplate, templateLine } from "./templates.js";
+import { findTemplateLine, isTemplate } from "./templates.js";
 
 /** A parsed object with its source location, such as `all.yaml, line 12`. */
 export interface ManifestObject {
@@ -16,10 +16,10 @@ export interface ManifestObject {
  * Reads the objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin
  * with a dot are ignored.
  */
-export async function readPath(inputPath: string): Promise<ManifestObject[]> {
+export async function readManifestsAtPath(inputPath: string): Promise<ManifestObject[]> {
   const files = await listManifestFiles(inputPath, new Set());
   const found: ManifestObject[][] = [];
-  for (const file of files) found.push(await readObjects(await readTextFile(file), file));
+  for (const file of files) found.push(await parseManifests(await readTextFile(file), file));
   return found.flat();
 }
 
@@ -62,7 +62,7 @@ const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> =
  * Parses the objects in a YAML or JSON file, including multiple documents and lists. Accepts UTF-8 or UTF-16, a byte
  * order mark and any line endings. Each object needs apiVersion, kind and metadata. Errors include the source location.
  */
-export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
+export async function parseManifests(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
   const decoded = typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source);
   const text = decoded.replace(/\r\n?/g, "\n");
 
@@ -76,7 +76,7 @@ export async function readObjects(content: string | Uint8Array, source: string):
   }
 
   if (found.some(({ object }) => isTemplate(object)))
-    throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE_MESSAGE}`);
+    throw new Error(`${source}, line ${findTemplateLine(text)}: ${TEMPLATE_MESSAGE}`);
   return found;
 }
 
@@ -85,9 +85,9 @@ const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it f
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
     // A LinesError is about duplicate keys, and is passed on unchanged.
-    if (error instanceof LinesError) throw error;
+    if (error instanceof MultilineError) throw error;
     // If a document with `{{` fails to parse, report it as an unrendered template.
-    const templateLineNumber = templateLine(document.text);
+    const templateLineNumber = findTemplateLine(document.text);
     if (templateLineNumber === undefined) throw error;
     throw new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
   });

@@ -1,11 +1,11 @@
 import { stat } from "node:fs/promises";
 import path from "node:path";
-import { LinesError } from "../../../api/kinds/text.js";
+import { MultilineError } from "../../../api/kinds/text.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
 import { createJsonApiClient } from "./api-client.js";
 import { EXPORT_INDEX_FILE } from "./folder.js";
 import { importInto } from "./import.js";
-import { type ManifestObject, readPath } from "./read.js";
+import { type ManifestObject, readManifestsAtPath } from "./read.js";
 
 /** The imported objects that a cluster starts with. */
 export interface StartObjects {
@@ -17,10 +17,10 @@ export interface StartObjects {
   readonly isOverridden: (kind: string, name: string) => boolean;
 }
 
-/** Reads the files before the cluster starts. Throws the errors of `readPath`. */
+/** Reads the files before the cluster starts. Throws the errors of `readManifestsAtPath`. */
 export async function readStartObjects(inputPath: string | undefined): Promise<StartObjects> {
   if (inputPath === undefined) return { manifests: [], isOverridden: () => false };
-  const found = await readPath(inputPath);
+  const found = await readManifestsAtPath(inputPath);
   const isExport = await stat(path.join(inputPath, EXPORT_INDEX_FILE)).then(
     () => true,
     () => false,
@@ -37,8 +37,8 @@ export async function importStartObjects({ manifests }: StartObjects, access: Se
   if (manifests.length === 0) return;
   const client = createJsonApiClient(access);
   try {
-    const { refused } = await importInto(client, manifests);
-    if (refused.length > 0) throw new LinesError(refused);
+    const { errors } = await importInto(client, manifests);
+    if (errors.length > 0) throw new MultilineError(errors);
   } finally {
     client.close();
   }

@@ -9,7 +9,7 @@ const HELM =
   /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
 
 /** Returns the 1-based number of the first line with `{{`, preferring lines with Helm-specific syntax. */
-export function templateLine(text: string): number | undefined {
+export function findTemplateLine(text: string): number | undefined {
   const lines = text.split("\n");
   const helmIndex = lines.findIndex((line) => HELM.test(line));
   const index = helmIndex >= 0 ? helmIndex : lines.findIndex((line) => line.includes("{{"));

@@ -3,8 +3,8 @@ import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
-import { serveDefinitions } from "../../../server/definitions.js";
-import { bareError } from "../../../server/errors.js";
+import { syncCatalogueWithCrds } from "../../../server/definitions.js";
+import { bareInternalError } from "../../../server/errors.js";
 import { openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { assertFolderOwned } from "../../state/store.js";
@@ -93,14 +93,16 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       try {
         // A missing or truncated file opens as an empty store, and restoring that would delete every object.
         if (diskStore.count("") === 0)
-          throw bareError(`the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`);
+          throw bareInternalError(
+            `the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`,
+          );
         const snapshotStore = diskStore.fork();
         return {
           revision: summary.revision,
           store: snapshotStore,
           folder: snapshotFolder(summary),
           kinds: readStoredKinds(snapshotStore),
-          end: () => snapshotStore.close(),
+          release: () => snapshotStore.close(),
         };
       } finally {
         await diskStore.close();
@@ -122,6 +124,6 @@ export function readStoredKinds(store: Store) {
   const kinds = new KindCatalogue(undefined, getRelease(NEWEST_VERSION));
   const createConverter = () => () => Promise.reject(new Error("a snapshot converts nothing"));
   // Starting registers the stored CRDs in `kinds`. A snapshot never changes, so stop at once.
-  serveDefinitions(store, kinds, createConverter).stop();
+  syncCatalogueWithCrds(store, kinds, createConverter).stop();
   return kinds.stored;
 }

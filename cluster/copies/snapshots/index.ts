@@ -54,7 +54,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         try {
           await restore(plane, snapshot);
         } finally {
-          await snapshot.end();
+          await snapshot.release();
         }
         return summary;
       }),

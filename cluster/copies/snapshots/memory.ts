@@ -6,7 +6,7 @@ import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./typ
 export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
   const snapshots = new Map<SnapshotSummary, SnapshotContent>();
   plane.shutdown.add(async () => {
-    for (const snapshot of snapshots.values()) await snapshot.end();
+    for (const snapshot of snapshots.values()) await snapshot.release();
   });
   return {
     list: async () => [...snapshots.keys()],
@@ -14,11 +14,11 @@ export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
       snapshots.set(summary, takeSnapshot(plane));
     },
     // Ending an opened snapshot must not release its data, because it may be restored again.
-    open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), end: async () => {} }),
+    open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), release: async () => {} }),
     async remove(summary) {
       const snapshot = snapshots.get(summary);
       snapshots.delete(summary);
-      await snapshot?.end();
+      await snapshot?.release();
     },
   };
 }

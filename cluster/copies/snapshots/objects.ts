@@ -1,6 +1,6 @@
 /** Computes and commits the changes that make one store's objects match another's. */
 import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
-import { encodeAt, readWrittenObject, sameContent } from "../../../server/pipeline/objects.js";
+import { encodeAtRevision, readWrittenObject, sameContent } from "../../../server/pipeline/objects.js";
 import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../../storage/index.js";
 
 /** A store, and the kinds of the objects in it. */
@@ -29,7 +29,7 @@ const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntr
 const reencode =
   ({ entry, kind }: SnapshotEntry) =>
   (revision: number): EncodedValue =>
-    encodeAt(readWrittenObject(entry, kind), revision, kind.schema.builtIn ? kind.schema : { ...kind.schema });
+    encodeAtRevision(readWrittenObject(entry, kind), revision, kind.schema.builtIn ? kind.schema : { ...kind.schema });
 
 const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
   a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));

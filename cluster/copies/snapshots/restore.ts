@@ -1,4 +1,4 @@
-import { bareError } from "../../../server/errors.js";
+import { bareInternalError } from "../../../server/errors.js";
 import { startComponents } from "../../components/start.js";
 import { createDeferred } from "../../deferred.js";
 import type { ControlPlane } from "../../types.js";
@@ -17,27 +17,29 @@ export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> 
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promise<void> {
   if (!snapshot?.store) throw new TypeError("restore expects a snapshot taken from the same cluster");
-  const { folder, store, context, config, childForks } = plane;
-  await context.activity.idle();
+  const { folder, store, controllerContext, config, childForks } = plane;
+  await controllerContext.activity.whenIdle();
   if (childForks.isClosed) throw clusterStoppedError();
-  if (plane.halted) throw plane.halted;
+  if (plane.haltError) throw plane.haltError;
 
   try {
     const stagedFiles = stageFiles(plane, snapshot);
     await replaceState(plane, snapshot, stagedFiles);
   } catch (error) {
-    if (plane.halted) throw plane.halted;
-    const failure = bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`);
+    if (plane.haltError) throw plane.haltError;
+    const failure = bareInternalError(
+      `the snapshot was not restored, and nothing has changed: ${(error as Error).message}`,
+    );
     throw Object.assign(failure, { cause: error });
   } finally {
     // Keep the staging folder if the cluster is halted, because it may hold the only copy of some files. Also keep it
     // after a stop, because another process may own the state folder by now.
-    if (!plane.halted && !childForks.isClosed)
+    if (!plane.haltError && !childForks.isClosed)
       await removeStaging(folder, store).catch((error) =>
         config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),
       );
   }
-  await context.activity.idle();
+  await controllerContext.activity.whenIdle();
 }
 
 /** Stops the controllers and the kubelets, replaces files and objects, and starts them again. */
@@ -47,7 +49,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   plane.pendingRestore = done.promise;
   try {
     await plane.componentShutdown?.unwind();
-    plane.context.journal.clearNotes();
+    plane.controllerContext.journal.clearNotes();
     if (childForks.isClosed) throw clusterStoppedError();
 
     files.swap();
@@ -75,9 +77,9 @@ function resume(plane: ControlPlane): void {
     plane.pods?.forgetDisks();
     if (!plane.childForks.isClosed) startComponents(plane);
   } catch (error) {
-    plane.halted = bareError(
+    plane.haltError = bareInternalError(
       `the controllers are stopped after a failed restore, until the cluster is restarted: ${(error as Error).message}`,
     );
-    throw plane.halted;
+    throw plane.haltError;
   }
 }

@@ -26,7 +26,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import type { Store } from "../../../storage/index.js";
-import { entryRules } from "../../state/entries.js";
+import { clusterEntryPredicates } from "../../state/entries.js";
 import { removeTree } from "../../state/remove-tree.js";
 import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
@@ -123,7 +123,7 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
     commitKey: KEY_PREFIX + id,
     swap() {
       assertFolderOwned(cluster.store);
-      const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
+      const rules = [cluster, snapshot].map(({ folder, store }) => clusterEntryPredicates(folder, store));
       const belongsToCluster = ([dataFolder, name]: PodDataEntry): boolean =>
         rules.some((rule) => rule.get(dataFolder)?.(name));
 

@@ -1,6 +1,6 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
 
-import { removeFolder } from "../../state/temporary/index.js";
+import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
@@ -10,16 +10,16 @@ export function takeSnapshot({ store: origin, folder: from, server, pods }: Cont
   pods?.flush();
   const store = origin.fork();
   const folder = copyPodDataToTemp(from);
-  const end = async (): Promise<void> => {
+  const release = async (): Promise<void> => {
     await store.close();
-    await removeFolder(folder);
+    await removeTemporaryFolder(folder);
   };
-  return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, end };
+  return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, release };
 }
 
 export async function snapshotCluster(plane: ControlPlane): Promise<Snapshot> {
   while (plane.pendingRestore) await plane.pendingRestore;
   const snapshot = takeSnapshot(plane);
-  plane.shutdown.add(snapshot.end);
+  plane.shutdown.add(snapshot.release);
   return snapshot;
 }

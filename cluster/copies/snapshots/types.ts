@@ -16,7 +16,7 @@ export interface SnapshotContent extends Snapshot {
   readonly folder: string;
   readonly kinds: readonly Kind[];
   /** Releases the store and the folder. */
-  end(): Promise<void>;
+  release(): Promise<void>;
 }
 
 export interface SnapshotSummary {

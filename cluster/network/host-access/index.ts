@@ -32,8 +32,8 @@ const CAUSES: Readonly<Record<string, string>> = {
 };
 
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
-async function settle({ context: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
-  await (deferredStart ? deferredStart.acceptingWork() : ensureStarted?.());
+async function settle({ controllerContext: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
+  await (deferredStart ? deferredStart.whenAcceptingWork() : ensureStarted?.());
   // `defer` calls back when no other work remains. It must be called between `begin` and `end`.
   activity.begin();
   await new Promise<void>((resolve) => activity.defer(resolve, MAX_SETTLE_MS));
@@ -80,7 +80,7 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
       open(async () => {
         if (!pods) throw new Error("no kubelet runs in this cluster");
         const address = await resolveHost(plane.dns, host, namespace);
-        return pods.serving.connect(address, port).catch((error: NodeJS.ErrnoException) => {
+        return pods.streamingRuntime.connect(address, port).catch((error: NodeJS.ErrnoException) => {
           const { code = "" } = error;
           throw code in CAUSES ? networkError(code, `connect ${code} ${host}:${port}: ${CAUSES[code]}`) : error;
         });

@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
 import { DEFAULT_COREFILE } from "../../../dns/corefile/default.js";
-import { candidates, podResolverConfig } from "../../../dns/explain/search.js";
+import { expandSearchPath, podResolverConfig } from "../../../dns/explain/search.js";
 import type { DnsResponder } from "../../../dns/index.js";
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../../dns/wire/records.js";
-import { encode } from "../../../dns/wire/write.js";
+import { encodeMessage } from "../../../dns/wire/write.js";
 
 const RECURSION_DESIRED = 0x0100;
 const RCODE_MASK = 15;
@@ -30,12 +30,16 @@ export async function resolveHost(dns: DnsResponder | undefined, host: string, n
   if (!dns) throw networkError("ENOTFOUND", `cannot resolve ${host}: this cluster has no DNS`);
 
   let hasFailed = false;
-  for (const name of candidates(host, podResolverConfig(namespace, DEFAULT_COREFILE.domain))) {
+  for (const name of expandSearchPath(host, podResolverConfig(namespace, DEFAULT_COREFILE.domain))) {
     const labels = splitLabels(name);
     const hasInvalidLabel = labels.some(({ length }) => length === 0 || length > MAX_LABEL_LENGTH);
     if (name.length > MAX_NAME_LENGTH || hasInvalidLabel) continue;
 
-    const query = encode({ id: 0, flags: RECURSION_DESIRED, question: { labels, type: TYPE.A, class: CLASS_IN } });
+    const query = encodeMessage({
+      id: 0,
+      flags: RECURSION_DESIRED,
+      question: { labels, type: TYPE.A, class: CLASS_IN },
+    });
     const response = await dns.exchange(query, "tcp", PEER);
     const reply = response && readMessage(response);
     hasFailed ||= !reply || (reply.header.flags & RCODE_MASK) === RCODE.SERVFAIL;

@@ -47,7 +47,7 @@ function cacheRoutingTable(
 
 /** Returns the Ingress certificate for a host, or undefined to use the cluster's certificate. */
 function findCertificate(informers: Informers, table: IngressRoutingTable, host: string): SecureContext | undefined {
-  const secretKey = matchHost(table, host.toLowerCase())?.secret;
+  const secretKey = matchHost(table, host.toLowerCase())?.tlsSecretKey;
   const [namespace = "", name = ""] = secretKey?.split("/") ?? [];
   const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
   const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
@@ -60,10 +60,10 @@ export async function openIngress(
   { port, tlsPort }: IngressSettings,
   shutdown: ShutdownStack,
 ): Promise<IngressPorts> {
-  const { informers, pods, client, context, config } = plane;
+  const { informers, pods, client, controllerContext, config } = plane;
   await ensureIngressClass(client);
   const watched = watchIngresses(informers);
-  shutdown.add(startIngressStatusUpdater(context, watched));
+  shutdown.add(startIngressStatusUpdater(controllerContext, watched));
   const getRoutingTable = cacheRoutingTable(watched, shutdown);
 
   let securePort: number | undefined;
@@ -71,7 +71,7 @@ export async function openIngress(
     getRoutingTable,
     endpoints: createEndpointResolver(informers),
     connect: (address, portNumber) =>
-      pods?.serving.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),
+      pods?.streamingRuntime.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
   });
 

@@ -59,8 +59,8 @@ function hasPathPrefix(path: string, prefix: string): boolean {
 }
 
 /** Returns the capture groups if the path matches the rule, and undefined otherwise. Only regex rules have groups. */
-function matchPath({ matches, path: rulePath }: IngressPath, path: string): readonly string[] | undefined {
-  switch (matches) {
+function matchPath({ matchType, path: rulePath }: IngressPath, path: string): readonly string[] | undefined {
+  switch (matchType) {
     case "pattern":
       return matchPattern(rulePath, path);
     case "exact":
@@ -76,7 +76,7 @@ export interface IngressRoute {
   readonly backend: ServiceBackend;
   readonly maxBodyBytes: number;
   /** The rewritten path to send to the backend, if any. */
-  readonly target?: string;
+  readonly rewrittenPath?: string;
 }
 
 /** Finds the route for an unescaped path, or returns undefined if no rule matches. */
@@ -84,11 +84,11 @@ export function matchRoute(site: IngressHost | undefined, path: string): Ingress
   for (const location of site?.locations ?? []) {
     const groups = matchPath(location, path);
     if (!groups) continue;
-    const { backend, target, maxBodyBytes } = location;
+    const { backend, rewriteTarget, maxBodyBytes } = location;
     if (!backend) return undefined;
     // Replace `$1`, `$2` and so on with the capture groups.
-    const rewritten = target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? "");
-    return { backend, maxBodyBytes, target: rewritten };
+    const rewritten = rewriteTarget?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? "");
+    return { backend, maxBodyBytes, rewrittenPath: rewritten };
   }
-  return site?.fallback;
+  return site?.defaultBackend;
 }

@@ -154,7 +154,7 @@ async function relayExchange(
   if (upgrade) upstream.request.end();
   else request.on("data", enforceBodyLimit).pipe(upstream.request);
 
-  const upstreamResponse = await upstream.answer.catch(() => undefined);
+  const upstreamResponse = await upstream.response.catch(() => undefined);
   if (receivedBytes > maxBodyBytes) return sendPayloadTooLarge(request, response);
   if (!upstreamResponse) return sendErrorPage(response, 502);
   // The result has a `response` field only if the backend has switched protocols (status 101).
@@ -181,7 +181,8 @@ export function createGateway({ getRoutingTable, endpoints, connect, securePort 
     const connection = await dialUpstream(addresses, roundRobinIndex++, connect);
     if (!connection) return sendErrorPage(response, 502);
 
-    const target = route.target === undefined ? (request.url ?? "/") : escapePath(route.target || "/") + query;
+    const target =
+      route.rewrittenPath === undefined ? (request.url ?? "/") : escapePath(route.rewrittenPath || "/") + query;
     const headers = upstreamHeaders(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
     const upstream = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
     return relayExchange(request, response, upstream, upgrade, route.maxBodyBytes);

@@ -21,11 +21,11 @@ export interface IngressPath {
    * How the path is matched. `text` is a string prefix, `elements` is a prefix of path segments, and `pattern` is a
    * regular expression anchored at the start.
    */
-  readonly matches: "exact" | "elements" | "text" | "pattern";
+  readonly matchType: "exact" | "elements" | "text" | "pattern";
   /** Undefined if the backend is not a Service. */
   readonly backend: ServiceBackend | undefined;
   /** The path for the backend, from `rewrite-target`. */
-  readonly target?: string;
+  readonly rewriteTarget?: string;
   /** The request body limit, from the `proxy-body-size` annotation. */
   readonly maxBodyBytes: number;
 }
@@ -34,9 +34,9 @@ export interface IngressHost {
   /** The first location that matches is used. */
   readonly locations: readonly IngressPath[];
   /** The default backend, for paths that match no location. */
-  readonly fallback?: Pick<IngressPath, "maxBodyBytes"> & { readonly backend: ServiceBackend };
+  readonly defaultBackend?: Pick<IngressPath, "maxBodyBytes"> & { readonly backend: ServiceBackend };
   /** `namespace/name` of the Secret with the certificate. */
-  readonly secret?: string;
+  readonly tlsSecretKey?: string;
   /** Whether HTTP requests are redirected to HTTPS. */
   readonly redirectsToHttps: boolean;
 }
@@ -71,7 +71,7 @@ function parseBodySize(size: string | undefined): number {
   return bytes === 0 ? Number.POSITIVE_INFINITY : bytes;
 }
 
-interface DeclaredPath extends Omit<IngressPath, "matches"> {
+interface DeclaredPath extends Omit<IngressPath, "matchType"> {
   readonly type: keyof typeof MATCH_BY_PATH_TYPE;
   readonly isPattern: boolean;
 }
@@ -87,9 +87,10 @@ const EXACT_MATCH_RANK = 1e6;
 
 /** Puts exact paths first, and longer paths before shorter ones. */
 function toLiteralLocations(paths: readonly DeclaredPath[]): IngressPath[] {
-  const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? EXACT_MATCH_RANK : 0) + path.length;
+  const rank = ({ matchType, path }: IngressPath): number =>
+    (matchType === "exact" ? EXACT_MATCH_RANK : 0) + path.length;
   return paths
-    .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCH_BY_PATH_TYPE[type] }))
+    .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matchType: MATCH_BY_PATH_TYPE[type] }))
     .sort((a, b) => rank(b) - rank(a));
 }
 
@@ -109,14 +110,14 @@ function toPatternLocations(paths: readonly DeclaredPath[]): IngressPath[] {
     paths.some((entry) => entry.type === "Exact" && entry.path === path);
   return paths.toSorted(compareLongestFirst).map((entry) => {
     const { type: _, isPattern: __, ...rest } = entry;
-    return { ...rest, path: hasExactSibling(entry) ? `${entry.path}/` : entry.path, matches: "pattern" };
+    return { ...rest, path: hasExactSibling(entry) ? `${entry.path}/` : entry.path, matchType: "pattern" };
   });
 }
 
 interface IngressHostBuilder {
   paths: DeclaredPath[];
-  fallback?: IngressHost["fallback"];
-  secret?: string;
+  defaultBackend?: IngressHost["defaultBackend"];
+  tlsSecretKey?: string;
   redirectsToHttps: boolean;
 }
 
@@ -130,7 +131,7 @@ function applyTls(site: IngressHostBuilder, ingress: Ingress, host: string): voi
     ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
   );
   if (!tlsEntry) return;
-  if (tlsEntry.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
+  if (tlsEntry.secretName) site.tlsSecretKey ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
   site.redirectsToHttps ||= nginxAnnotation(ingress, "ssl-redirect") !== "false";
 }
 
@@ -139,15 +140,15 @@ function addPath(site: IngressHostBuilder, ingress: Ingress, { path = "/", pathT
   const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
   if (site.paths.some((entry) => entry.path === path && entry.type === type)) return;
 
-  const target = nginxAnnotation(ingress, "rewrite-target");
-  const isRewritten = Boolean(target) && target !== path;
+  const rewriteTarget = nginxAnnotation(ingress, "rewrite-target");
+  const isRewritten = Boolean(rewriteTarget) && rewriteTarget !== path;
   const isPattern = isRewritten || nginxAnnotation(ingress, "use-regex") === "true";
   site.paths.push({
     path,
     type,
     isPattern,
     backend: toServiceBackend(ingress, backend),
-    ...(isRewritten && { target }),
+    ...(isRewritten && { rewriteTarget }),
     maxBodyBytes: maxBodyBytesOf(ingress),
   });
 }
@@ -165,10 +166,10 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
     const { rules = [], defaultBackend } = ingress.spec ?? {};
     const defaultService = defaultBackend && toServiceBackend(ingress, defaultBackend);
     const fallback = defaultService && { backend: defaultService, maxBodyBytes: maxBodyBytesOf(ingress) };
-    if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
+    if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).defaultBackend ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
-      if (fallback) site.fallback ??= fallback;
+      if (fallback) site.defaultBackend ??= fallback;
       applyTls(site, ingress, host);
       for (const path of http?.paths ?? []) addPath(site, ingress, path);
     }

@@ -126,7 +126,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
     },
     exec: execOrAttach,
     attach: (target, streams) => execOrAttach(target, [], streams, undefined),
-    async forward({ namespace, pod }, port) {
+    async portForward({ namespace, pod }, port) {
       return portForwardOverWebSocket(
         await dialPodKubelet(namespace, pod),
         `/portForward/${namespace}/${pod}?port=${port}`,

@@ -108,7 +108,7 @@ export async function execOverWebSocket(
       .then(waitForBufferedOutput)
       .then(() => parseExitCode(status)),
     resize,
-    end: () => socket.terminate(),
+    disconnect: () => socket.terminate(),
   };
 }
 

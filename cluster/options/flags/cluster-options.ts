@@ -3,7 +3,7 @@ import { getRelease } from "../../../api/kinds/releases/index.js";
 import { UserError } from "../../../client/user-error.js";
 import { readTokenFile } from "../../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
-import { admissionSettings } from "../admission-config.js";
+import { loadAdmissionSettings } from "../admission-config.js";
 import type { ClusterOptions } from "../index.js";
 import { readTextFile } from "../text-file.js";
 import { createPrograms } from "./image-modules.js";
@@ -44,7 +44,7 @@ export async function toClusterOptions(flags: FlagValues, warn: (line: string) =
     publishNodePorts: flags.publishNodeports && warn,
     publishIngress: ingress && { ...ingress, tlsPort: flags.publishIngressTls },
     tokens: tokenAuthFile ? readTokenFile(await readTextFile(tokenAuthFile), tokenAuthFile) : undefined,
-    admission: await admissionSettings(flags.admissionControlConfigFile, warn, plugins),
+    admission: await loadAdmissionSettings(flags.admissionControlConfigFile, warn, plugins),
     services: flags.service,
   };
 }

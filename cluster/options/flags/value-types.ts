@@ -7,9 +7,9 @@ import { didYouMean } from "../../../api/kinds/nearest.js";
 import { type GateSettings, parseGateSettings } from "../../../api/kinds/releases/gate-overrides.js";
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
-import { CLUSTER_NAME } from "../../../client/named-clusters.js";
+import { CLUSTER_NAME_PATTERN } from "../../../client/named-clusters.js";
 import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
-import { PLUGINS } from "../../../server/pipeline/admission/plugin-flags.js";
+import { ADMISSION_PLUGIN_NAMES } from "../../../server/pipeline/admission/plugin-flags.js";
 import { normalizeHost } from "../../identity/certificate-names.js";
 import { parseServiceOverrides } from "../../network/service-overrides.js";
 import type { FlagValueType, ValueSchema } from "./types.js";
@@ -67,15 +67,16 @@ export const filePaths: FlagValueType = { ...repeated(), isPath: true };
 
 export const admissionPlugins = repeated((text) => {
   const names = parseNameList(text);
-  const unknown = names.find((name) => !PLUGINS.includes(name));
-  if (unknown) throw new Error(`kube-apiserver has no admission plugin ${unknown}.${didYouMean(unknown, PLUGINS)}`);
+  const unknown = names.find((name) => !ADMISSION_PLUGIN_NAMES.includes(name));
+  if (unknown)
+    throw new Error(`kube-apiserver has no admission plugin ${unknown}.${didYouMean(unknown, ADMISSION_PLUGIN_NAMES)}`);
   return names;
-}, choice(PLUGINS).schema);
+}, choice(ADMISSION_PLUGIN_NAMES).schema);
 
 export const clusterName = {
-  schema: { type: "string", pattern: CLUSTER_NAME.source },
+  schema: { type: "string", pattern: CLUSTER_NAME_PATTERN.source },
   parse(text: string): string {
-    if (CLUSTER_NAME.test(text)) return text;
+    if (CLUSTER_NAME_PATTERN.test(text)) return text;
     throw new Error(
       "must be at most 63 lowercase letters, digits, '-' or '.', and start and end with a letter or digit.",
     );
@@ -106,8 +107,8 @@ export const serviceRange: FlagValueType = {
   schema: STRING,
   parse(text) {
     const cidr = parseCIDRSloppy(text);
-    const isIPv4 = cidr?.bits === 32;
-    if (isIPv4 && cidr.prefix <= MAX_SERVICE_PREFIX) return cidrText(cidr);
+    const isIPv4 = cidr?.addressBits === 32;
+    if (isIPv4 && cidr.prefixLength <= MAX_SERVICE_PREFIX) return cidrText(cidr);
     throw new Error("must be an IPv4 CIDR with at least 16 addresses, such as 10.96.0.0/16.");
   },
 };

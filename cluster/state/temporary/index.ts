@@ -55,7 +55,7 @@ function removeExitListeners(): void {
 }
 
 /** Creates a temporary folder. With a custom `prefix`, the folder is not cleaned up after the process is killed. */
-export function temporaryFolder(prefix = processPrefix()): string {
+export function createTemporaryFolder(prefix = processPrefix()): string {
   if (trackedFolders.size === 0) addExitListeners();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
   trackedFolders.add(folder);
@@ -68,7 +68,7 @@ export function temporaryFolder(prefix = processPrefix()): string {
 export function processTempFolder(): string {
   const existing = getProcessTempFolder();
   if (existing !== undefined) return existing;
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
   setProcessTempFolder(folder);
   return folder;
 }
@@ -83,7 +83,7 @@ let lastReservedId = 0;
 
 /** Reserves a temporary path without creating the folder. */
 export function reserveTempPath(): string {
-  sharedParent ??= temporaryFolder();
+  sharedParent ??= createTemporaryFolder();
   const reservedPath = path.join(sharedParent, String(++lastReservedId));
   reservedPaths.add(reservedPath);
   return reservedPath;
@@ -104,7 +104,7 @@ function isSharedParentNeeded(): boolean {
 }
 
 /** Removes a temporary folder or reserved path, and also the shared parent if it is no longer needed. */
-export async function removeFolder(folder: string): Promise<void> {
+export async function removeTemporaryFolder(folder: string): Promise<void> {
   try {
     // Try `rmdir` first: it is ten times faster, and most folders are empty or missing.
     rmdirSync(folder);
@@ -118,7 +118,7 @@ export async function removeFolder(folder: string): Promise<void> {
   if (!sharedParent || isSharedParentNeeded()) return;
   const unusedParent = sharedParent;
   sharedParent = undefined;
-  await removeFolder(unusedParent);
+  await removeTemporaryFolder(unusedParent);
 }
 
 /** Removes the folders of processes that were killed. */

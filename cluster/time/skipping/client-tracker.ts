@@ -21,7 +21,7 @@ export interface ClientTracker {
    * Tracks a server's connections and requests. While `ready` returns false, the cluster is still starting and
    * `hasPendingRequests` is true.
    */
-  observe(server: Server, ready: () => boolean): void;
+  observeServer(server: Server, ready: () => boolean): void;
 }
 
 /** Streams into containers, where users and tests work in real time. */
@@ -98,7 +98,7 @@ export function createClientTracker(onChange: () => void): ClientTracker {
       return lastRequestAt;
     },
     noteRequest,
-    observe(server, ready) {
+    observeServer(server, ready) {
       isReady = ready;
       server.on("connection", (socket) => {
         connections++;

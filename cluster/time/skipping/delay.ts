@@ -4,7 +4,7 @@
 export interface SkipState {
   readonly now: number;
   /** The time until the next timer that a client may wait for; infinite if there is none. */
-  readonly dueIn: number;
+  readonly nextTimerInMs: number;
   readonly hasPendingRequests: boolean;
   /** Whether any client is connected. Such a client may react to a change. */
   readonly hasConnections: boolean;
@@ -30,7 +30,7 @@ const MAX_SKIPS_WITHOUT_PAUSE = 100;
 /** Returns how many milliseconds to wait before skipping, or 0 to skip now. */
 export function delayBeforeSkip({
   now,
-  dueIn,
+  nextTimerInMs,
   hasPendingRequests,
   hasConnections,
   lastRequestAt,
@@ -38,9 +38,9 @@ export function delayBeforeSkip({
   lastSkipAt,
   skipCount,
 }: SkipState): number {
-  if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
+  if (nextTimerInMs === Number.POSITIVE_INFINITY) return nextTimerInMs;
   // The timer is due within 1 ms, which is not worth skipping. Check again just after it has fired.
-  if (dueIn <= 1) return 2;
+  if (nextTimerInMs <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
 
   const waitsForReaction = hasConnections || skipCount > MAX_SKIPS_WITHOUT_PAUSE;

@@ -7,10 +7,10 @@ import { delayBeforeSkip, type SkipState } from "./delay.js";
 
 interface SkippingOptions {
   readonly clock: SkippingClock;
-  readonly activity: Pick<ActivityTracker, "idle">;
+  readonly activity: Pick<ActivityTracker, "whenIdle">;
   readonly store: Pick<Store, "watch" | "revision">;
   /** Persists the new time before any timer fires at that time. */
-  readonly keep?: (now: number) => Promise<void>;
+  readonly persistTime?: (now: number) => Promise<void>;
   /** Called if `keep` fails. The clock still skips. */
   onError(error: unknown): void;
 }
@@ -28,7 +28,7 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 async function waitForTimerWork(activity: SkippingOptions["activity"]): Promise<void> {
   let timeout: NodeJS.Timeout | undefined;
   await Promise.race([
-    activity.idle(),
+    activity.whenIdle(),
     new Promise((resolve) => (timeout = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
   ]);
   clearTimeout(timeout);
@@ -59,7 +59,7 @@ class InterruptibleSleep {
  * Whenever the cluster is idle, makes the clock skip to the next timer that some work is waiting for
  * (`clock.wanted()`).
  */
-export function startSkipping({ clock, activity, store, keep: persistTime, onError }: SkippingOptions): {
+export function startSkipping({ clock, activity, store, persistTime, onError }: SkippingOptions): {
   stop(): Promise<void>;
 } {
   let stopped = false;
@@ -77,7 +77,7 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
 
   const currentState = (): SkipState => ({
     now: performance.now(),
-    dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
+    nextTimerInMs: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
     hasPendingRequests: clientTracker.hasPendingRequests,
     hasConnections: clientTracker.hasConnections,
     lastRequestAt: clientTracker.lastRequestAt,
@@ -88,7 +88,7 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
 
   const run = async (): Promise<void> => {
     for (;;) {
-      await activity.idle();
+      await activity.whenIdle();
       if (stopped) return;
       const pause = delayBeforeSkip(currentState());
       if (pause > 0) {

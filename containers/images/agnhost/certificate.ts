@@ -4,19 +4,19 @@
  */
 import { type FileEntry, file } from "../../files/layer.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
-import { selfSigned } from "./self-signed.js";
+import { selfSignedIdentity } from "./self-signed.js";
 
 let identity: TlsIdentity | undefined;
 
 const lazyPemFile = (part: "cert" | "key"): FileEntry => ({
   ...file(""),
   get content() {
-    identity ??= selfSigned();
+    identity ??= selfSignedIdentity();
     return identity[part];
   },
 });
 
-export const LOCALHOST: Readonly<Record<string, FileEntry>> = {
+export const LOCALHOST_TLS_FILES: Readonly<Record<string, FileEntry>> = {
   "localhost.crt": lazyPemFile("cert"),
   "localhost.key": lazyPemFile("key"),
 };

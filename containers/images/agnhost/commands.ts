@@ -3,9 +3,9 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { dial, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
 import { resolveAddresses } from "../../shell/system/dns/resolver.js";
-import { FlagError, readFlags } from "../go/flags.js";
+import { FlagError, parseGoFlags } from "../go/flags.js";
 import { readDuration } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { waitForSignals } from "../signals.js";
 import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -42,7 +42,7 @@ function randomRequestLine(): string {
 }
 
 export const logsGenerator: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(
+  const { flags } = parseGoFlags(
     args,
     { "log-lines-total": 0, "run-duration": "0s" },
     { t: "log-lines-total", d: "run-duration" },
@@ -54,7 +54,7 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
       `invalid argument "${flags["run-duration"]}" for "-d, --run-duration" flag: time: invalid duration`,
     );
   if (total <= 0 || duration <= 0) {
-    await log(
+    await writeKlog(
       process,
       total <= 0 ? `Invalid total number of lines: ${total}` : `Invalid duration: ${flags["run-duration"]}`,
       "F",
@@ -65,7 +65,7 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
 
   const startTime = process.now();
   for (let id = 0; id < total; id++) {
-    await log(process, `${id} ${randomRequestLine()}`, "I", "logs_generator.go:76");
+    await writeKlog(process, `${id} ${randomRequestLine()}`, "I", "logs_generator.go:76");
     // Spread the lines evenly over the duration.
     await process.sleep(Math.max(0, startTime + ((id + 1) * duration) / total - process.now()));
   }
@@ -102,7 +102,7 @@ function describeConnectError(error: unknown, target: string): string {
 
 /** Tests whether `host:port` accepts a connection. On failure, prints a category such as DNS, REFUSED or TIMEOUT. */
 export const connect: AgnhostCommand = async (process, args) => {
-  const { flags, rest } = readFlags(args, {
+  const { flags, rest } = parseGoFlags(args, {
     timeout: "0s",
     protocol: "tcp",
     "udp-data": "hostname",

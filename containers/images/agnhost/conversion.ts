@@ -6,12 +6,12 @@
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
+import { parseGoFlags } from "../go/flags.js";
 import { marshalJson } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../web/http.js";
-import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "./identity.js";
+import { FATAL_EXIT_CODE, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "./identity.js";
 import { readReview } from "./reviews.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
@@ -70,7 +70,7 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
 }
 
 async function rejectRequest(process: Process, message: string): Promise<WebResponse> {
-  await log(process, message, "E", "framework.go:139");
+  await writeKlog(process, message, "E", "framework.go:139");
   return httpError(message, 400);
 }
 
@@ -96,20 +96,20 @@ function inClusterConfigError({ env, files }: Process): string | undefined {
 }
 
 export const crdConversionWebhook: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
+  const { flags } = parseGoFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
   const configError = inClusterConfigError(process);
   if (configError !== undefined) {
-    await log(process, configError, "F", "config.go:31");
-    return FATAL;
+    await writeKlog(process, configError, "F", "config.go:31");
+    return FATAL_EXIT_CODE;
   }
   const identity = await loadTlsIdentity(process, flags, "config.go:43");
-  if (!identity) return FATAL;
+  if (!identity) return FATAL_EXIT_CODE;
 
   const handleRequest: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
     if (path !== "/crdconvert") return notFound();
     const text = body.toString();
-    if (flags.v >= 2) await log(child, `handling request: ${text}`, "I", "framework.go:135");
+    if (flags.v >= 2) await writeKlog(child, `handling request: ${text}`, "I", "framework.go:135");
     return handleConversionRequest(child, headers["content-type"] ?? "", text);
   };
   return serve(process, [[flags.port, handleRequest, identity]]);

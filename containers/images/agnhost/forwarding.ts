@@ -1,8 +1,8 @@
 /** Source: test/images/agnhost/port-forward-tester and tcp-reset. */
 import type { Duplex } from "node:stream";
 import { quote } from "../../../api/machinery/field.js";
-import { readFlags } from "../go/flags.js";
-import { log } from "../go/log.js";
+import { parseGoFlags } from "../go/flags.js";
+import { writeKlog } from "../go/log.js";
 import { trapStopSignals } from "../signals.js";
 import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -80,17 +80,17 @@ export const portForwardTester: AgnhostCommand = async (process) => {
 
 /** Destroys each connection as soon as the client sends data. */
 export const tcpReset: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { port: 8080 });
+  const { flags } = parseGoFlags(args, { port: 8080 });
   const close = process.machine.network.listen(flags.port, (connection) => {
     connection.on("error", () => {});
     connection.once("data", () => connection.destroy());
   });
   try {
-    await log(process, `Serving on port ${flags.port}.\n`);
+    await writeKlog(process, `Serving on port ${flags.port}.\n`);
     const waitForStopSignal = trapStopSignals(process);
     await waitForStopSignal();
-    await log(process, "Shutting down after receiving signal: terminated.\n");
-    await log(process, "Awaiting pod deletion.\n");
+    await writeKlog(process, "Shutting down after receiving signal: terminated.\n");
+    await writeKlog(process, "Awaiting pod deletion.\n");
     return 0;
   } finally {
     close();

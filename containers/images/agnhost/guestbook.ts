@@ -4,9 +4,9 @@
  */
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
+import { parseGoFlags } from "../go/flags.js";
 import { marshalJson } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { fetchText } from "../web/client.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
@@ -31,19 +31,19 @@ class GuestbookServer {
     while (child.now() < deadline) {
       try {
         const target = `register?host=${child.machine.network.address}`;
-        await log(child, `Registering to primary: ${primary}:${this.backendPort}/${target}`);
+        await writeKlog(child, `Registering to primary: ${primary}:${this.backendPort}/${target}`);
         const reply = await fetchText(child, primary, this.backendPort, `/${target}`);
         const { data } = JSON.parse(reply) as { data: Record<string, string> };
         for (const [key, value] of Object.entries(data)) this.store.set(key, value);
-        await log(child, `Registered to node: ${primary}`);
+        await writeKlog(child, `Registered to node: ${primary}`);
         return 0;
       } catch (error) {
         if (error instanceof ProcessEnded) throw error;
-        await log(child, `encountered error while registering to primary: ${error}. Retrying in 1s.`);
+        await writeKlog(child, `encountered error while registering to primary: ${error}. Retrying in 1s.`);
       }
       await child.sleep(RETRY_INTERVAL_MS);
     }
-    await log(child, "Timed out while registering to primary.", "F");
+    await writeKlog(child, "Timed out while registering to primary.", "F");
     return 1;
   }
 
@@ -59,20 +59,20 @@ class GuestbookServer {
   }
 
   private async addReplica(child: Process, host: string): Promise<WebResponse> {
-    await log(child, `GET /register?host=${host}`);
+    await writeKlog(child, `GET /register?host=${host}`);
     this.replicas.push(host);
-    await log(child, `Node '${host}' registered.`);
+    await writeKlog(child, `Node '${host}' registered.`);
     return createTextResponse(marshalJson({ data: Object.fromEntries(this.store) }));
   }
 
   private async get(child: Process, key: string): Promise<WebResponse> {
-    await log(child, `GET /get?key=${key}`);
+    await writeKlog(child, `GET /get?key=${key}`);
     const data = key === "" ? Object.fromEntries(this.store) : (this.store.get(key) ?? "");
     return createTextResponse(marshalJson({ data }));
   }
 
   private async set(child: Process, key: string, value: string): Promise<WebResponse> {
-    await log(child, `GET /set?key=${key}&value=${value}`);
+    await writeKlog(child, `GET /set?key=${key}&value=${value}`);
     if (key === "") return httpError("cannot set with empty key.", 400);
     this.store.set(key, value);
     for (const replica of this.replicas)
@@ -81,7 +81,7 @@ class GuestbookServer {
   }
 
   private async forwardToBackend(child: Process, cmd: string, key: string, value: string): Promise<WebResponse> {
-    await log(child, `GET /guestbook?cmd=${cmd}&key=${key}&value=${value}`);
+    await writeKlog(child, `GET /guestbook?cmd=${cmd}&key=${key}&value=${value}`);
     if (cmd !== "get" && cmd !== "set") return httpError(`unsupported cmd: '${cmd}'`, 400);
     if (cmd === "set" && key === "") return httpError("cannot set with empty key.", 400);
     try {
@@ -96,7 +96,7 @@ class GuestbookServer {
 }
 
 export const guestbook: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "http-port": "80", "backend-port": "6379", replicaof: "" });
+  const { flags } = parseGoFlags(args, { "http-port": "80", "backend-port": "6379", replicaof: "" });
   const server = new GuestbookServer(Number(flags["backend-port"]));
   if (flags.replicaof !== "") {
     const register = (child: Process): Promise<number> => server.registerWith(child, flags.replicaof);

@@ -2,8 +2,8 @@
 import type { ServerHttp2Stream } from "node:http2";
 import { formatDuration } from "../../../api/kinds/time.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
-import { log } from "../go/log.js";
+import { parseGoFlags } from "../go/flags.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, notFound } from "../go/web.js";
 import { acceptConnections } from "../listener.js";
 import type { WebHandler } from "../web/http.js";
@@ -55,7 +55,7 @@ function sendServingStatus(stream: ServerHttp2Stream, servingStatus: number): vo
 }
 
 export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, FLAGS);
+  const { flags } = parseGoFlags(args, FLAGS);
   const startedAt = process.now();
   const delay = flags["delay-unhealthy-sec"];
   let isMarkedUnhealthy = false;
@@ -80,7 +80,7 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
   const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
 
   const setHealth = async (child: Process, { isFailing }: { readonly isFailing: boolean }) => {
-    await log(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
+    await writeKlog(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
     isMarkedUnhealthy = isFailing;
     return createTextResponse(formatDuration(child.now() - startedAt));
   };
@@ -90,8 +90,8 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
   };
 
   try {
-    await log(process, `Http server starting to listen on :${flags["http-port"]}`);
-    await log(process, `gRPC server starting to listen on :${flags.port}`);
+    await writeKlog(process, `Http server starting to listen on :${flags["http-port"]}`);
+    await writeKlog(process, `gRPC server starting to listen on :${flags.port}`);
     return await serve(process, [[flags["http-port"], handleHttpRequest]]);
   } finally {
     close();

@@ -2,7 +2,7 @@
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 
 export const TLS_FLAGS = { "tls-cert-file": "", "tls-private-key-file": "" };
 
@@ -10,7 +10,7 @@ export const TLS_FLAGS = { "tls-cert-file": "", "tls-private-key-file": "" };
 export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logging-format": "text" };
 
 /** The exit code of klog's fatal errors. */
-export const FATAL = 255;
+export const FATAL_EXIT_CODE = 255;
 
 function requirePem(text: Uint8Array, description: string): void {
   if (!Buffer.from(text).includes("-----BEGIN "))
@@ -45,7 +45,7 @@ export async function loadTlsIdentity(
     if (error instanceof ProcessEnded) throw error;
     const { message } = error as Error;
     const goMessage = message.includes("key values mismatch") ? "tls: private key does not match public key" : message;
-    await log(process, goMessage, "F", sourceLocation);
+    await writeKlog(process, goMessage, "F", sourceLocation);
     return undefined;
   }
 }

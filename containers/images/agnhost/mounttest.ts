@@ -5,7 +5,7 @@
 import { quote } from "../../../api/machinery/field.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
+import { parseGoFlags } from "../go/flags.js";
 import { formatGoMode, formatGoPerm } from "../go/format.js";
 
 const FLAGS = {
@@ -106,7 +106,7 @@ async function pollContent(process: Process, flags: typeof FLAGS): Promise<void>
 }
 
 export async function mounttest(process: Process, args: readonly string[]): Promise<number> {
-  const { flags } = readFlags(args, FLAGS);
+  const { flags } = parseGoFlags(args, FLAGS);
   const { files, stdout } = process;
   let exitCode = 0;
   /** Prints a property of a file, or prints the error and sets the exit code. Does nothing for an empty path. */

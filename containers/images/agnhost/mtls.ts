@@ -7,8 +7,8 @@ import { parsePem } from "../../../api/kinds/certificates/pem.js";
 import { ProcessEnded } from "../../errors.js";
 import { createTlsContext } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
-import { FlagError, readFlags } from "../go/flags.js";
-import { log } from "../go/log.js";
+import { FlagError, parseGoFlags } from "../go/flags.js";
+import { writeKlog } from "../go/log.js";
 import { fetchPage } from "../web/client.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
@@ -52,7 +52,13 @@ function findChainError(chain: readonly Buffer[], authorities: readonly Certific
   const [certificate, ...intermediates] = certificates;
   if (!certificate || certificates.length < chain.length) return "x509: malformed certificate";
   // Like all TLS in containers, this uses the machine's clock.
-  const result = verifyChain({ certificate, intermediates, authorities, purpose: SERVER_AUTH, now: Date.now() });
+  const result = verifyChain({
+    certificate,
+    intermediates,
+    authorities,
+    extendedKeyUsage: SERVER_AUTH,
+    now: Date.now(),
+  });
   return "fault" in result ? result.fault : undefined;
 }
 
@@ -71,18 +77,18 @@ const echoIdentity =
     if (peerCertificates.length === 0) return UNAUTHENTICATED;
     const problem = findChainError(peerCertificates, readAuthorities(process, trustBundle));
     if (problem) {
-      await log(process, `Error while verifying SPIFFE client certificate: ${problem}`);
+      await writeKlog(process, `Error while verifying SPIFFE client certificate: ${problem}`);
       return UNAUTHENTICATED;
     }
 
-    const uris = tryParseCertificate(peerCertificates[0])?.names.uri ?? [];
+    const uris = tryParseCertificate(peerCertificates[0])?.alternativeNames.uri ?? [];
     if (uris.length === 1) return textResponse(200, `Client Identity: ${uris[0]}`);
-    await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uris.length}`);
+    await writeKlog(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uris.length}`);
     return textResponse(401, "Malformed SPIFFE certificate\n");
   };
 
 export const mtlsServer: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { listen: "", "server-creds": "", "spiffe-trust-bundle": "" });
+  const { flags } = parseGoFlags(args, { listen: "", "server-creds": "", "spiffe-trust-bundle": "" });
   if (Object.values(flags).includes("")) throw new FlagError("missing required flags");
   const { listen, "server-creds": credentials, "spiffe-trust-bundle": trustBundle } = flags;
   return wrapError("error while serving", async () => {
@@ -118,14 +124,14 @@ async function fetchWithClientCertificate(
   const pem = await wrapError("while reading client credential bundle", () => process.files.read(credentialsPath));
 
   const { status, text } = await wrapError("while getting URL", () =>
-    fetchPage(process, url, { trust: { verify, cert: pem, key: pem } }),
+    fetchPage(process, url, { tls: { verify, cert: pem, key: pem } }),
   );
   if (status >= 300) throw new Error(`non-2xx status ${status} "${status} ${STATUS_CODES[status]}"`);
   return text;
 }
 
 export const mtlsClient: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "fetch-url": "", "server-trust-bundle": "", "client-cred-bundle": "" });
+  const { flags } = parseGoFlags(args, { "fetch-url": "", "server-trust-bundle": "", "client-cred-bundle": "" });
   if (Object.values(flags).includes("")) throw new FlagError("missing required flags");
   const url = await wrapError("invalid --fetch-url", () => new URL(flags["fetch-url"]));
   const { "server-trust-bundle": trustBundlePath, "client-cred-bundle": credentialsPath } = flags;
@@ -134,10 +140,15 @@ export const mtlsClient: AgnhostCommand = async (process, args) => {
     await process.sleep(POLL_INTERVAL_MS);
     try {
       const text = await fetchWithClientCertificate(process, url, trustBundlePath, credentialsPath);
-      await log(process, `Got response body: ${text}`);
+      await writeKlog(process, `Got response body: ${text}`);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      await log(process, `while sending requests to the server: ${(error as Error).message}`, "E", "mtlsclient.go:71");
+      await writeKlog(
+        process,
+        `while sending requests to the server: ${(error as Error).message}`,
+        "E",
+        "mtlsclient.go:71",
+      );
     }
   }
 };

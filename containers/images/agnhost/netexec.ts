@@ -3,17 +3,17 @@
  * and stop the server. Source: test/images/agnhost/netexec.
  */
 
-import { goPlain } from "../../../api/kinds/go-fmt.js";
+import { formatGoValue } from "../../../api/kinds/go-fmt.js";
 import { formatDuration } from "../../../api/kinds/time.js";
 import { quote } from "../../../api/machinery/field.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Process } from "../../program.js";
 import { readAll } from "../../shell/streams.js";
-import { NameError, Unreachable } from "../../shell/system/connection.js";
-import { readFlags } from "../go/flags.js";
+import { HostUnreachableError, NameResolutionError } from "../../shell/system/connection.js";
+import { parseGoFlags } from "../go/flags.js";
 import { marshalJson, readDuration } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { fetchText } from "../web/client.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
@@ -74,7 +74,7 @@ async function runShellCommand(process: Process, command: string): Promise<{ out
 function describeDialError(error: unknown, hostAndPort: string, path: string): string {
   if (error instanceof UdpError) return error.message;
   const text =
-    error instanceof SystemError || error instanceof Unreachable
+    error instanceof SystemError || error instanceof HostUnreachableError
       ? `dial tcp ${hostAndPort}: connect: ${error.message.toLowerCase()}`
       : String(error);
   return `Get "http://${hostAndPort}/${path}": ${text}`;
@@ -85,7 +85,7 @@ async function handleDial(process: Process, request: WebRequest): Promise<WebRes
   const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map(
     (name) => request.query.get(name) ?? "",
   );
-  await log(process, `GET /dial?host=${host}&protocol=${protocol}&port=${port}&request=${path}&tries=${tries}`);
+  await writeKlog(process, `GET /dial?host=${host}&protocol=${protocol}&port=${port}&request=${path}&tries=${tries}`);
   const count = tries === "" ? 1 : readInt(tries);
   if (count === undefined)
     return httpError(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
@@ -103,7 +103,7 @@ async function handleDial(process: Process, request: WebRequest): Promise<WebRes
       responses.push(await sendRequest());
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      if (error instanceof NameError)
+      if (error instanceof NameResolutionError)
         return httpError(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
       errors.push(describeDialError(error, `${host}:${port}`, path));
     }
@@ -130,19 +130,19 @@ function extractUpload({ headers, body }: WebRequest): Buffer | undefined {
 }
 
 async function handleUpload(child: Process, request: WebRequest): Promise<WebResponse> {
-  await log(child, "GET /upload");
+  await writeKlog(child, "GET /upload");
   const file = extractUpload(request);
   if (!file) return createTextResponse(marshalJson({ error: "Unable to upload file." }));
   const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
   child.files.write(path, file, { mode: 0o700 });
-  await log(child, `Wrote upload to ${path}`);
+  await writeKlog(child, `Wrote upload to ${path}`);
   return createTextResponse(marshalJson({ output: path }), 201);
 }
 
 async function handleEcho(child: Process, request: WebRequest): Promise<WebResponse> {
   const msg = formValue(request, "msg");
   const code = formValue(request, "code");
-  await log(child, `GET /echo?msg=${msg}&code=${code}`);
+  await writeKlog(child, `GET /echo?msg=${msg}&code=${code}`);
   const status = code === "" ? 200 : readInt(code);
   return status === undefined
     ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
@@ -151,7 +151,7 @@ async function handleEcho(child: Process, request: WebRequest): Promise<WebRespo
 
 async function handleHeader(child: Process, request: WebRequest): Promise<WebResponse> {
   const key = formValue(request, "key");
-  await log(child, key ? `GET /header?key=${key}` : "GET /header");
+  await writeKlog(child, key ? `GET /header?key=${key}` : "GET /header");
   if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
   // Capitalize each word of a name, as in `Content-Type`.
   const headerEntries = Object.entries(request.headers).map(([name, value]) => [
@@ -164,7 +164,7 @@ async function handleHeader(child: Process, request: WebRequest): Promise<WebRes
 async function handleRedirect(child: Process, request: WebRequest): Promise<WebResponse> {
   const location = formValue(request, "location");
   const code = formValue(request, "code");
-  await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
+  await writeKlog(child, `${request.method} /redirect?msg=${location}&code=${code}`);
   const status = code === "" ? 302 : readInt(code);
   return status === undefined
     ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`)
@@ -173,9 +173,9 @@ async function handleRedirect(child: Process, request: WebRequest): Promise<WebR
 
 async function handleShell(child: Process, request: WebRequest): Promise<WebResponse> {
   const command = formValue(request, "shellCommand") || formValue(request, "cmd");
-  await log(child, `GET /shell?cmd=${command}`);
+  await writeKlog(child, `GET /shell?cmd=${command}`);
   const result = await runShellCommand(child, command);
-  await log(child, `Output: ${goPlain(result)}`);
+  await writeKlog(child, `Output: ${formatGoValue(result)}`);
   return createTextResponse(marshalJson(result));
 }
 
@@ -183,7 +183,7 @@ async function handleExit(child: Process, request: WebRequest, server: NetexecSe
   const code = formValue(request, "code");
   const timeout = formValue(request, "timeout");
   const wait = formValue(request, "wait");
-  await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
+  await writeKlog(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
 
   const waitMs = wait === "" ? 0 : readDuration(wait);
   const exitCode = code === "" ? 0 : readInt(code);
@@ -195,7 +195,7 @@ async function handleExit(child: Process, request: WebRequest, server: NetexecSe
   if (exitCode === undefined)
     return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
 
-  await log(
+  await writeKlog(
     child,
     `Will begin shutdown in ${formatDuration(waitMs)}, allowing ${formatDuration(timeoutMs)} for connections to close, then will exit with ${exitCode}`,
   );
@@ -224,12 +224,12 @@ const handleHostname: NetexecRoute = ({ machine }) => createTextResponse(machine
 const withLog =
   (text: string, route: NetexecRoute): NetexecRoute =>
   async (child, request, server) => {
-    await log(child, text);
+    await writeKlog(child, text);
     return route(child, request, server);
   };
 
 const ROUTES: Readonly<Record<string, NetexecRoute>> = {
-  "/clientip": withLog("GET /clientip", (_, { from }) => createTextResponse(from)),
+  "/clientip": withLog("GET /clientip", (_, { remoteEndpoint }) => createTextResponse(remoteEndpoint)),
   "/serverport": withLog("GET /serverport", (_child, _request, { port }) => createTextResponse(String(port))),
   "/hostname": withLog("GET /hostname", handleHostname),
   "/hostName": withLog("GET /hostName", handleHostname),
@@ -253,7 +253,7 @@ const ROUTES: Readonly<Record<string, NetexecRoute>> = {
 
 const dispatch: NetexecRoute = async (child, request, server) => {
   if (Object.hasOwn(ROUTES, request.path)) return ROUTES[request.path](child, request, server);
-  await log(child, "GET /");
+  await writeKlog(child, "GET /");
   return createTextResponse(`NOW: ${formatNow(child, server.startedAt)}`);
 };
 
@@ -273,7 +273,7 @@ function createHandler(server: NetexecServer, override: string): WebHandler {
 }
 
 export async function netexec(process: Process, args: readonly string[]): Promise<number> {
-  const { flags } = readFlags(args, FLAGS);
+  const { flags } = parseGoFlags(args, FLAGS);
   const port = flags["http-port"];
   let requestExit: (code: number | undefined) => void = () => {};
   const exitRequested = new Promise<number | undefined>((resolve) => (requestExit = resolve));
@@ -288,7 +288,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
 
   const identity = flags["tls-cert-file"] === "" ? undefined : await loadTlsIdentity(process, flags, "log.go:245");
   if (flags["tls-cert-file"] !== "" && !identity) return 1;
-  await log(process, `Started HTTP server on port ${port}`);
+  await writeKlog(process, `Started HTTP server on port ${port}`);
   const closeUdp = flags["udp-port"] === DISABLED_PORT ? undefined : await serveUdp(process, flags["udp-port"]);
 
   const waitForExit = async (): Promise<number> => {
@@ -299,7 +299,7 @@ export async function netexec(process: Process, args: readonly string[]): Promis
     const code = await process.until(exitRequested);
     const delay = flags["delay-shutdown"];
     if (code === undefined && delay > 0) {
-      await log(process, `Sleeping ${delay} seconds before terminating...`);
+      await writeKlog(process, `Sleeping ${delay} seconds before terminating...`);
       await process.sleep(delay * 1000);
     }
     return code ?? 0;

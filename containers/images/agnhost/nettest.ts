@@ -4,9 +4,9 @@
  */
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
+import { parseGoFlags } from "../go/flags.js";
 import { marshalJson } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
 import { fetchPage } from "../web/client.js";
@@ -125,7 +125,7 @@ function handleWrite(state: NettestState, body: Buffer): WebResponse {
 }
 
 export const nettest: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, FLAGS);
+  const { flags } = parseGoFlags(args, FLAGS);
   const state: NettestState = {
     Hostname: process.machine.hostname,
     Sent: null,
@@ -151,7 +151,7 @@ export const nettest: AgnhostCommand = async (process, args) => {
     await trapStopSignals(process)();
     const seconds = flags["delay-shutdown"];
     if (seconds <= 0) return 2;
-    await log(process, `Sleeping ${seconds} seconds before exit ...`);
+    await writeKlog(process, `Sleeping ${seconds} seconds before exit ...`);
     await process.sleep(seconds * 1000);
     return 0;
   };

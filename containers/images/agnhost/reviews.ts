@@ -1,4 +1,4 @@
-import { kindText } from "../../../api/kinds/reviews.js";
+import { formatGroupVersionKind } from "../../../api/kinds/reviews.js";
 
 /**
  * Parses a review request of the given kind and versions, or returns an error message. `formatDecodeError` formats the
@@ -20,5 +20,5 @@ export function readReview<T extends { readonly kind?: string; readonly apiVersi
   if (kind === "") return formatDecodeError(`Object 'Kind' is missing in '${text}'`);
   if (apiVersion === "") return formatDecodeError(`Object 'apiVersion' is missing in '${text}'`);
   if (kind === expectedKind && versions.includes(apiVersion)) return value as T;
-  return `Unsupported group version kind: ${kindText(apiVersion, kind)}`;
+  return `Unsupported group version kind: ${formatGroupVersionKind(apiVersion, kind)}`;
 }

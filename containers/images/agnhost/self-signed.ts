@@ -20,7 +20,7 @@ const UTF8_STRING_TAG = 12;
 
 const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(value)]);
 
-export function selfSigned(): TlsIdentity {
+export function selfSignedIdentity(): TlsIdentity {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const name = sequence([set([sequence([oid(ORGANIZATION), text(UTF8_STRING_TAG, "Acme Co")])])]);
   const alternativeNames = sequence([

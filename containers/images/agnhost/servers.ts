@@ -2,14 +2,14 @@
 import { formatDuration } from "../../../api/kinds/time.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
+import { parseGoFlags } from "../go/flags.js";
 import { marshalJson } from "../go/format.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
 import { contentTypeFor } from "../web/types.js";
-import { selfSigned } from "./self-signed.js";
+import { selfSignedIdentity } from "./self-signed.js";
 import { serve } from "./serving.js";
 
 export type AgnhostCommand = (process: Process, args: readonly string[]) => number | Promise<number>;
@@ -71,7 +71,7 @@ const CORS_HEADERS = {
 };
 
 export const testWebserver: AgnhostCommand = (process, args) => {
-  const { flags } = readFlags(args, { port: 80 });
+  const { flags } = parseGoFlags(args, { port: 80 });
   const handleRequest: WebHandler = ({ path }, child) => {
     const reply = fileReply(child, path);
     return { ...reply, headers: { ...CORS_HEADERS, ...reply.headers } };
@@ -85,34 +85,37 @@ export const testWebserver: AgnhostCommand = (process, args) => {
 async function waitForPodDeletion(process: Process): Promise<number> {
   const nextStopSignal = trapStopSignals(process);
   const signal = await nextStopSignal();
-  await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
-  await log(process, "Awaiting pod deletion.\n");
+  await writeKlog(
+    process,
+    `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`,
+  );
+  await writeKlog(process, "Awaiting pod deletion.\n");
   await process.sleep(60_000);
   return 0;
 }
 
 export const serveHostname: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { tcp: false, udp: false, http: true, close: false, port: 9376 });
+  const { flags } = parseGoFlags(args, { tcp: false, udp: false, http: true, close: false, port: 9376 });
   if (flags.http && (flags.tcp || flags.udp)) {
-    await log(process, "Can't server TCP/UDP mode and HTTP mode at the same time", "F");
+    await writeKlog(process, "Can't server TCP/UDP mode and HTTP mode at the same time", "F");
     return 1;
   }
 
   const { hostname, network } = process.machine;
-  const handleRequest: WebHandler = async ({ from }, child) => {
-    await log(child, `HTTP request from ${from}`);
+  const handleRequest: WebHandler = async ({ remoteEndpoint }, child) => {
+    await writeKlog(child, `HTTP request from ${remoteEndpoint}`);
     return createTextResponse(hostname, 200, flags.close ? { Connection: "close" } : {});
   };
   const closeTcpListener = flags.tcp ? network.listen(flags.port, (connection) => connection.end(hostname)) : undefined;
   const udpSocket = flags.udp
     ? network.bind(flags.port, (_, { address, port }) => {
-        log(process, `UDP request from ${address}:${port}`).catch(() => {});
+        writeKlog(process, `UDP request from ${address}:${port}`).catch(() => {});
         void udpSocket?.send(Buffer.from(hostname), address, port);
       })
     : undefined;
 
   try {
-    await log(process, `Serving on port ${flags.port}.\n`);
+    await writeKlog(process, `Serving on port ${flags.port}.\n`);
     return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], () => waitForPodDeletion(process));
   } finally {
     closeTcpListener?.();
@@ -127,13 +130,13 @@ const UDP_PORT_VARIABLE = /^SERVE_UDP_PORT_(\d+)$/;
 
 /** Serves the value of each `SERVE_…PORT_<n>` environment variable on port n. */
 export const porter: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "json-response": false });
+  const { flags } = parseGoFlags(args, { "json-response": false });
   const { env, files } = process;
   const cert = env.get("CERT_FILE");
   const key = env.get("KEY_FILE");
   let identity: TlsIdentity | undefined;
   const getIdentity = (): TlsIdentity =>
-    (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
+    (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSignedIdentity());
 
   const sites: [port: number, handler: WebHandler, identity: TlsIdentity | undefined][] = [];
   for (const [name, value] of env) {
@@ -154,7 +157,7 @@ export const porter: AgnhostCommand = async (process, args) => {
       Number(port),
       (_, from) => void socket.send(Buffer.from(value), from.address, from.port),
     );
-    await log(process, `Started UDP server on port ${port}`);
+    await writeKlog(process, `Started UDP server on port ${port}`);
   }
   return serve(process, sites);
 };

@@ -5,8 +5,8 @@
 import { createHash, createPublicKey, type JsonWebKey, verify } from "node:crypto";
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { readFlags } from "../go/flags.js";
-import { log } from "../go/log.js";
+import { parseGoFlags } from "../go/flags.js";
+import { writeKlog } from "../go/log.js";
 import { fetchPage, type WebPage } from "../web/client.js";
 import type { AgnhostCommand } from "./servers.js";
 
@@ -20,8 +20,8 @@ function fetchWithToken(
   url: string,
   token = readTrimmedText(process, `${SERVICE_ACCOUNT_FOLDER}/token`),
 ): Promise<WebPage> {
-  const trust = { ca: process.files.read(`${SERVICE_ACCOUNT_FOLDER}/ca.crt`) };
-  return fetchPage(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
+  const tls = { ca: process.files.read(`${SERVICE_ACCOUNT_FOLDER}/ca.crt`) };
+  return fetchPage(process, new URL(url), { tls, headers: [["Authorization", `Bearer ${token}`]] });
 }
 
 /** Sends an authenticated request to the API server named in the pod's environment. */
@@ -34,8 +34,9 @@ export function fetchFromApi(process: Process, path: string, token?: string): Pr
 }
 
 export const inClusterClient: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "poll-interval": 30 });
-  const logLine = (text: string, level: "I" | "E" = "I"): Promise<void> => log(process, text, level, "main.go:61");
+  const { flags } = parseGoFlags(args, { "poll-interval": 30 });
+  const logLine = (text: string, level: "I" | "E" = "I"): Promise<void> =>
+    writeKlog(process, text, level, "main.go:61");
   await logLine("started");
   for (;;) {
     await process.sleep(flags["poll-interval"] * 1000);
@@ -70,7 +71,7 @@ async function fetchSigningKeys(process: Process, iss: string): Promise<IssuerSi
   const { issuer, jwks_uri: jwksUrl } = JSON.parse(text) as { issuer: string; jwks_uri: string };
   if (issuer !== iss)
     throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
-  await log(process, `OK: Constructed OIDC provider for issuer ${iss}`);
+  await writeKlog(process, `OK: Constructed OIDC provider for issuer ${iss}`);
 
   const keySetPage = await fetchWithToken(process, jwksUrl);
   const { keys } = JSON.parse(keySetPage.text) as { keys: IssuerSigningKey[] };
@@ -82,7 +83,7 @@ async function validateToken(process: Process, token: string, audience: string):
   const [head, body, signature] = token.split(".");
   const { iss, aud, exp } = decodeJwtPart<AccountClaims>(body);
   const { alg, kid } = decodeJwtPart<{ alg: string; kid: string }>(head);
-  await log(process, `OK: got issuer ${iss}`);
+  await writeKlog(process, `OK: got issuer ${iss}`);
 
   const keys = await fetchSigningKeys(process, iss);
   const jwk = keys.find((key) => key.kid === kid);
@@ -97,21 +98,21 @@ async function validateToken(process: Process, token: string, audience: string):
   if (!audiences.includes(audience))
     throw new Error(`oidc: expected audience "${audience}" got ${JSON.stringify(audiences)}`);
   if (exp * 1000 < process.now()) throw new Error("oidc: token is expired");
-  await log(process, "OK: Validated signature on JWT");
-  await log(process, "OK: Got valid claims from token!");
+  await writeKlog(process, "OK: Validated signature on JWT");
+  await writeKlog(process, "OK: Got valid claims from token!");
 }
 
 export const issuerDiscovery: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { "token-path": "", audience: "" });
+  const { flags } = parseGoFlags(args, { "token-path": "", audience: "" });
   const token = readTrimmedText(process, flags["token-path"]);
-  await log(process, "OK: Got token");
-  await log(process, "validating with in-cluster discovery");
+  await writeKlog(process, "OK: Got token");
+  await writeKlog(process, "validating with in-cluster discovery");
   try {
     await validateToken(process, token, flags.audience);
     return 0;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;
-    await log(process, `failed to validate with in-cluster discovery: ${(error as Error).message}`);
+    await writeKlog(process, `failed to validate with in-cluster discovery: ${(error as Error).message}`);
     return 1;
   }
 };

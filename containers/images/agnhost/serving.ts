@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 import { trapStopSignals } from "../signals.js";
 import { serveHttp, type WebHandler } from "../web/http.js";
 
@@ -25,7 +25,7 @@ export async function serve(
     return await waitForExit();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await log(process, `listen tcp: bind: ${error.message.toLowerCase()}`, "F");
+    await writeKlog(process, `listen tcp: bind: ${error.message.toLowerCase()}`, "F");
     return 1;
   } finally {
     for (const close of closeFunctions) close();

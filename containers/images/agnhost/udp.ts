@@ -1,10 +1,15 @@
 /** agnhost over UDP. Source: startUDPServer and dialUDP in test/images/agnhost/netexec. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { NameError, OperationTimeoutError, withTimeout, wrapConnection } from "../../shell/system/connection.js";
+import {
+  NameResolutionError,
+  OperationTimeoutError,
+  withTimeout,
+  wrapConnection,
+} from "../../shell/system/connection.js";
 import { connectUdp } from "../../shell/system/datagrams.js";
 import { resolveAddresses } from "../../shell/system/dns/resolver.js";
-import { log } from "../go/log.js";
+import { writeKlog } from "../go/log.js";
 
 function handleUdpCommand(
   text: string,
@@ -29,10 +34,10 @@ export async function serveUdp(process: Process, port: number): Promise<() => vo
     const text = Buffer.from(message).toString().trim().toLowerCase();
     const { reply, logLine } = handleUdpCommand(text, `${from.address}:${from.port}`, hostname, port);
     // Logging fails if the process has already ended, which can be ignored.
-    if (logLine) log(process, logLine).catch(() => {});
+    if (logLine) writeKlog(process, logLine).catch(() => {});
     if (reply !== undefined) void socket.send(Buffer.from(reply), from.address, from.port);
   });
-  await log(process, `Started UDP server on port  ${port}`);
+  await writeKlog(process, `Started UDP server on port  ${port}`);
   return () => socket.close();
 }
 
@@ -62,7 +67,7 @@ export async function exchangeByUdp(
 /** Sends a UDP request to a host and returns the reply. Throws NameError or UdpError. */
 export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await resolveAddresses(process, host);
-  if (address === undefined) throw new NameError(host);
+  if (address === undefined) throw new NameResolutionError(host);
   const readError = (reason: string): UdpError =>
     new UdpError(
       `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${reason}'`,

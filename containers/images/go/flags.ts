@@ -58,7 +58,7 @@ function splitFlag(arg: string, shorthands: Readonly<Record<string, string>>): G
 }
 
 /** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
-export function readFlags<T extends Defaults>(
+export function parseGoFlags<T extends Defaults>(
   args: readonly string[],
   defaults: T,
   shorthands: Readonly<Record<string, string>> = {},

@@ -1,7 +1,7 @@
 import type { Process } from "../../program.js";
 
 /** Writes a line in klog's format. `from` is the source location to show, by default that of Go's standard logger. */
-export function log(
+export function writeKlog(
   process: Process,
   text: string,
   level: "I" | "W" | "E" | "F" = "I",

@@ -5,10 +5,10 @@ import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secur
 /** A fatal configuration error, with httpd's message. */
 export class HttpdConfigError extends Error {}
 
-export interface Listener {
+export interface HttpdListener {
   readonly port: number;
   /** The DocumentRoot: the folder whose files are served. */
-  readonly root: string;
+  readonly documentRoot: string;
   /** The certificate and key, if the port uses TLS. */
   readonly identity?: TlsIdentity | undefined;
 }
@@ -68,21 +68,21 @@ export const ignoredDirectives = (files: ProcessFiles): string[] =>
   readDirectives(files).flatMap(({ name }) => (ACCEPTED.test(name) ? [] : name));
 
 /** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
-export function readListeners(files: ProcessFiles): readonly Listener[] {
+export function readListeners(files: ProcessFiles): readonly HttpdListener[] {
   const directives = readDirectives(files);
   const ports = new Set(directives.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   if (ports.size === 0) ports.add(DEFAULT_PORT);
   return [...ports].map((port) => readListener(files, directives, port));
 }
 
-function readListener(files: ProcessFiles, directives: readonly HttpdDirective[], port: number): Listener {
+function readListener(files: ProcessFiles, directives: readonly HttpdDirective[], port: number): HttpdListener {
   // A directive in the port's virtual host takes precedence over a global one.
   const find = (name: string): HttpdDirective | undefined =>
     directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
     directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
-  const root = toAbsolutePath(find("documentroot")?.value ?? "htdocs");
+  const documentRoot = toAbsolutePath(find("documentroot")?.value ?? "htdocs");
   const cert = find("sslcertificatefile");
-  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
+  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, documentRoot };
 
   const identity = {
     cert: readTlsFile(files, cert, "SSLCertificateFile"),
@@ -95,5 +95,5 @@ function readListener(files: ProcessFiles, directives: readonly HttpdDirective[]
     // Omit the cause, because the real httpd writes it only to its error log.
     throw new HttpdConfigError("AH00016: Configuration Failed\n");
   }
-  return { port, root, identity };
+  return { port, documentRoot, identity };
 }

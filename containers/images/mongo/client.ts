@@ -4,7 +4,7 @@
  */
 import type { Process } from "../../program.js";
 import { takeLine } from "../../shell/streams.js";
-import { type ClientConnection, connect, Unreachable } from "../../shell/system/connection.js";
+import { type ClientConnection, connect, HostUnreachableError } from "../../shell/system/connection.js";
 import type { MongoDocument } from "./values.js";
 
 export interface MongoRequest {
@@ -41,4 +41,4 @@ export class MongoClient {
  * Returns MongoDB's wording for a failed connection. Any error other than Unreachable counts as a failed DNS lookup.
  */
 export const describeConnectionError = (error: Error): string =>
-  error instanceof Unreachable ? error.message : "Host not found (authoritative)";
+  error instanceof HostUnreachableError ? error.message : "Host not found (authoritative)";

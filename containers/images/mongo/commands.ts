@@ -3,7 +3,7 @@
  * number of documents inserted, matched or deleted.
  */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
-import { applyUpdate, matches, sortDocuments } from "./documents.js";
+import { applyUpdate, matchesFilter, sortDocuments } from "./documents.js";
 import { MongoError } from "./errors.js";
 import type { MongoServer } from "./server.js";
 import { keyOf, type MongoChange } from "./store.js";
@@ -25,7 +25,7 @@ const collectionNamespace = ({ db, target }: MongoCall): string => `${db}.${Stri
 
 const find = (call: MongoCall, filter: MongoValue): readonly MongoDocument[] =>
   [...call.server.store.documentsIn(collectionNamespace(call)).values()].filter((document) =>
-    matches(document, asDocument(filter)),
+    matchesFilter(document, asDocument(filter)),
   );
 
 function insert(call: MongoCall): MongoDocument {
@@ -101,7 +101,7 @@ const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
 /** A change without a key drops the whole collection. */
 const dropChange = (collection: string): Omit<MongoChange, "id"> => ({ collection });
 
-export const READS: Readonly<Record<string, MongoHandler>> = {
+export const READ_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),
   dbStats: (call) => ({
     db: call.db,
@@ -134,7 +134,7 @@ export const READS: Readonly<Record<string, MongoHandler>> = {
   },
 };
 
-export const WRITES: Readonly<Record<string, MongoHandler>> = {
+export const WRITE_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   create(call) {
     if (call.server.store.collections.has(collectionNamespace(call)))
       throw new MongoError("BadValue", `Collection ${collectionNamespace(call)} already exists.`);

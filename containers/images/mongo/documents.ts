@@ -1,7 +1,7 @@
 /** Filters, updates and sorts MongoDB documents. Only the operators that tutorials use are supported. */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { MongoError } from "./errors.js";
-import { compare, isDocument, isSame, type MongoDocument, type MongoValue, specialType } from "./values.js";
+import { compare, extendedJsonType, isDocument, isSame, type MongoDocument, type MongoValue } from "./values.js";
 
 /**
  * Returns the values at a dotted path such as `address.city`, traversing arrays. An array at the end of the path yields
@@ -52,7 +52,7 @@ const hasOperators = (document: MongoDocument): boolean => Object.keys(document)
  */
 function matchesField(fieldValues: readonly MongoValue[], condition: MongoValue): boolean {
   // Special types, such as dates and object IDs, are literals although their keys start with `$`.
-  if (!isDocument(condition) || specialType(condition) || !hasOperators(condition))
+  if (!isDocument(condition) || extendedJsonType(condition) || !hasOperators(condition))
     return anyEquals(fieldValues, condition);
   return Object.entries(condition).every(([operator, value]) => {
     if (!Object.hasOwn(QUERY_OPERATORS, operator))
@@ -62,13 +62,13 @@ function matchesField(fieldValues: readonly MongoValue[], condition: MongoValue)
 }
 
 /** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
-export function matches(document: MongoDocument, filter: MongoDocument): boolean {
+export function matchesFilter(document: MongoDocument, filter: MongoDocument): boolean {
   return Object.entries(filter).every(([name, expected]) => {
     if (name === "$and" || name === "$or") {
       const parts = (Array.isArray(expected) ? expected : []).filter(isDocument);
       return name === "$and"
-        ? parts.every((part) => matches(document, part))
-        : parts.some((part) => matches(document, part));
+        ? parts.every((part) => matchesFilter(document, part))
+        : parts.some((part) => matchesFilter(document, part));
     }
     if (name.startsWith("$")) throw new MongoError("BadValue", notSimulatedMessage(`the operator ${name}`));
     return matchesField(valuesAt(document, name.split(".")), expected);

@@ -1,6 +1,6 @@
 /** The quorum check before a new configuration takes effect. Source: check_quorum_for_config_change.cpp. */
 import type { Process } from "../../program.js";
-import { NameError, Unreachable } from "../../shell/system/connection.js";
+import { HostUnreachableError, NameResolutionError } from "../../shell/system/connection.js";
 import { describeConnectionError, MongoClient } from "./client.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
@@ -25,7 +25,7 @@ async function probeMember(process: Process, host: string, set: string): Promise
       client.close();
     }
   } catch (error) {
-    if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
+    if (!(error instanceof NameResolutionError || error instanceof HostUnreachableError)) throw error;
     return { host, problem: `Error connecting to ${host} :: caused by :: ${describeConnectionError(error)}` };
   }
 }

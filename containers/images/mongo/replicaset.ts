@@ -24,7 +24,7 @@ export interface MongoHeartbeat {
 interface KnownMember {
   readonly heartbeat: MongoHeartbeat;
   /** The time at which the member connected. */
-  readonly since: number;
+  readonly connectedAt: number;
 }
 
 /** The delay between the members' election attempts, in priority order. Real MongoDB uses random delays instead. */
@@ -44,7 +44,7 @@ export class ReplicaSetView {
   /** When this member became the primary. */
   electedAt = 0;
   /** The members that are connected. */
-  readonly connected = new Map<string, KnownMember>();
+  readonly connectedMembers = new Map<string, KnownMember>();
   /** The term and start time of the election in which this member is a candidate. */
   private candidacy: { readonly term: number; readonly at: number } | undefined;
   /** When the primary was lost, and how long this member waits before it calls an election. */
@@ -72,13 +72,13 @@ export class ReplicaSetView {
   /** The primary's name. */
   get primary(): string | undefined {
     if (this.role === "PRIMARY") return this.host;
-    return [...this.connected.values()].find(
+    return [...this.connectedMembers.values()].find(
       ({ heartbeat }) => heartbeat.role === "PRIMARY" && heartbeat.term === this.term,
     )?.heartbeat.host;
   }
 
   /** Builds this member's heartbeat, if it has a configuration. `position` is the length of its oplog. */
-  heartbeat(position: number): MongoHeartbeat | undefined {
+  buildHeartbeat(position: number): MongoHeartbeat | undefined {
     const { config, host, term, role, candidacy, vote } = this;
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
   }
@@ -93,8 +93,8 @@ export class ReplicaSetView {
     const staysPrimary = this.role === "PRIMARY" && role === "SECONDARY";
     if (!staysPrimary) this.setRole(role);
 
-    for (const name of this.connected.keys())
-      if (!this.members.some((member) => member.host === name)) this.connected.delete(name);
+    for (const name of this.connectedMembers.keys())
+      if (!this.members.some((member) => member.host === name)) this.connectedMembers.delete(name);
   }
 
   private setRole(role: MongoRole): void {
@@ -108,8 +108,8 @@ export class ReplicaSetView {
   onHeartbeat(heartbeat: MongoHeartbeat, to: string, now: number): void {
     if (isNewer(heartbeat.config, this.config)) this.installConfig(heartbeat.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;
-    const before = this.connected.get(heartbeat.host);
-    this.connected.set(heartbeat.host, { heartbeat, since: before?.since ?? now });
+    const before = this.connectedMembers.get(heartbeat.host);
+    this.connectedMembers.set(heartbeat.host, { heartbeat, connectedAt: before?.connectedAt ?? now });
     if (heartbeat.term <= this.term) return;
     this.term = heartbeat.term;
     if (this.role === "PRIMARY") this.setRole("SECONDARY");
@@ -117,7 +117,7 @@ export class ReplicaSetView {
 
   onDisconnect(host: string, now: number): void {
     const isPrimary = host === this.primary;
-    this.connected.delete(host);
+    this.connectedMembers.delete(host);
     if (isPrimary) this.withoutPrimary = { since: now, wait: this.electionTimeoutMs };
   }
 
@@ -135,7 +135,7 @@ export class ReplicaSetView {
     const { me } = this;
     if (!me) return;
     const reachableVoters = this.members.filter(
-      ({ votes, host }) => votes > 0 && (host === me.host || this.connected.has(host)),
+      ({ votes, host }) => votes > 0 && (host === me.host || this.connectedMembers.has(host)),
     ).length;
     const hasMajority = reachableVoters >= this.majority;
     if (this.role === "PRIMARY") this.stepDownIfIsolated(now, hasMajority);
@@ -152,7 +152,7 @@ export class ReplicaSetView {
 
   /** Votes once per term, for a candidate that is up to date. */
   private castVote({ votes, host }: MongoMember, position: number): void {
-    for (const { heartbeat } of this.connected.values()) {
+    for (const { heartbeat } of this.connectedMembers.values()) {
       const { candidacy = 0 } = heartbeat;
       if (votes === 0 || heartbeat.host === host) continue;
       const isOldTerm = candidacy < this.term;
@@ -195,7 +195,7 @@ export class ReplicaSetView {
 
   private countVotesFor(me: MongoMember, term: number): number {
     const supporters = this.members.filter(({ host, votes }) => {
-      const vote = host === me.host ? this.vote : this.connected.get(host)?.heartbeat.vote;
+      const vote = host === me.host ? this.vote : this.connectedMembers.get(host)?.heartbeat.vote;
       return votes > 0 && vote?.host === me.host && vote.term === term;
     });
     return supporters.length;
@@ -216,7 +216,7 @@ export class ReplicaSetView {
     }
     this.withoutPrimary = undefined;
     // If this member has a higher priority than the primary, it calls an election to take over.
-    const since = this.connected.get(primary.host)?.since ?? now;
+    const since = this.connectedMembers.get(primary.host)?.connectedAt ?? now;
     return me.priority > primary.priority
       ? Math.max(since + this.electionTimeoutMs, this.frozenUntil) + staggerMs
       : undefined;

@@ -4,15 +4,15 @@ import { randomBytes } from "node:crypto";
 import { SystemError } from "../../errors.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
-import { NextDecision } from "../decision-timer.js";
+import { DecisionTimer } from "../decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
 import { replaceFile } from "../write.js";
 import type { MongoRequest } from "./client.js";
-import { type MongoCall, READS, WRITES } from "./commands.js";
+import { type MongoCall, READ_COMMANDS, WRITE_COMMANDS } from "./commands.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
 import { type MongoHeartbeat, ReplicaSetView } from "./replicaset.js";
-import { SET_COMMANDS } from "./set-commands.js";
+import { REPLICA_SET_COMMANDS } from "./set-commands.js";
 import { type MongoChange, MongoStore } from "./store.js";
 import { isDocument, type MongoDocument } from "./values.js";
 
@@ -65,9 +65,9 @@ export class MongoServer implements PeerHandler {
   private lastBroadcast = "";
   /** The last contents written to `replicaSetFile`. */
   private lastSaved = "";
-  private readonly decisionTimer: NextDecision;
+  private readonly decisionTimer: DecisionTimer;
   private isClosed = false;
-  /** Ends the wait in `handOver`. */
+  /** Ends the wait in `stepDownAndClose`. */
   private onHandedOver: () => void = () => {};
 
   constructor(
@@ -79,8 +79,8 @@ export class MongoServer implements PeerHandler {
     this.store = new MongoStore(process.files, `${settings.folder}/changes.json`);
     this.view = new ReplicaSetView((text) => settings.log(text));
     this.links = new PeerLinks(process, this);
-    this.decisionTimer = new NextDecision(process, () => this.onChange());
-    if (this.set !== undefined) this.restoreReplicaSet();
+    this.decisionTimer = new DecisionTimer(process, () => this.onChange());
+    if (this.replicaSetName !== undefined) this.restoreReplicaSet();
   }
 
   private restoreReplicaSet(): void {
@@ -94,7 +94,7 @@ export class MongoServer implements PeerHandler {
   }
 
   /** The name of the replica set. Undefined for a standalone server. */
-  get set(): string | undefined {
+  get replicaSetName(): string | undefined {
     return this.settings.set;
   }
   get port(): number {
@@ -119,11 +119,11 @@ export class MongoServer implements PeerHandler {
   /** Appends changes to the oplog, and sends them to the connected members. */
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
-    const from = this.store.length;
+    const from = this.store.oplogLength;
     const entries = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
-    this.store.add(entries);
+    this.store.appendToOplog(entries);
     this.writtenAt = this.process.now();
-    for (const to of this.view.connected.keys())
+    for (const to of this.view.connectedMembers.keys())
       this.links.send(to, { host: this.view.host, to, from, changes: entries } satisfies MemberMessage);
   }
 
@@ -150,23 +150,23 @@ export class MongoServer implements PeerHandler {
     // A command's first key is its name.
     const [[name, target] = [""]] = Object.entries(command);
     const call: MongoCall = { server: this, db, target, command };
-    if (Object.hasOwn(SET_COMMANDS, name)) return SET_COMMANDS[name](call);
-    if (Object.hasOwn(READS, name)) {
-      if (this.set !== undefined && !this.view.config)
+    if (Object.hasOwn(REPLICA_SET_COMMANDS, name)) return REPLICA_SET_COMMANDS[name](call);
+    if (Object.hasOwn(READ_COMMANDS, name)) {
+      if (this.replicaSetName !== undefined && !this.view.config)
         throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
-      return READS[name](call);
+      return READ_COMMANDS[name](call);
     }
-    if (!Object.hasOwn(WRITES, name))
+    if (!Object.hasOwn(WRITE_COMMANDS, name))
       throw new MongoError("CommandNotFound", notSimulatedMessage(`the command '${name}'`));
-    if (this.set !== undefined && this.view.role !== "PRIMARY")
+    if (this.replicaSetName !== undefined && this.view.role !== "PRIMARY")
       throw new MongoError("NotWritablePrimary", "not primary");
-    return WRITES[name](call);
+    return WRITE_COMMANDS[name](call);
   }
 
   /** Builds the message that reports this member's heartbeat and last oplog entry to the member `to`. */
   stateFor(to = ""): MemberMessage {
     const { view, store } = this;
-    const heartbeat = view.heartbeat(store.length);
+    const heartbeat = view.buildHeartbeat(store.oplogLength);
     return { host: view.host, to, last: store.lastId, ...(heartbeat ? { news: heartbeat } : {}) };
   }
 
@@ -185,7 +185,7 @@ export class MongoServer implements PeerHandler {
 
     // Reject a heartbeat from another replica set, or one that is addressed to another member.
     const isForOtherMember = view.me !== undefined && view.host !== to;
-    if (!heartbeat || heartbeat.config._id !== this.set || isForOtherMember) return undefined;
+    if (!heartbeat || heartbeat.config._id !== this.replicaSetName || isForOtherMember) return undefined;
     view.onHeartbeat(heartbeat, to, this.process.now());
     this.synchronizeOplog(host, heartbeat, last);
     return host;
@@ -201,7 +201,7 @@ export class MongoServer implements PeerHandler {
   /** Sends or requests entries if the oplog of the member `host`, which ends with `lastId`, differs from this one. */
   private synchronizeOplog(host: string, heartbeat: MongoHeartbeat, lastId: string): void {
     const { view, store, links } = this;
-    if (heartbeat.position === store.length && lastId === store.lastId) return;
+    if (heartbeat.position === store.oplogLength && lastId === store.lastId) return;
     if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
       links.send(host, {
         host: view.host,
@@ -223,20 +223,20 @@ export class MongoServer implements PeerHandler {
   onChange(): void {
     const { view, links, process, store } = this;
     if (this.isClosed || !view.config) return;
-    view.evaluate(process.now(), store.length);
+    view.evaluate(process.now(), store.oplogLength);
     for (const { host } of view.members) {
-      if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
+      if (view.me && host !== view.host && !view.connectedMembers.has(host)) links.dial(...splitHost(host), host);
     }
 
     // Compare heartbeats with the oplog position fixed at 0, so that a write alone does not trigger a broadcast.
-    const heartbeat = JSON.stringify({ ...view.heartbeat(0) });
+    const heartbeat = JSON.stringify({ ...view.buildHeartbeat(0) });
     if (heartbeat !== this.lastBroadcast) {
       this.lastBroadcast = heartbeat;
       links.broadcast();
     }
     this.save();
 
-    if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.onHandedOver();
+    if (view.role !== "PRIMARY" && (view.primary || view.connectedMembers.size === 0)) this.onHandedOver();
     this.decisionTimer.schedule(view.nextDeadline(process.now()));
   }
 
@@ -249,9 +249,9 @@ export class MongoServer implements PeerHandler {
   }
 
   /** Closes the server. A primary first steps down, and waits up to `ms` for another member to take over. */
-  async handOver(ms: number): Promise<void> {
+  async stepDownAndClose(ms: number): Promise<void> {
     const { view, process } = this;
-    if (view.role === "PRIMARY" && view.connected.size > 0) {
+    if (view.role === "PRIMARY" && view.connectedMembers.size > 0) {
       view.stepDown(process.now(), ms / 1000);
       const handedOver = new Promise<void>((resolve) => {
         this.onHandedOver = resolve;

@@ -14,7 +14,7 @@ const timestamp = (ms: number): MongoDocument => ({ $timestamp: { t: Math.floor(
 /** Creates the handler of `hello` or `isMaster`, which differ only in the name of one field. */
 function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): MongoHandler {
   return ({ server }) => {
-    const { view, set, process } = server;
+    const { view, replicaSetName, process } = server;
     const { config, role, host } = view;
     const commonFields = {
       maxBsonObjectSize: 16_777_216,
@@ -27,7 +27,7 @@ function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): Mon
       readOnly: false,
       ok: 1,
     };
-    if (set === undefined) return { [primaryField]: true, ...commonFields };
+    if (replicaSetName === undefined) return { [primaryField]: true, ...commonFields };
     if (!config)
       return {
         [primaryField]: false,
@@ -40,7 +40,7 @@ function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): Mon
     const hosts = config.members.filter(({ arbiterOnly }) => !arbiterOnly).map((member) => member.host);
     const setFields = {
       hosts,
-      setName: set,
+      setName: replicaSetName,
       setVersion: config.version,
       [primaryField]: role === "PRIMARY",
       secondary: role === "SECONDARY",
@@ -50,15 +50,15 @@ function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): Mon
 }
 
 /** Returns the replica set's configuration. Throws MongoError if there is none. */
-function requireConfig({ view, set }: MongoServer): MongoSetConfig {
-  if (set === undefined) throw new MongoError("NoReplicationEnabled", "not running with --replSet");
+function requireConfig({ view, replicaSetName }: MongoServer): MongoSetConfig {
+  if (replicaSetName === undefined) throw new MongoError("NoReplicationEnabled", "not running with --replSet");
   if (!view.config) throw new MongoError("NotYetInitialized", "no replset config has been received");
   return view.config;
 }
 
 /** Returns how many seconds a member has been running or connected, or 0 if it is unreachable. */
 function memberUptime({ view, startedAt }: MongoServer, host: string, now: number): number {
-  const since = host === view.host ? startedAt : view.connected.get(host)?.since;
+  const since = host === view.host ? startedAt : view.connectedMembers.get(host)?.connectedAt;
   return since === undefined ? 0 : Math.floor((now - since) / 1000);
 }
 
@@ -77,7 +77,7 @@ function memberStatus(
 ): MongoDocument {
   const { view } = server;
   const isMe = host === view.host;
-  const peer = view.connected.get(host);
+  const peer = view.connectedMembers.get(host);
   const role = isMe ? view.role : (peer?.heartbeat.role ?? "DOWN");
   const isUp = isMe || peer !== undefined;
   const writtenAt = isUp ? server.writtenAt : 0;
@@ -124,18 +124,22 @@ function replicaSetStatus({ server }: MongoCall): MongoDocument {
     writableVotingMembersCount: writableVoting.length,
     members,
     ok: 1,
-    ...(store.length > 0 ? { operationTime: timestamp(server.writtenAt) } : {}),
+    ...(store.oplogLength > 0 ? { operationTime: timestamp(server.writtenAt) } : {}),
   };
 }
 
 async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
-  const { set, view, process } = server;
-  if (set === undefined)
+  const { replicaSetName, view, process } = server;
+  if (replicaSetName === undefined)
     throw new MongoError("NoReplicationEnabled", "This node was not started with replication enabled.");
   if (view.config) throw new MongoError("AlreadyInitialized", "already initialized");
   const isDefault = !isDocument(target) || Object.keys(target).length === 0;
   const me = `${process.machine.hostname}:${server.port}`;
-  const config = readConfig(isDefault ? { _id: set, members: [{ _id: 0, host: me }] } : target, set, process.now());
+  const config = readConfig(
+    isDefault ? { _id: replicaSetName, members: [{ _id: 0, host: me }] } : target,
+    replicaSetName,
+    process.now(),
+  );
   const host = await checkQuorum(process, config, server.id, true);
   server.configure({ ...config, version: 1, term: 1 }, host);
   return isDefault
@@ -170,7 +174,7 @@ function stepDown({ server, target }: MongoCall): MongoDocument {
   return { ok: 1 };
 }
 
-export const SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
+export const REPLICA_SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   buildInfo: ({ server }) => ({ version: server.version, gitVersion: "0".repeat(40), bits: 64, ok: 1 }),
   hello: createHelloHandler("isWritablePrimary"),
   isMaster: createHelloHandler("ismaster"),
@@ -180,7 +184,7 @@ export const SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   replSetInitiate: initiate,
   replSetReconfig: reconfigure,
   replSetStepDown: stepDown,
-  replSetTest: ({ server }) => ({ id: server.id, set: server.set ?? "", ok: 1 }),
+  replSetTest: ({ server }) => ({ id: server.id, set: server.replicaSetName ?? "", ok: 1 }),
   serverStatus: ({ server }) => ({
     host: server.process.machine.hostname,
     version: server.version,

@@ -62,7 +62,7 @@ export class MongoStore {
   }
 
   /** The number of entries in the oplog. */
-  get length(): number {
+  get oplogLength(): number {
     return this.log.length;
   }
   get lastId(): string {
@@ -90,7 +90,7 @@ export class MongoStore {
   /**
    * Appends changes to the oplog. Throws MongoError at the size limit, and SystemError if the folder is not writable.
    */
-  add(changes: readonly MongoChange[]): void {
+  appendToOplog(changes: readonly MongoChange[]): void {
     const lines = changes.map((change) => `${JSON.stringify(change)}\n`);
     const size = lines.reduce((sum, { length }) => sum + length, 0);
     if (this.size + size > MAX_DATA_BYTES)
@@ -120,11 +120,11 @@ export class MongoStore {
    * reach that position.
    */
   applyEntries(from: number, changes: readonly MongoChange[]): boolean {
-    if (from > this.length) return false;
+    if (from > this.oplogLength) return false;
     // Entries that start at position 0 replace the whole log.
-    if (from === 0 && this.length > 0) this.clear();
-    const knownCount = this.length - from;
-    this.add(changes.slice(knownCount));
+    if (from === 0 && this.oplogLength > 0) this.clear();
+    const knownCount = this.oplogLength - from;
+    this.appendToOplog(changes.slice(knownCount));
     return true;
   }
 

@@ -13,7 +13,7 @@ export const isDocument = (value: unknown): value is MongoDocument =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The Extended JSON type of a value, if it has one. */
-export const specialType = (value: MongoValue): string | undefined => {
+export const extendedJsonType = (value: MongoValue): string | undefined => {
   const [name = "", ...more] = isDocument(value) ? Object.keys(value) : [];
   return more.length === 0 && /^\$(?:oid|date|numberLong|timestamp)$/.test(name) ? name : undefined;
 };
@@ -29,7 +29,7 @@ export function objectId(now: number): MongoDocument {
 
 /** Unwraps an Extended JSON value to its string or number, for comparison. */
 const unwrapSpecialType = (value: MongoValue): MongoValue =>
-  specialType(value) ? Object.values(value as MongoDocument)[0] : value;
+  extendedJsonType(value) ? Object.values(value as MongoDocument)[0] : value;
 
 export const isSame = (a: MongoValue, b: MongoValue): boolean =>
   JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
@@ -39,7 +39,8 @@ export function compare(a: MongoValue, b: MongoValue): number | undefined {
   const left = unwrapSpecialType(a);
   const right = unwrapSpecialType(b);
   if (typeof left === "number" && typeof right === "number") return left - right;
-  if (typeof left !== "string" || typeof right !== "string" || specialType(a) !== specialType(b)) return undefined;
+  if (typeof left !== "string" || typeof right !== "string" || extendedJsonType(a) !== extendedJsonType(b))
+    return undefined;
   if (left === right) return 0;
   return left < right ? -1 : 1;
 }

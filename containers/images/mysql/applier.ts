@@ -12,7 +12,7 @@ import {
 } from "../sql/events.js";
 import type { SqlRowChange } from "../sql/preupdate.js";
 import { type SqlSession, translate } from "../sql/session.js";
-import { readTableName, type SqlTable, sourceOf, sqliteName, tableKey } from "../sql/tables.js";
+import { readTableName, type SqlTable, sqliteName, tableAsSource, tableKey } from "../sql/tables.js";
 import { quoteName, type SqlDialect, SqlTokens } from "../sql/tokens.js";
 
 /**
@@ -56,7 +56,7 @@ function rowStatements(table: SqlTable, primaryKey: readonly string[] | undefine
 function applyRows(session: SqlSession, event: RowsEvent): void {
   const { store, dialect } = session.server;
   const table = findTarget(session, event);
-  const { primaryKey } = sourceOf(table);
+  const { primaryKey } = tableAsSource(table);
   const statements = rowStatements(table, primaryKey);
   const indexOf = (column: string): number => table.columns.findIndex(({ name }) => name === column);
 
@@ -83,7 +83,7 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     const context = session.contextOf(new SqlTokens("", dialect));
-    const plan = { tag: operationOf(currentRow), table, statements: [] };
+    const plan = { commandTag: operationOf(currentRow), table, statements: [] };
     throw explainViolation(context, plan, error, (column) => currentRow.after?.[indexOf(column)] ?? null);
   }
 }
@@ -95,7 +95,7 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
 function applyBulk(session: SqlSession, event: BulkEvent): void {
   const { store } = session.server;
   const recorder = new RowRecorder(findTarget(session, event), 0);
-  if (event.counter !== undefined) store.setCounter(event.table, event.counter);
+  if (event.counter !== undefined) store.setAutoIncrement(event.table, event.counter);
   store.writer.run(event, TIME_FACTOR, recorder);
   if (recorder.checksum !== event.checksum)
     fail("notSimulated", `applying so large a change to '${event.table.name}', whose rows differ from the source's,`);
@@ -109,10 +109,10 @@ function applyBulk(session: SqlSession, event: BulkEvent): void {
 function makeIdempotent(session: SqlSession, { sql, dialect }: DefinitionEvent): string {
   const tokens = new SqlTokens(sql, dialect);
   const verb = tokens.take(...["TABLE", "DATABASE", "SCHEMA"].flatMap((kind) => [`CREATE ${kind}`, `DROP ${kind}`]));
-  if (!verb || tokens.key() === "IF") return sql;
+  if (!verb || tokens.peekKeyword() === "IF") return sql;
   if (verb !== "CREATE TABLE") {
     const condition = verb.startsWith("DROP") ? "IF EXISTS" : "IF NOT EXISTS";
-    const afterVerb = sql.slice(tokens.peek().at);
+    const afterVerb = sql.slice(tokens.peek().offset);
     return `${verb} ${condition} ${afterVerb}`;
   }
 
@@ -128,7 +128,7 @@ function applyDefinition(session: SqlSession, event: DefinitionEvent): void {
   session.database = event.database;
   const sql = dialect.product === "MariaDB" ? makeIdempotent(session, event) : event.sql;
   const context = session.contextOf(new SqlTokens(sql, event.dialect));
-  const { statements } = translate({ ...context, constant: (name) => event.constants[name] }, session.user);
+  const { statements } = translate({ ...context, lookUpConstant: (name) => event.constants[name] }, session.user);
   store.writer.run({ ...event, statements }, TIME_FACTOR);
 }
 

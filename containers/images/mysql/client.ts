@@ -158,7 +158,7 @@ class MysqlClientSession {
     return undefined;
   }
 
-  private async runInput({ sql, command = "", lines }: SqlInput, sourceDepth: number): Promise<number | undefined> {
+  private async runInput({ sql, command = "", lineRange }: SqlInput, sourceDepth: number): Promise<number | undefined> {
     const { process } = this;
     const [word, argument] = command.split(/\s+/);
     if (/^(?:exit|quit|\\q)$/i.test(word)) return 0;
@@ -174,7 +174,7 @@ class MysqlClientSession {
       ? await this.query(statement)
       : { error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` } };
     this.database = reply.database;
-    await this.printReply(reply, lines[0], word === "\\G");
+    await this.printReply(reply, lineRange[0], word === "\\G");
 
     const stopsOnError = !this.isInteractive && !this.options.has("f");
     return reply.error && stopsOnError ? 1 : undefined;
@@ -218,7 +218,7 @@ export const mysqlClient =
     if (!isMariadb && process.args.some((arg) => /^(?:-p|--password=)./.test(arg)))
       await stderr.write("mysql: [Warning] Using a password on the command line interface can be insecure.\n");
 
-    const requestedDatabase = options.rest[0] ?? options.value("D");
+    const requestedDatabase = options.operands[0] ?? options.value("D");
     const { channel, error, server, database } = await connectMysql(process, options, requestedDatabase);
     if (!channel) return writeAndReturn(stderr, `ERROR ${error?.code}: ${error?.message}\n`, 1);
     try {
@@ -234,7 +234,7 @@ export const mysqladmin =
     const name = process.args[0].replace(/.*\//, "");
     const options = readClientOptions(process, "mysqladmin", `${CONNECTION_OPTIONS} s,silent`);
     if (options.has("V")) return writeAndReturn(process.stdout, versionLine(name, dialect));
-    const [command = "--help"] = options.rest;
+    const [command = "--help"] = options.operands;
     const rejectCommand = (word: string): Promise<number> =>
       writeAndReturn(process.stderr, `${name}: ${word} is not simulated by mockube\n`, 1);
     if (command !== "ping" && command !== "status") return rejectCommand(command);
@@ -255,6 +255,6 @@ export const mysqladmin =
       await process.stdout.write(`Uptime: ${server?.uptime ?? 0}\n`);
       await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
     }
-    const extraCommand = options.rest.find((word) => word !== command);
+    const extraCommand = options.operands.find((word) => word !== command);
     return extraCommand ? rejectCommand(extraCommand) : 0;
   };

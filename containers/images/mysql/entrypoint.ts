@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import type { Process, Program } from "../../program.js";
 import { assignDataOwner } from "../data-owner.js";
-import { listScripts, runScripts } from "../sql/entrypoint.js";
+import { listInitScripts, runInitScriptFiles } from "../sql/entrypoint.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { writeAndReturn } from "../write.js";
 import { logFormatOf, type MysqlLogValues } from "./messages.js";
-import { imageSetting, initialize, runServer } from "./server.js";
+import { initialize, readImageEnv, runServer } from "./server.js";
 import { readServerSettings } from "./settings.js";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
@@ -54,7 +54,7 @@ class MysqlEntrypoint {
   }
 
   /** Reads an environment variable of the image: `USER` stands for `MYSQL_USER` or `MARIADB_USER`. */
-  private setting = (name: string): string | undefined => imageSetting(this.process, this.dialect, name);
+  private setting = (name: string): string | undefined => readImageEnv(this.process, this.dialect, name);
 
   private log = (text: string, level = "Note"): Promise<void> => {
     const time = new Date(this.process.now()).toISOString().slice(0, 19).replace("T", " ");
@@ -83,7 +83,7 @@ class MysqlEntrypoint {
     const logFormat = logFormatOf(dialect);
     const logValues = { version: dialect.version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
     if (hasBlockingFiles(process, dialect, settings))
-      return writeAndReturn(process.stderr, logFormat.errors(logValues.ms, NOT_EMPTY_ERRORS), 1);
+      return writeAndReturn(process.stderr, logFormat.formatMessages(logValues.ms, NOT_EMPTY_ERRORS), 1);
 
     const isRandom = Boolean(this.setting("RANDOM_ROOT_PASSWORD"));
     const password = isRandom ? randomBytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
@@ -102,7 +102,7 @@ class MysqlEntrypoint {
     if (isRandom) await this.log(`GENERATED ROOT PASSWORD: ${password}`);
     const database = this.setting("DATABASE");
     await this.logDatabaseAndUser(database);
-    if (listScripts(process).length > 0) {
+    if (listInitScripts(process).length > 0) {
       const code = await this.runInitScripts(password, database);
       if (code !== 0) return code;
     }
@@ -130,7 +130,7 @@ class MysqlEntrypoint {
 
   private async logTemporaryServerStart(logValues: MysqlLogValues): Promise<void> {
     await this.log("Starting temporary server");
-    await this.process.stderr.write(logFormatOf(this.dialect).started(logValues));
+    await this.process.stderr.write(logFormatOf(this.dialect).startupLog(logValues));
     await this.log("Temporary server started.");
   }
 
@@ -149,14 +149,14 @@ class MysqlEntrypoint {
     const env = new Map([...process.env, ["MYSQL_PWD", password]]);
     const serverCommand = [...command, "--read-only=0", "--super-read-only=0"];
     return runServer(process, dialect, serverCommand, (temporaryServer) =>
-      runScripts(temporaryServer, client, env, this.log),
+      runInitScriptFiles(temporaryServer, client, env, this.log),
     );
   }
 
   private async logEndOfSetup(logValues: MysqlLogValues): Promise<void> {
     const { stdout, stderr } = this.process;
     await this.log("Stopping temporary server");
-    await stderr.write(logFormatOf(this.dialect).stopped(logValues));
+    await stderr.write(logFormatOf(this.dialect).shutdownLog(logValues));
     await this.log("Temporary server stopped");
     await stdout.write("\n");
     await this.log(`${this.dialect.product} init process done. Ready for start up.`);

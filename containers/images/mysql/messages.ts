@@ -18,12 +18,12 @@ interface MysqlLogFormat {
   /** The package name in the entry point's log. */
   packageOf(version: string): string;
   initializationLog(run: MysqlLogValues): string;
-  started(run: MysqlLogValues): string;
-  stopped(run: MysqlLogValues): string;
+  startupLog(run: MysqlLogValues): string;
+  shutdownLog(run: MysqlLogValues): string;
   /** The log lines for a port that is already in use. */
-  portTaken(run: MysqlLogValues): string;
+  portInUseLog(run: MysqlLogValues): string;
   /** Formats arbitrary log messages. */
-  errors(ms: number, texts: readonly string[], level?: string): string;
+  formatMessages(ms: number, texts: readonly string[], level?: string): string;
 }
 
 const SOCKET = "/run/mysqld/mysqld.sock";
@@ -43,17 +43,18 @@ const portInUseMessages = (port: number): readonly [string, string, string] => [
 const MYSQL_5_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el7`,
   initializationLog: ({ ms }) => `${formatTimestamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
-  started({ version, ms, pid, port }) {
+  startupLog({ version, ms, pid, port }) {
     const texts = [
       `mysqld (mysqld ${version}) starting as process ${pid} ...`,
       "InnoDB: Completed initialization of buffer pool",
       `mysqld: ready for connections.\nVersion: '${version}'  socket: '/var${SOCKET}'  port: ${port}  MySQL Community Server (GPL)`,
     ];
-    return MYSQL_5_LOG.errors(ms, texts, "Note");
+    return MYSQL_5_LOG.formatMessages(ms, texts, "Note");
   },
-  stopped: ({ ms }) => joinLines([`${formatTimestamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
-  portTaken: ({ ms, port }) => MYSQL_5_LOG.errors(ms, portInUseMessages(port)),
-  errors: (ms, texts, level = "ERROR") => joinLines(texts.map((text) => `${formatTimestamp(ms)} 0 [${level}] ${text}`)),
+  shutdownLog: ({ ms }) => joinLines([`${formatTimestamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
+  portInUseLog: ({ ms, port }) => MYSQL_5_LOG.formatMessages(ms, portInUseMessages(port)),
+  formatMessages: (ms, texts, level = "ERROR") =>
+    joinLines(texts.map((text) => `${formatTimestamp(ms)} 0 [${level}] ${text}`)),
 };
 
 const formatStampedLines = (ms: number, entries: readonly string[]): string =>
@@ -75,7 +76,7 @@ const MYSQL_8_LOG: MysqlLogFormat = {
       `6 [Warning] [MY-010453] [Server] ${EMPTY_PASSWORD}`,
       ...since84(version, "0 [System] [MY-015018] [Server] MySQL Server Initialization - end."),
     ]),
-  started: ({ version, ms, pid, port }) =>
+  startupLog: ({ version, ms, pid, port }) =>
     formatStampedLines(ms, [
       ...since84(version, "0 [System] [MY-015015] [Server] MySQL Server - start."),
       `0 [System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld ${version}) starting as process ${pid}`,
@@ -86,7 +87,7 @@ const MYSQL_8_LOG: MysqlLogFormat = {
       `0 [System] [MY-011323] [Server] X Plugin ready for connections. ${port === 0 ? "Socket:" : "Bind-address: '::' port: 33060, socket:"} /var/run/mysqld/mysqlx.sock`,
       `0 [System] [MY-010931] [Server] /usr/sbin/mysqld: ready for connections. Version: '${version}'  socket: '/var${SOCKET}'  port: ${port}  MySQL Community Server - GPL.`,
     ]),
-  stopped({ version, ms, port }) {
+  shutdownLog({ version, ms, port }) {
     const [thread, user] = port === 0 ? [10, "root"] : [0, "<via user signal>"];
     return formatStampedLines(ms, [
       `${thread} [System] [MY-013172] [Server] Received SHUTDOWN from user ${user}. Shutting down mysqld (Version: ${version}).`,
@@ -94,14 +95,14 @@ const MYSQL_8_LOG: MysqlLogFormat = {
       ...since84(version, "0 [System] [MY-015016] [Server] MySQL Server - end."),
     ]);
   },
-  portTaken({ ms, port }) {
+  portInUseLog({ ms, port }) {
     const codes = ["010262", "010257", "010119"];
-    return MYSQL_5_LOG.errors(
+    return MYSQL_5_LOG.formatMessages(
       ms,
       portInUseMessages(port).map((text, i) => `[MY-${codes[i]}] [Server] ${text}`),
     );
   },
-  errors: MYSQL_5_LOG.errors,
+  formatMessages: MYSQL_5_LOG.formatMessages,
 };
 
 const MARIADB_BUILD = "MariaDB-ubu2404";
@@ -114,10 +115,10 @@ function mariadbLines(ms: number, texts: readonly string[], level = "Note"): str
 }
 
 const MARIADB_LOG: MysqlLogFormat = {
-  errors: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
+  formatMessages: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
   packageOf: (version) => `1:${version}+maria~ubu2404`,
   initializationLog: () => "",
-  started: ({ version, ms, pid, port }) =>
+  startupLog: ({ version, ms, pid, port }) =>
     mariadbLines(ms, [
       `Starting MariaDB ${version}-${MARIADB_BUILD} source revision as process ${pid}`,
       "InnoDB: Compressed tables use zlib 1.3",
@@ -128,14 +129,14 @@ const MARIADB_LOG: MysqlLogFormat = {
       ...(port === 0 ? [] : ["Server socket created on IP: '0.0.0.0'.", "Server socket created on IP: '::'."]),
       `mariadbd: ready for connections.\nVersion: '${version}-${MARIADB_BUILD}'  socket: '${SOCKET}'  port: ${port}  mariadb.org binary distribution`,
     ]),
-  stopped: ({ ms }) =>
+  shutdownLog: ({ ms }) =>
     mariadbLines(ms, [
       "mariadbd (initiated by: unknown): Normal shutdown",
       "InnoDB: FTS optimize thread exiting.",
       "InnoDB: Starting shutdown...",
       "mariadbd: Shutdown complete",
     ]),
-  portTaken({ ms, port }) {
+  portInUseLog({ ms, port }) {
     const first = "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use";
     return mariadbLines(
       ms,

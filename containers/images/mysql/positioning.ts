@@ -5,7 +5,7 @@
  */
 import type { BinlogEntry, Gtid } from "../sql/binlog.js";
 import type { SqlServer } from "../sql/server.js";
-import { LOG_START } from "../sql/store.js";
+import { BINLOG_START_POSITION } from "../sql/store.js";
 import type { BinlogSummary } from "./source.js";
 
 /** The settings of CHANGE MASTER, and the replica's progress. */
@@ -60,7 +60,9 @@ export function changeSource(old: MysqlSource, changes: MysqlSource): MysqlSourc
  */
 export function savedPosition(source: MysqlSource, summary: BinlogSummary): number | undefined {
   const isOtherServer = usesGtids(source) && source.origin !== undefined && source.origin !== summary.origin;
-  return source.LOG_POS === undefined || isOtherServer ? undefined : Math.max(LOG_START, Number(source.LOG_POS));
+  return source.LOG_POS === undefined || isOtherServer
+    ? undefined
+    : Math.max(BINLOG_START_POSITION, Number(source.LOG_POS));
 }
 
 /**
@@ -70,7 +72,7 @@ export function savedPosition(source: MysqlSource, summary: BinlogSummary): numb
 export function mariadbGtidPosition({ binlog, dialect }: SqlServer, source: MysqlSource): Gtid | undefined {
   if (dialect.product !== "MariaDB") return undefined;
   const countsOwnWrites = source.USE_GTID?.toLowerCase() === "current_pos" || source.DEMOTE_TO_SLAVE === "1";
-  return binlog.last(countsOwnWrites ? "executed" : "replicated");
+  return binlog.lastGtid(countsOwnWrites ? "executed" : "replicated");
 }
 
 /**
@@ -96,7 +98,7 @@ export function checkHistory(
 
   // The source must still have every transaction of its own that the replica has applied. For MariaDB, a new source
   // must also have the replica's last transaction.
-  const required = binlog.executed().filter(({ origin }) => origin.startsWith(summary.originPrefix));
+  const required = binlog.executedGtids().filter(({ origin }) => origin.startsWith(summary.originPrefix));
   const last = mariadbGtidPosition(server, source);
   if (isNewSource && last) required.push(last);
   const isOnSource = (id: Gtid): boolean =>

@@ -9,8 +9,8 @@ import { dialSql, SqlChannel, type SqlReply, tableReply } from "../sql/channel.j
 import { fail, SqlError } from "../sql/errors.js";
 import type { BinlogEvent } from "../sql/events.js";
 import type { SqlServer } from "../sql/server.js";
-import { SqlSession, throttled } from "../sql/session.js";
-import { setEntry } from "../sql/store.js";
+import { runThrottled, SqlSession } from "../sql/session.js";
+import { setCatalogEntrySql } from "../sql/store.js";
 import type { SqlTokens } from "../sql/tokens.js";
 import { applyEvent, describeConflict } from "./applier.js";
 import {
@@ -34,11 +34,11 @@ const OPTIONS =
   /^(?:MASTER|SOURCE)_(HOST|PORT|USER|PASSWORD|LOG_FILE|LOG_POS|CONNECT_RETRY|RETRY_COUNT|AUTO_POSITION|USE_GTID|DEMOTE_TO_SLAVE|SSL)$|^GET_\w+_PUBLIC_KEY$/;
 
 function readSourceOptions(tokens: SqlTokens): MysqlSource {
-  const options = tokens.list(() => {
-    const [, option = "PUBLIC_KEY"] = OPTIONS.exec(tokens.key()) ?? tokens.unexpected();
+  const options = tokens.readList(() => {
+    const [, option = "PUBLIC_KEY"] = OPTIONS.exec(tokens.peekKeyword()) ?? tokens.throwUnexpected();
     tokens.next();
     tokens.expect("=");
-    return [option, tokens.string()];
+    return [option, tokens.readString()];
   });
   return Object.fromEntries(options);
 }
@@ -97,7 +97,7 @@ export class MysqlReplica {
     const changes = verb === "CHANGE" ? readSourceOptions(tokens) : {};
     const stopsOnlyIo = verb === "STOP" && tokens.take("IO_THREAD");
     const erasesSettings = verb === "RESET" && tokens.take("ALL");
-    tokens.end();
+    tokens.expectEnd();
 
     session.commit();
     await session.lock();
@@ -114,7 +114,7 @@ export class MysqlReplica {
 
     const source = verb === "RESET" ? withoutPosition(old) : changeSource(old, changes);
     store.begin();
-    store.writer.query(setEntry(this.catalogKey, erasesSettings || !source.HOST ? undefined : source));
+    store.writer.query(setCatalogEntrySql(this.catalogKey, erasesSettings || !source.HOST ? undefined : source));
     store.commit();
     this.setRunning(verb === "START");
   }
@@ -253,19 +253,19 @@ export class MysqlReplica {
       if (entry) {
         for (const event of entry.events) {
           currentEvent = event;
-          await throttled(() => applyEvent(session, event));
+          await runThrottled(() => applyEvent(session, event));
           await session.process.turn();
         }
         binlog.addReplicated(entry);
       }
-      store.writer.query(setEntry(this.catalogKey, progress));
+      store.writer.query(setCatalogEntrySql(this.catalogKey, progress));
       store.commit();
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       this.conflict = describeConflict(dialect, error, Number(progress.LOG_POS), currentEvent);
       this.isSqlRunning = false;
     } finally {
-      store.release(session);
+      store.rollBackAndUnlock(session);
     }
   }
 

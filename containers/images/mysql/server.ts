@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { unixSocketPort } from "../../kernel/network.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { lockFile } from "../lock.js";
+import { tryLockFile } from "../lock.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
@@ -20,13 +20,13 @@ import { MysqlReplica } from "./replication.js";
 import { listIgnoredSettings, MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql } from "./statements.js";
-import { defaultSqlMode, parseSetting, readPersisted } from "./variables.js";
+import { defaultSqlMode, parseSetting, readPersistedVariables } from "./variables.js";
 
 /** MySQL's system accounts, each with the first version that has it. */
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
 /** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
-export const imageSetting = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
+export const readImageEnv = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
   readEnvSetting(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
 
 /** The built-in system accounts. No password matches their hash. */
@@ -39,7 +39,7 @@ function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
 
 /** Creates the system database with the accounts that the environment asks for. */
 export function initialize(process: Process, dialect: SqlDialect, folder: string, rootPassword?: string): SqlSeed {
-  const setting = (name: string) => imageSetting(process, dialect, name);
+  const setting = (name: string) => readImageEnv(process, dialect, name);
   const [database, name, password] = [setting("DATABASE"), setting("USER"), setting("PASSWORD")];
   const roots = ["localhost", setting("ROOT_HOST") ?? "%"].map((host) =>
     createUser("root", host, rootPassword ?? setting("ROOT_PASSWORD") ?? "", SUPERUSER),
@@ -126,7 +126,7 @@ function createFlavor(replica: () => MysqlReplica): SqlFlavor {
       const { variables } = session.server;
       const binlog =
         variables.get("@@log_bin") === 1
-          ? `${variables.get("binlog file")}\t${session.server.binlog.end()}`
+          ? `${variables.get("binlog file")}\t${session.server.binlog.endPosition()}`
           : undefined;
       const { HOST, LOG_FILE = "", LOG_POS = 4 } = replica().source ?? {};
       await channel.send({
@@ -166,7 +166,7 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
     ...DEFAULTS,
     sql_mode: defaultSqlMode(dialect),
     ...Object.fromEntries([...settings].map(([name, value]) => [name, parseSetting(value)])),
-    ...readPersisted(server),
+    ...readPersistedVariables(server),
     log_bin: Number(
       (logName !== undefined || logsBinaryByDefault) &&
         !settings.has("skip_log_bin") &&
@@ -194,10 +194,11 @@ async function lockDataDirectory(process: Process, dialect: SqlDialect, folder: 
   const text = isMariadb
     ? `mariadbd: Can't lock aria control file '${folder}/aria_log_control' for exclusive use, error: 11. Will retry for 30 seconds`
     : "Unable to lock ./ibdata1 error: 11";
-  for (let retries = 0; !lockFile(process, `${folder}/ibdata1`); retries++) {
+  for (let retries = 0; !tryLockFile(process, `${folder}/ibdata1`); retries++) {
     if (retries === maxRetries) return false;
     // MariaDB logs only the first failure.
-    if (!isMariadb || retries === 0) await process.stderr.write(logFormatOf(dialect).errors(process.now(), [text]));
+    if (!isMariadb || retries === 0)
+      await process.stderr.write(logFormatOf(dialect).formatMessages(process.now(), [text]));
     await process.sleep(1000);
   }
   return true;
@@ -217,7 +218,7 @@ export async function runServer(
   const logFormat = logFormatOf(dialect);
   const logValues = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
   const abort = (text: string): Promise<number> =>
-    writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
+    writeAndReturn(stderr, logFormat.formatMessages(process.now(), [text, "Aborting"]), 1);
 
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   makeFolders(files, folder, 0o750);
@@ -233,13 +234,13 @@ export async function runServer(
 
   const flavor = createFlavor(() => replica);
   const server = new SqlServer(process, dialect, flavor, folder, seed);
-  const note = (text: string) => stderr.write(logFormat.errors(process.now(), [text], "Note"));
+  const note = (text: string) => stderr.write(logFormat.formatMessages(process.now(), [text], "Note"));
   const replica: MysqlReplica = new MysqlReplica(server, note);
   setVariables(server, settings);
 
   // Unix sockets are not simulated. Write the port to a regular file at the socket's path, where local clients read it.
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
-  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(logValues()), 1);
+  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portInUseLog(logValues()), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
@@ -248,9 +249,9 @@ export async function runServer(
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
-    await stderr.write(logFormat.started(logValues()));
+    await stderr.write(logFormat.startupLog(logValues()));
     await waitForStopSignal();
-    return writeAndReturn(stderr, logFormat.stopped(logValues()));
+    return writeAndReturn(stderr, logFormat.shutdownLog(logValues()));
   });
 }
 

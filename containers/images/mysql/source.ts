@@ -51,9 +51,9 @@ function summarize(session: SqlSession): BinlogSummary {
     origin: binlog.origin,
     originPrefix: binlog.originPrefix,
     file: String(variables.get("binlog file")),
-    start: binlog.start(),
-    executed: binlog.executed(),
-    purged: binlog.purged(),
+    start: binlog.startPosition(),
+    executed: binlog.executedGtids(),
+    purged: binlog.purgedGtids(),
     error: checkAccess(session),
   };
 }
@@ -67,7 +67,7 @@ function readBatch(session: SqlSession, position: number): BinlogBatch {
     entries.push(entry);
     if (entry.end - position >= BATCH_BYTES) break;
   }
-  if (entries.length > 0 || position === binlog.end()) return { entries };
+  if (entries.length > 0 || position === binlog.endPosition()) return { entries };
   return { entries, error: "Client requested source to start replication from impossible position" };
 }
 
@@ -90,6 +90,7 @@ export async function sendBinlog(
     stream.once("close", done);
     return () => void stream.off("close", done);
   };
-  while (binlog.end() === position && !stream.destroyed) await store.waitForChange(session.process, subscribeToClose);
+  while (binlog.endPosition() === position && !stream.destroyed)
+    await store.waitForChange(session.process, subscribeToClose);
   stream.end();
 }

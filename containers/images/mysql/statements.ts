@@ -50,29 +50,29 @@ function describeTable(context: SqlContext): SqlReply {
 
 /** Reads an optional LIKE, and lists the names that match it. */
 function listNames({ tokens }: SqlContext, heading: string, entries: readonly { name: string }[]): SqlReply {
-  const pattern = tokens.take("LIKE") && tokens.string();
+  const pattern = tokens.take("LIKE") && tokens.readString();
   const rows = entries.flatMap(({ name }) => (isLike(name, pattern ?? "%") ? [[name]] : []));
   return tableReply([pattern ? `${heading} (${pattern})` : heading], rows);
 }
 
 function executeShow({ user, database: currentDatabase, server }: SqlSession, context: SqlContext): SqlReply {
-  const { tokens, catalog, constant } = context;
+  const { tokens, catalog, lookUpConstant } = context;
   if (tokens.take("DATABASES", "SCHEMAS")) {
     const visible = catalog.list<SqlDatabase>("database:").filter(({ name }) => mayUseDatabase(user, name));
     return listNames(context, "Database", visible);
   }
   if (tokens.take("TABLES")) {
-    const database = tokens.take("FROM", "IN") ? tokens.name() : (currentDatabase ?? fail("noneSelected"));
+    const database = tokens.take("FROM", "IN") ? tokens.readIdentifier() : (currentDatabase ?? fail("noneSelected"));
     checkDatabase(catalog, user, database);
     if (SYSTEM_DATABASE.test(database)) fail("notSimulated", `the content of the database ${database}`);
     return listNames(context, `Tables_in_${database}`, catalog.list<SqlTable>(`table:${database}.`));
   }
   const isGlobal = tokens.expect("VARIABLES", "GLOBAL VARIABLES") !== "VARIABLES";
-  const pattern = tokens.take("LIKE") ? tokens.string() : "%";
+  const pattern = tokens.take("LIKE") ? tokens.readString() : "%";
   const names = [...server.variables.keys()].filter((name) => isLike(name, `@@${pattern}`));
   const rows = names.sort().map((name) => {
     const isSwitch = /read_only|log_bin|autocommit|_checks/.test(name);
-    const value = isGlobal ? server.variables.get(name) : constant(name);
+    const value = isGlobal ? server.variables.get(name) : lookUpConstant(name);
     const state = value ? "ON" : "OFF";
     return [name.slice("@@".length), isSwitch ? state : String(value)];
   });
@@ -96,7 +96,7 @@ const RENAMED = {
 
 async function resetBinlog(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {
   const { store, binlog, dialect } = session.server;
-  tokens.end();
+  tokens.expectEnd();
   session.commit();
   await session.lock();
   store.begin();
@@ -118,7 +118,7 @@ async function executeReplicationStatement(
   if (isMysql && (isOldName ? isAtLeast(dialect.version, "8.4") : !isAtLeast(dialect.version, "8"))) {
     // This version lacks the statement, so report a syntax error at its second word.
     tokens.position = 1;
-    tokens.unexpected(true);
+    tokens.throwUnexpected(true);
   }
 
   const isShow = statement.startsWith("SHOW");
@@ -130,7 +130,9 @@ async function executeReplicationStatement(
   if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOldName);
   // The statement is SHOW MASTER STATUS or SHOW BINARY LOG STATUS.
   const rows =
-    variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(binlog.end()), "", ""]] : [];
+    variables.get("@@log_bin") === 1
+      ? [[String(variables.get("binlog file")), String(binlog.endPosition()), "", ""]]
+      : [];
   return tableReply(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], rows);
 }
 
@@ -139,7 +141,7 @@ async function executeLockStatement(session: SqlSession, tokens: SqlTokens): Pro
   session.commit();
   // Skip the list of tables, and note only whether any of them is locked for writing.
   let hasWriteLock = false;
-  for (; tokens.key() !== ""; tokens.next()) hasWriteLock ||= tokens.key() === "WRITE";
+  for (; tokens.peekKeyword() !== ""; tokens.next()) hasWriteLock ||= tokens.peekKeyword() === "WRITE";
 
   const isLocking = !/^UNLOCK/i.test(tokens.text);
   if (isLocking) await session.lock();
@@ -163,11 +165,11 @@ export async function executeMysql(
   else if (tokens.take("SHOW")) reply = executeShow(session, context);
   else if (tokens.take("SET")) reply = await executeSet(session, context);
   else if (tokens.take("USE")) {
-    session.database = checkDatabase(context.catalog, session.user, tokens.name());
+    session.database = checkDatabase(context.catalog, session.user, tokens.readIdentifier());
     reply = { tag: "USE" };
   } else if (tokens.take("LOCK TABLES", "FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")) {
     await executeLockStatement(session, tokens);
-  } else if (!tokens.take("FLUSH PRIVILEGES") && tokens.key() !== "") return undefined;
-  tokens.end();
+  } else if (!tokens.take("FLUSH PRIVILEGES") && tokens.peekKeyword() !== "") return undefined;
+  tokens.expectEnd();
   return reply;
 }

@@ -4,7 +4,7 @@ import type { SqlReply } from "../sql/channel.js";
 import { asText } from "../sql/coercion.js";
 import { readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
-import { expression, type SqlContext } from "../sql/expressions.js";
+import { parseExpression, type SqlContext } from "../sql/expressions.js";
 import type { SqlServer } from "../sql/server.js";
 import type { SqlSession } from "../sql/session.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
@@ -50,7 +50,7 @@ export function parseSetting(text: string): SqlScalar {
 }
 
 /** Reads the variables saved by SET PERSIST. */
-export const readPersisted = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
+export const readPersistedVariables = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
   process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
 
 function evaluate(session: SqlSession, sql: string): SqlScalar {
@@ -70,7 +70,7 @@ function setGlobal({ server, process, user }: SqlSession, name: string, value: S
     replaceFile(
       process,
       `${server.folder}/mysqld-auto.cnf`,
-      JSON.stringify({ ...readPersisted(server), [name]: value }),
+      JSON.stringify({ ...readPersistedVariables(server), [name]: value }),
     );
   server.variables.set(`@@${name}`, value);
   if (name === "super_read_only" && value === 1) server.variables.set("@@read_only", 1);
@@ -82,7 +82,7 @@ function setSession(session: SqlSession, name: string, value: SqlScalar): string
   const setting = `${name}=${value}`;
   const isEffective = EFFECTIVE_SETTINGS.some((pattern) => pattern.test(setting));
   if (!isEffective && !TOLERATED_SETTINGS.test(setting)) fail("notSimulated", `setting ${name}`);
-  if (name === "sql_log_bin" && session.transaction) fail("setInTransaction", name);
+  if (name === "sql_log_bin" && session.transactionState) fail("setInTransaction", name);
   if (setting === "autocommit=1" && session.variables.get("@@autocommit") === 0) session.commit();
   session.variables.set(`@@${name}`, value);
   if (name !== "sql_mode") return isEffective ? [] : [setting];
@@ -93,7 +93,7 @@ function setSession(session: SqlSession, name: string, value: SqlScalar): string
 
 /** Reads an expression and assigns it to `@name`. The value's type is stored under the key `kind of @name`. */
 function assignUserVariable(session: SqlSession, context: SqlContext, name: string): void {
-  const value = expression(context);
+  const value = parseExpression(context);
   session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
   const isInteger = value.type === LARGE_UNSIGNED || (value.type.kind === "decimal" && value.type.isUncertain);
   session.variables.set(`kind of @${name}`, isInteger ? "integer" : value.type.kind);
@@ -103,13 +103,13 @@ function assignUserVariable(session: SqlSession, context: SqlContext, name: stri
 function executeAssignment(session: SqlSession, context: SqlContext, scope: string): string[] {
   const { tokens } = context;
   if (tokens.take("NAMES")) {
-    const ignored = setSession(session, "character_set_client", tokens.string());
-    if (tokens.take("COLLATE")) ignored.push(...setSession(session, "collation_connection", tokens.string()));
+    const ignored = setSession(session, "character_set_client", tokens.readString());
+    if (tokens.take("COLLATE")) ignored.push(...setSession(session, "collation_connection", tokens.readString()));
     return ignored;
   }
 
   const prefix = tokens.take("@@ GLOBAL .", "@@ PERSIST .", "@@ SESSION .", "@@", "@") ?? scope;
-  const name = tokens.name().toLowerCase();
+  const name = tokens.readIdentifier().toLowerCase();
   tokens.expect("=", ":=");
   if (prefix === "@") {
     assignUserVariable(session, context, name);
@@ -118,8 +118,10 @@ function executeAssignment(session: SqlSession, context: SqlContext, scope: stri
 
   // ON, OFF and the names of character sets and collations need no quotes.
   const isBareWord =
-    /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
-  const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, expression(context).sql)));
+    /^(?:ON|OFF)$/.test(tokens.peekKeyword()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
+  const value = parseSetting(
+    isBareWord ? tokens.readIdentifier() : String(evaluate(session, parseExpression(context).sql)),
+  );
   if (BOOLEAN_VARIABLES.test(name) && value !== 0 && value !== 1) fail("badSetting", name, String(value));
   if (!/GLOBAL|PERSIST/.test(prefix)) return setSession(session, name, value);
   setGlobal(session, name, value, prefix.includes("PERSIST"));
@@ -129,7 +131,7 @@ function executeAssignment(session: SqlSession, context: SqlContext, scope: stri
 export async function executeSet(session: SqlSession, context: SqlContext): Promise<SqlReply> {
   const { tokens } = context;
   let scope = "SESSION";
-  const assignments = tokens.list(() => {
+  const assignments = tokens.readList(() => {
     // A scope keyword also applies to the assignments after it.
     scope = tokens.take("GLOBAL", "PERSIST", "SESSION") ?? scope;
     return executeAssignment(session, context, scope);

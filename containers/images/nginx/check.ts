@@ -56,9 +56,9 @@ export function checkDirectives(directives: readonly NginxDirective[], context =
   // Skip validation if modules are loaded, because their directives are unknown to mockube.
   if (directives.some(({ name }) => name === "load_module")) return;
   for (const directive of directives) {
-    const { name, block, at } = directive;
+    const { name, block, sourceLocation } = directive;
     const error = validateDirective(directive, context);
-    if (error) throw new NginxConfigError(`${error} in ${at}`);
+    if (error) throw new NginxConfigError(`${error} in ${sourceLocation}`);
     if (block && !UNCHECKED_BLOCKS.has(name)) checkDirectives(block, name === "if" ? `if-in-${context}` : name);
   }
 }

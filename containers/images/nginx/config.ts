@@ -7,7 +7,7 @@ export interface NginxDirective {
   readonly args: readonly string[];
   readonly block?: readonly NginxDirective[];
   /** The directive's file and line, such as `/etc/nginx/nginx.conf:12`. */
-  readonly at: string;
+  readonly sourceLocation: string;
 }
 
 /** A configuration error, whose message follows `[emerg]` in the log. */
@@ -93,9 +93,9 @@ class NginxConfigParser {
       if (terminator.text === "}") throw this.unexpected(terminator);
 
       const [{ text: name, line }, ...args] = words;
-      const directive = { name, args: args.map((arg) => arg.text), at: `${this.path}:${line}` };
+      const directive = { name, args: args.map((arg) => arg.text), sourceLocation: `${this.path}:${line}` };
       if (terminator.text === "{") {
-        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${directive.at}`);
+        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${directive.sourceLocation}`);
         directives.push({ ...directive, block: this.parseBlock(blockDepth + 1) });
       } else if (name === "include" && args.length === 1) {
         this.appendIncluded(directives, directive);
@@ -126,7 +126,7 @@ class NginxConfigParser {
   /** Parses the files that an `include` directive names, and appends their directives. */
   private appendIncluded(directives: NginxDirective[], include: NginxDirective): void {
     const { files, includeDepth } = this;
-    if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${include.at}`);
+    if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${include.sourceLocation}`);
     const [target] = include.args;
     const pattern = target.startsWith("/") ? target : `/etc/nginx/${target}`;
     for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, includeDepth + 1));

@@ -48,14 +48,14 @@ export const logTime = (ms: number): string =>
 
 /** The beginning of a line in an access log: `10.244.1.3 - - [02/Jan/2026:03:04:05 +0000] "GET / HTTP/1.1" 200 12`. */
 export function accessLine(
-  { client, method, target, version }: WebRequest,
+  { remoteAddress, method, target, version }: WebRequest,
   now: number,
   status: number,
   size: number,
 ): string {
   const timestamp = new Date(now).toUTCString();
   const [, day, month, year, time] = timestamp.split(" ");
-  return `${client} - - [${day}/${month}/${year}:${time} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
+  return `${remoteAddress} - - [${day}/${month}/${year}:${time} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }
 
 /** The template of the HTML pages that ship with nginx. */
@@ -75,7 +75,7 @@ ${body}
 </html>
 `;
 
-export const WELCOME = pageWith(
+export const WELCOME_PAGE = pageWith(
   "Welcome to nginx!",
   `<h1>Welcome to nginx!</h1>
 <p>If you see this page, the nginx web server is successfully installed and
@@ -100,7 +100,7 @@ the error log for details.</p>
 );
 
 /** The image's /etc/nginx/nginx.conf. */
-export const CONFIG = `
+export const DEFAULT_NGINX_CONF = `
 user  nginx;
 worker_processes  auto;
 
@@ -135,7 +135,7 @@ http {
 `;
 
 /** The image's /etc/nginx/conf.d/default.conf. */
-export const SITE = `server {
+export const DEFAULT_SITE_CONF = `server {
     listen       80;
     listen  [::]:80;
     server_name  localhost;

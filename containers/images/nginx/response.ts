@@ -18,19 +18,19 @@ export interface NginxRequest {
   readonly request: WebRequest;
   readonly process: Process;
   /** The value of the Server header, such as `nginx/1.27.5`. */
-  readonly server: string;
+  readonly serverHeader: string;
 }
 
 interface NginxResponse extends WebResponse {
   readonly status: number;
   /** The message for the error log. */
-  readonly fault?: string;
+  readonly errorLogMessage?: string;
 }
 
 export interface LocationResult extends NginxResponse {
   readonly location?: NginxLocation | undefined;
   /** The `proxy_pass` directive, if the request must be proxied. */
-  readonly pass?: NginxDirective;
+  readonly proxyPass?: NginxDirective;
   /** The upstream URL, for the error log. */
   readonly upstream?: string;
   /** The response comes from an upstream server, and is passed on unchanged. */
@@ -56,16 +56,16 @@ const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
   server_port: ({ port }) => String(port),
   server_addr: ({ process }) => process.machine.network.address,
   server_name: hostOf,
-  remote_addr: ({ request }) => request.client,
-  remote_port: ({ request }) => request.from.slice(request.from.lastIndexOf(":") + 1),
+  remote_addr: ({ request }) => request.remoteAddress,
+  remote_port: ({ request }) => request.remoteEndpoint.slice(request.remoteEndpoint.lastIndexOf(":") + 1),
   remote_user: () => "",
-  nginx_version: ({ server }) => server.slice("nginx/".length),
+  nginx_version: ({ serverHeader }) => serverHeader.slice("nginx/".length),
   time_iso8601: ({ process }) => new Date(process.now()).toISOString().replace(/\.\d+Z/, "+00:00"),
   msec: ({ process }) => (process.now() / 1000).toFixed(3),
 };
 
 /** Replaces `$uri`, `${host}` and other variables with their values. */
-export function expand(
+export function expandVariables(
   text: string,
   context: NginxRequest,
   extraVariables: Readonly<Record<string, string>> = {},
@@ -89,7 +89,7 @@ function variableValue(name: string, context: NginxRequest, extraVariables: Read
   const setDirective = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
   // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
   // recursion.
-  return setDirective ? expand(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
+  return setDirective ? expandVariables(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
 }
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
@@ -106,7 +106,7 @@ function redirectUrl(context: NginxRequest, location: NginxLocation | undefined,
 function handleReturn(context: NginxRequest, { args }: NginxDirective, defaultType: string): NginxResponse {
   const hasStatusCode = /^\d{3}$/.test(args[0] ?? "");
   const status = hasStatusCode ? Number(args[0]) : 302;
-  const text = expand((hasStatusCode ? args[1] : args[0]) ?? "", context);
+  const text = expandVariables((hasStatusCode ? args[1] : args[0]) ?? "", context);
   if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: text } };
   return { status, headers: { "Content-Type": defaultType }, ...(args.length > 1 ? { body: text } : {}) };
 }
@@ -140,7 +140,7 @@ function serveStatic(
   // Unlike `root`, `alias` is not inherited, and it replaces the location's prefix of the URI.
   const [alias] = effectiveDirectives({ ...site, outerDirectives: [] }, location, "alias");
   const [root] = effectiveDirectives(site, location, "root");
-  const base = expand(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
+  const base = expandVariables(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
   const path = alias && location ? base + uri.slice(location.path.length) : base + uri;
   const { files } = process;
   try {
@@ -153,10 +153,13 @@ function serveStatic(
     if (index) return fileReply(process, index, defaultType);
     if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on")
       return directoryListing(process, path, uri);
-    return { status: 403, fault: `directory index of "${path}" is forbidden` };
+    return { status: 403, errorLogMessage: `directory index of "${path}" is forbidden` };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return { status: error.code === "EACCES" ? 403 : 404, fault: `open() "${path}" failed ${formatErrno(error)}` };
+    return {
+      status: error.code === "EACCES" ? 403 : 404,
+      errorLogMessage: `open() "${path}" failed ${formatErrno(error)}`,
+    };
   }
 }
 
@@ -183,11 +186,11 @@ function tryFiles(
 ): NginxResponse {
   const [root] = effectiveDirectives(context.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
-  const candidates = args.slice(0, -1).map((arg) => expand(arg, context));
+  const candidates = args.slice(0, -1).map((arg) => expandVariables(arg, context));
   const found = candidates.find(
     (uri) => context.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
   );
-  const fallback = expand(args.at(-1) ?? "=404", context);
+  const fallback = expandVariables(args.at(-1) ?? "=404", context);
   if (found !== undefined) return serveStatic(context, location, found, defaultType);
   return fallback.startsWith("=")
     ? { status: Number(fallback.slice(1)) }
@@ -207,9 +210,9 @@ export function handleLocation(context: NginxRequest): LocationResult {
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
   if (returnDirective) return { ...handleReturn(context, returnDirective, defaultType), location };
-  const pass = location?.directives.find(({ name }) => name === "proxy_pass");
+  const proxyPass = location?.directives.find(({ name }) => name === "proxy_pass");
   // This status is never sent. The caller sees `pass`, and proxies the request instead.
-  if (pass) return { status: 502, location, pass };
+  if (proxyPass) return { status: 502, location, proxyPass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tryFilesDirective] = effectiveDirectives(site, location, "try_files");
   const response = tryFilesDirective
@@ -235,19 +238,19 @@ function errorPage(
   const { args } = errorPageDirective;
   const target = args.at(-1) ?? "";
   if (/^https?:/.test(target))
-    return { status: args.includes("=301") ? 301 : 302, headers: { Location: expand(target, context) } };
+    return { status: args.includes("=301") ? 301 : 302, headers: { Location: expandVariables(target, context) } };
   const customPage = serveStatic(context, selectLocation(context.site, target), target, "text/html");
   return customPage.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
 }
 
 /** Builds the final response, applying error pages. */
 export function finalResponse(context: NginxRequest, { location, isProxied, ...found }: LocationResult): NginxResponse {
-  const { site, server } = context;
+  const { site, serverHeader } = context;
   const response = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
   const { status } = response;
   const addedHeaders = effectiveDirectives(site, location, "add_header")
     .filter(({ args }) => status < 400 || args[2] === "always")
-    .map(({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const);
+    .map(({ args: [name = "", value = ""] }) => [name, expandVariables(value, context)] as const);
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
     ...response.headers,
@@ -258,6 +261,6 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
     ...response,
     status: status === HTTP_TO_HTTPS ? 400 : status,
     headers,
-    body: response.body ?? defaultStatusPage(status, server),
+    body: response.body ?? defaultStatusPage(status, serverHeader),
   };
 }

@@ -16,14 +16,14 @@ export interface NginxLocation {
 /** A `server` block. */
 export interface NginxSite {
   /** The block's file and line, such as `/etc/nginx/conf.d/default.conf:1`. */
-  readonly at: string;
+  readonly sourceLocation: string;
   readonly ports: readonly number[];
   /** The ports whose `listen` directive has the `ssl` parameter. */
   readonly securePorts: readonly number[];
   /** Whether a `listen` directive has the `default_server` parameter. */
   readonly isDefault: boolean;
   /** The arguments of `server_name`. */
-  readonly names: readonly string[];
+  readonly serverNames: readonly string[];
   /** The directives of the main, `http` and `server` blocks, in that order. */
   readonly outerDirectives: readonly (readonly NginxDirective[])[];
   readonly locations: readonly NginxLocation[];
@@ -38,14 +38,14 @@ function parseListenPort(address: string): number | undefined {
   return port === undefined ? DEFAULT_PORT : Number(port);
 }
 
-function parseLocation({ args, block = [], at }: NginxDirective): NginxLocation {
+function parseLocation({ args, block = [], sourceLocation }: NginxDirective): NginxLocation {
   // With two arguments, the first is a modifier: `=`, `^~`, `~` or `~*`.
   const [first = "", path = first] = args;
   if (first === "~" || first === "~*") {
     try {
       return { kind: "regex", path, regex: new RegExp(path, first === "~*" ? "i" : ""), directives: block };
     } catch {
-      throw new NginxConfigError(`pcre2_compile() failed: "${path}" in ${at}`);
+      throw new NginxConfigError(`pcre2_compile() failed: "${path}" in ${sourceLocation}`);
     }
   }
   return {
@@ -58,18 +58,18 @@ function parseLocation({ args, block = [], at }: NginxDirective): NginxLocation 
 
 function parseSite(
   enclosingBlocks: readonly (readonly NginxDirective[])[],
-  { block = [], at }: NginxDirective,
+  { block = [], sourceLocation }: NginxDirective,
 ): NginxSite {
   const listens = block.filter(({ name }) => name === "listen");
   const portsOf = (directives: readonly NginxDirective[]): readonly number[] => [
     ...new Set(directives.flatMap(({ args }) => parseListenPort(args[0] ?? "") ?? [])),
   ];
   return {
-    at,
+    sourceLocation,
     ports: listens.length === 0 ? [DEFAULT_PORT] : portsOf(listens),
     securePorts: portsOf(listens.filter(({ args }) => args.includes("ssl"))),
     isDefault: listens.some(({ args }) => args.includes("default_server")),
-    names: block.filter(({ name }) => name === "server_name").flatMap(({ args }) => args),
+    serverNames: block.filter(({ name }) => name === "server_name").flatMap(({ args }) => args),
     outerDirectives: [...enclosingBlocks, block],
     locations: block.filter(({ name }) => name === "location").map(parseLocation),
   };
@@ -102,7 +102,7 @@ export function listenAddresses(sites: readonly NginxSite[], port: number): read
 
 /** The name `*.example.com` matches any subdomain. `.example.com` also matches example.com itself. */
 const matchesServerName = (site: NginxSite, host: string): boolean =>
-  site.names.some(
+  site.serverNames.some(
     (name) =>
       name === host ||
       (name.startsWith("*.") && host.endsWith(name.slice(1))) ||

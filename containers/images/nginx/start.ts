@@ -4,7 +4,7 @@ import type { Process } from "../../program.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { logTime } from "./messages.js";
 
-export const notice = (process: Process, text: string, level = "notice"): Promise<void> =>
+export const logNotice = (process: Process, text: string, level = "notice"): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);
 
 /**
@@ -12,7 +12,7 @@ export const notice = (process: Process, text: string, level = "notice"): Promis
  * ngx_log.c ngx_log_error_core.
  */
 export async function logStartupError(process: Process, text: string, level = "emerg"): Promise<void> {
-  await notice(process, text, level);
+  await logNotice(process, text, level);
   await process.stderr.write(`nginx: [${level}] ${text}\n`);
 }
 
@@ -55,7 +55,7 @@ export function writePid({ files, pid }: Process, config: readonly NginxDirectiv
 }
 
 /** Thrown if another program is already listening on these addresses. */
-export class AddressesTaken extends Error {
+export class AddressesInUseError extends Error {
   constructor(readonly addresses: readonly string[]) {
     super("in use");
   }
@@ -73,11 +73,11 @@ export async function openPorts(process: Process, open: () => () => void, isAlpi
     try {
       return open();
     } catch (error) {
-      if (!(error instanceof AddressesTaken)) throw error;
+      if (!(error instanceof AddressesInUseError)) throw error;
       const reason = isAlpine ? "Address in use" : "Address already in use";
       for (const address of error.addresses)
         await logStartupError(process, `bind() to ${address} failed (98: ${reason})`);
-      await notice(process, "try again to bind() after 500ms");
+      await logNotice(process, "try again to bind() after 500ms");
       await process.sleep(BIND_RETRY_MS);
     }
   }

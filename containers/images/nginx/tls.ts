@@ -83,10 +83,12 @@ export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSit
     const site = defaultSite(sites, port) as NginxSite;
     const defaultIdentity = identityBySite.get(site);
     if (!defaultIdentity)
-      throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
+      throw new NginxConfigError(
+        `no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.sourceLocation}`,
+      );
     const identityForName = (name: string): TlsIdentity | undefined =>
       identityBySite.get(namedSite(sites, port, name) ?? site);
-    identityByPort.set(port, { ...defaultIdentity, named: identityForName });
+    identityByPort.set(port, { ...defaultIdentity, forServerName: identityForName });
   }
   return identityByPort;
 }

@@ -5,12 +5,17 @@
 import { ProcessEnded, SystemError } from "../../errors.js";
 import type { NetworkAddress } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
-import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../../shell/system/connection.js";
+import {
+  HostUnreachableError,
+  NameResolutionError,
+  OperationTimeoutError,
+  withTimeout,
+} from "../../shell/system/connection.js";
 import { isAddress, resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { readResponseBody } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
-import { expand, type LocationResult, type NginxRequest } from "./response.js";
+import { expandVariables, type LocationResult, type NginxRequest } from "./response.js";
 import { effectiveDirectives, type NginxLocation } from "./sites.js";
 
 /** Servers that are selected round-robin. */
@@ -62,10 +67,10 @@ async function resolveHost(
 /** Resolves the servers of an `upstream` block, except Unix sockets and servers that are marked `down`. */
 async function resolveUpstreamBlock(process: Process, block: readonly NginxDirective[]): Promise<UpstreamGroup> {
   const servers: NetworkAddress[] = [];
-  for (const { name, args, at } of block) {
+  for (const { name, args, sourceLocation } of block) {
     const [host = "", ...parameters] = args;
     if (name !== "server" || host.startsWith("unix:") || parameters.includes("down")) continue;
-    servers.push(...(await resolveHost(process, host, "http", host, at)));
+    servers.push(...(await resolveHost(process, host, "http", host, sourceLocation)));
   }
   return { servers, nextIndex: 0 };
 }
@@ -78,14 +83,14 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
     groups.set(args[0] ?? "", await resolveUpstreamBlock(process, block));
   }
 
-  for (const { args, at } of directives.filter(({ name }) => name === "proxy_pass")) {
+  for (const { args, sourceLocation } of directives.filter(({ name }) => name === "proxy_pass")) {
     const [url = ""] = args;
     if (url.includes("$") || url.includes("://unix:")) continue;
     const target = parseProxyUrl(url);
-    if (!target) throw new NginxConfigError(`invalid URL prefix in ${at}`);
+    if (!target) throw new NginxConfigError(`invalid URL prefix in ${sourceLocation}`);
     const { host, scheme } = target;
     if (groups.has(host)) continue;
-    const servers = await resolveHost(process, host, scheme, splitHostPort(host, scheme).name, at);
+    const servers = await resolveHost(process, host, scheme, splitHostPort(host, scheme).name, sourceLocation);
     groups.set(host, { servers, nextIndex: 0 });
   }
   return groups;
@@ -140,17 +145,17 @@ function buildUpstreamHeaders(
   const { request, site } = context;
   const extraVariables = {
     proxy_host: host,
-    proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.client].filter(Boolean).join(", "),
+    proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.remoteAddress].filter(Boolean).join(", "),
   };
   const configured = effectiveDirectives(site, location, "proxy_set_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expand(value, context, extraVariables)] as const,
+    ({ args: [name = "", value = ""] }) => [name, expandVariables(value, context, extraVariables)] as const,
   );
   const configuredNames = new Set(configured.map(([name]) => name.toLowerCase()));
   const defaultHeaders = Object.entries({ Host: host, Connection: "close" }).filter(
     ([name]) => !configuredNames.has(name.toLowerCase()),
   );
   const contentLength = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
-  const clientHeaders = request.fields.filter(
+  const clientHeaders = request.rawHeaders.filter(
     ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !configuredNames.has(name.toLowerCase()),
   );
   // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
@@ -164,19 +169,25 @@ function buildUpstreamHeaders(
 
 const UPSTREAM_TIMEOUT_MS = 60_000;
 
-function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | "fault"> {
-  const cause = error instanceof Unreachable ? (error.cause as SystemError) : error;
+function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | "errorLogMessage"> {
+  const cause = error instanceof HostUnreachableError ? (error.cause as SystemError) : error;
   if (cause instanceof OperationTimeoutError || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
-    return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
-  if (error instanceof Unreachable || error instanceof NameError) {
+    return {
+      status: 504,
+      errorLogMessage: "upstream timed out (110: Connection timed out) while connecting to upstream",
+    };
+  if (error instanceof HostUnreachableError || error instanceof NameResolutionError) {
     // 111 is ECONNREFUSED, and 113 is EHOSTUNREACH.
     const errno = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
     return {
       status: 502,
-      fault: `connect() failed (${errno}: ${(cause as Error).message}) while connecting to upstream`,
+      errorLogMessage: `connect() failed (${errno}: ${(cause as Error).message}) while connecting to upstream`,
     };
   }
-  return { status: 502, fault: "upstream prematurely closed connection while reading response header from upstream" };
+  return {
+    status: 502,
+    errorLogMessage: "upstream prematurely closed connection while reading response header from upstream",
+  };
 }
 
 /**
@@ -208,11 +219,11 @@ export async function proxyRequest(
   const { request, process, site } = context;
   const [rawUrl = ""] = args;
   const hasVariables = rawUrl.includes("$");
-  const expanded = expand(rawUrl, context);
+  const expanded = expandVariables(rawUrl, context);
   const target = parseProxyUrl(expanded);
-  if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
+  if (!target) return { status: 500, location, errorLogMessage: `invalid URL prefix in "${expanded}"` };
   const group = upstreams.get(target.host) ?? (await resolveDynamicUpstream(context, location, target));
-  if (typeof group === "string") return { status: 502, location, fault: group };
+  if (typeof group === "string") return { status: 502, location, errorLogMessage: group };
 
   const uri = upstreamUri(context, location, target, hasVariables);
   const headers = buildUpstreamHeaders(context, location, target.host);
@@ -229,7 +240,7 @@ export async function proxyRequest(
         version,
         headers,
         body: request.body,
-        trust: { isOpen: true },
+        tls: { skipsVerification: true },
       });
       const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, pendingReply);
       return toProxiedResponse(context, location, target, reply, await readResponseBody(reply));
@@ -238,7 +249,7 @@ export async function proxyRequest(
       failure = { ...classifyUpstreamError(error), location, upstream: url.href };
     }
   }
-  return failure ?? { status: 502, location, fault: "no live upstreams while connecting to upstream" };
+  return failure ?? { status: 502, location, errorLogMessage: "no live upstreams while connecting to upstream" };
 }
 
 /** The spelling of the response headers that are later looked up by name, by their lowercase names. */

@@ -148,7 +148,7 @@ class Psql {
   async runInputs(inputs: AsyncIterable<SqlInput>, fileName?: string, includeDepth = 0): Promise<number> {
     for await (const input of inputs) {
       if (input.command && QUIT_COMMANDS.includes(input.command)) break;
-      const [, lastLine] = input.lines;
+      const [, lastLine] = input.lineRange;
       const location = fileName ? `psql:${fileName}:${lastLine}: ` : "";
       const code = await this.runInput(input, location, includeDepth);
       if (code === EXIT.connectionError) return code;
@@ -219,7 +219,7 @@ export const pgIsReady =
     const options = readOptions(process.args, `${CONNECTION_OPTIONS} t,timeout:`);
     if (options.has("V")) return writeAndReturn(process.stdout, `pg_isready (PostgreSQL) ${version}\n`);
     const target = resolveTarget(process, options);
-    const channel = await dial(process, { ...target, timeout: Number(options.value("t") ?? 3) });
+    const channel = await dial(process, { ...target, connectTimeoutSeconds: Number(options.value("t") ?? 3) });
     const isReachable = channel instanceof SqlChannel;
     if (isReachable) channel.close();
     const text = `${target.host}:${target.port} - ${isReachable ? "accepting connections" : "no response"}\n`;

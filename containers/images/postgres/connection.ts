@@ -3,7 +3,7 @@ import type { Process } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";
 import { readUsers } from "../../shell/users.js";
 import { dialSql, dialSqlSocket, SqlChannel, type SqlDialFailure } from "../sql/channel.js";
-import { POSTGRES_PORT, POSTGRES_SOCKETS } from "./server.js";
+import { POSTGRES_PORT, POSTGRES_SOCKET_DIR } from "./server.js";
 
 export interface PostgresConnection {
   readonly channel: SqlChannel;
@@ -18,7 +18,7 @@ export interface PostgresTarget {
   readonly password: string | undefined;
   readonly database: string;
   /** The connection timeout in seconds. */
-  readonly timeout: number | undefined;
+  readonly connectTimeoutSeconds: number | undefined;
 }
 
 /** Matches `key=value` or `key='a value'` in a connection string. */
@@ -41,18 +41,18 @@ function parseConnection(name: string): Record<string, string | undefined> {
  */
 export function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
   // The operands are the database and then the user. With `-d`, the first operand is the user.
-  const operands = [...options.rest];
+  const operands = [...options.operands];
   const parameters = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
   const osUserName = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
   const user = parameters.user || options.value("U") || operands[0] || env.get("PGUSER") || osUserName || "postgres";
   return {
-    host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,
+    host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKET_DIR,
     port: Number(parameters.port || options.value("p") || env.get("PGPORT") || POSTGRES_PORT),
     user,
     // `-l` lists the databases, and connects to `postgres` by default.
     database: parameters.dbname || (options.has("l") ? "postgres" : user),
     password: parameters.password || env.get("PGPASSWORD"),
-    timeout: Number(parameters.connect_timeout ?? env.get("PGCONNECT_TIMEOUT")) || undefined,
+    connectTimeoutSeconds: Number(parameters.connect_timeout ?? env.get("PGCONNECT_TIMEOUT")) || undefined,
   };
 }
 
@@ -60,9 +60,9 @@ const isSocketDirectory = (host: string): boolean => host.startsWith("/");
 
 export const dial = (
   process: Process,
-  { host, port, timeout }: PostgresTarget,
+  { host, port, connectTimeoutSeconds }: PostgresTarget,
 ): Promise<SqlChannel | SqlDialFailure> =>
-  isSocketDirectory(host) ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout);
+  isSocketDirectory(host) ? dialSqlSocket(process, port) : dialSql(process, host, port, connectTimeoutSeconds);
 
 function formatConnectionError({ host, port }: PostgresTarget, address: string, reason: string): string {
   const resolved = address === host ? "" : ` (${address})`;

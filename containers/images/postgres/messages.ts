@@ -94,7 +94,7 @@ const logLine = (ms: number, pid: number, text: string, level = "LOG"): string =
   `${new Date(ms).toISOString().replace("T", " ").replace("Z", "")} UTC [${pid}] ${level}:  ${text}\n`;
 
 /** Formats a FATAL log line, followed by a second line at `level`, such as DETAIL or HINT. */
-export const fatal = (ms: number, pid: number, text: string, level: string, followUp: string): string =>
+export const fatalLog = (ms: number, pid: number, text: string, level: string, followUp: string): string =>
   logLine(ms, pid, text, "FATAL") + logLine(ms, pid, followUp, level);
 
 const formatTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
@@ -128,7 +128,7 @@ export function shutdownLog(ms: number, pid: number, isFast: boolean): string {
 }
 
 /** The log lines for a port that is already in use. Source: pqcomm.c ListenServerPort, postmaster.c. */
-export function portTaken(ms: number, pid: number, build: PostgresBuild, port: number): string {
+export function portInUseLog(ms: number, pid: number, build: PostgresBuild, port: number): string {
   const reason = build.isAlpine ? "Address in use" : "Address already in use";
   const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];
   const hint = `Is another postmaster already running on port ${port}? If not, wait a few seconds and retry.`;

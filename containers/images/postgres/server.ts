@@ -2,7 +2,7 @@
 import { isLoopback, unixSocketPort } from "../../kernel/network.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
-import { lockFile } from "../lock.js";
+import { tryLockFile } from "../lock.js";
 import { findOptionValue } from "../option.js";
 import { trapStopSignals } from "../signals.js";
 import {
@@ -25,12 +25,12 @@ import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
-import { fatal, fullVersion, type PostgresBuild, portTaken, shutdownLog, startupLog } from "./messages.js";
+import { fatalLog, fullVersion, type PostgresBuild, portInUseLog, shutdownLog, startupLog } from "./messages.js";
 import { DEFAULT_HBA_RULES, listIgnoredSettings, readPostgresSettings } from "./settings.js";
 import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
-export const POSTGRES_SOCKETS = "/var/run/postgresql";
+export const POSTGRES_SOCKET_DIR = "/var/run/postgresql";
 
 /** The version of the data directory's format: `9.6`, `16`. */
 const dataFormatVersionOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
@@ -105,7 +105,7 @@ function runBackslashCommand(context: SqlContext): SqlReply {
     ...tableReply(names, rows),
     title,
   });
-  if (command === "d" && tokens.key() !== "") return describeTable(context);
+  if (command === "d" && tokens.peekKeyword() !== "") return describeTable(context);
   if (command === "l" || command === "list") {
     const rows = catalog.list<SqlDatabase>("database:").map(({ name, owner }) => [name, owner, "UTF8"]);
     const footer = [`(${rows.length} rows; locales and privileges are not simulated by mockube)`];
@@ -115,7 +115,7 @@ function runBackslashCommand(context: SqlContext): SqlReply {
     const rows = catalog.list<SqlUser>("user:").map((user) => [user.name, roleAttributes(user)]);
     return { ...titledTable("List of roles", ["Role name", "Attributes"], rows), footer: [] };
   }
-  const listsTables = (command === "dt" || command === "d") && tokens.key() === "";
+  const listsTables = (command === "dt" || command === "d") && tokens.peekKeyword() === "";
   if (!listsTables) fail("notSimulated", `the command ${tokens.text}`);
   const rows = catalog.list<SqlTable>(`table:${database}.`).map(({ name, owner }) => ["public", name, "table", owner]);
   return rows.length > 0
@@ -167,8 +167,11 @@ const FLAVOR: SqlFlavor = {
     if (tokens.take("\\")) return runBackslashCommand(context);
     if (tokens.take("SET")) return executePostgresSet(session, tokens);
     if (!tokens.take("SHOW")) return undefined;
-    const name = tokens.name();
-    return tableReply([name], [[String(context.constant(`@@${name}`) ?? fail("notSimulated", `the setting ${name}`))]]);
+    const name = tokens.readIdentifier();
+    return tableReply(
+      [name],
+      [[String(context.lookUpConstant(`@@${name}`) ?? fail("notSimulated", `the setting ${name}`))]],
+    );
   },
 };
 
@@ -184,7 +187,7 @@ export async function runServer(
   const dialect = dialectOf(build);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
-    writeAndReturn(stderr, fatal(process.now(), pid, text, level, followUp), 1);
+    writeAndReturn(stderr, fatalLog(process.now(), pid, text, level, followUp), 1);
 
   const storedFormatVersion = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
@@ -197,7 +200,7 @@ export async function runServer(
 
   // A data directory from an earlier mockube release has no seed (the initial users and databases), so create one.
   const seed = readSeed(process, folder) ?? initialize(process, build, folder);
-  if (!lockFile(process, `${folder}/postmaster.pid`)) {
+  if (!tryLockFile(process, `${folder}/postmaster.pid`)) {
     const hint = `Is another postmaster (PID 1) running in data directory "${folder}"?`;
     return abort('lock file "postmaster.pid" already exists', "HINT", hint);
   }
@@ -215,7 +218,7 @@ export async function runServer(
   for (const [name, value] of Object.entries(visibleSettings)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
 
-  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
+  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portInUseLog(process.now(), pid, build, port), 1);
   return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const nextStopSignal = trapStopSignals(process);
@@ -223,7 +226,7 @@ export async function runServer(
     await reportIncompleteData(process, seed);
     const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
     await stderr.write(
-      startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
+      startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKET_DIR}/.s.PGSQL.${port}"`]),
     );
     const signal = await nextStopSignal();
     return writeAndReturn(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));

@@ -16,10 +16,10 @@ const EFFECTIVE = [
 const TOLERATED = /^(?:\w+_timeout|client_encoding|client_min_messages|default_table\w+|default_with_oids)=/;
 
 export async function executePostgresSet(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {
-  const name = tokens.take("TIME ZONE") ? "timezone" : tokens.name();
+  const name = tokens.take("TIME ZONE") ? "timezone" : tokens.readIdentifier();
   tokens.take("=", "TO");
-  const value = tokens.list(() => tokens.string()).join(", ");
-  tokens.end();
+  const value = tokens.readList(() => tokens.readString()).join(", ");
+  tokens.expectEnd();
   const setting = `${name}=${value}`;
   if (EFFECTIVE.some((pattern) => pattern.test(setting))) {
     if (name === "client_min_messages") session.variables.set(`@@${name}`, value.toLowerCase());

@@ -103,7 +103,7 @@ export class AppendOnlyFile {
   }
 
   /** Appends a change if the file is open. Throws SystemError. */
-  add(text: string): void {
+  append(text: string): void {
     if (!this.handle) return;
     this.unwritten += text;
     appendRecord(this.handle, Buffer.from(this.unwritten, "latin1"));

@@ -6,7 +6,7 @@ import { openInput, readAll, readTextLines } from "../../shell/streams.js";
 import { writeAndReturn } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 import { formatRawReply, formatReply } from "./format.js";
-import { manage } from "./manager/index.js";
+import { runClusterSubcommand } from "./manager/index.js";
 import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, splitCommandLine } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
@@ -67,7 +67,7 @@ class RedisConsole {
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) exitCode = 1;
       // After SUBSCRIBE or PSUBSCRIBE, print published messages until the connection ends.
       if (/^p?subscribe$/i.test(args[0])) {
-        for (;;) await this.printReply(args, await client.next());
+        for (;;) await this.printReply(args, await client.readReply());
       }
     }
     return exitCode;
@@ -118,7 +118,7 @@ class RedisConsole {
     for (;;) {
       const text = await editor.read(this.prompt);
       if (text === undefined || text === "interrupted") return;
-      editor.remember(text);
+      editor.addToHistory(text);
       if (!(await this.runLine(text))) return;
     }
   }
@@ -180,6 +180,6 @@ export const redisCli =
       return writeAndReturn(process.stdout, `redis-cli ${version}\n${usage}`);
     }
     if (options.password !== undefined && !options.isSilent) await process.stderr.write(PASSWORD_WARNING);
-    if (options.cluster) return manage(process, options, options.cluster);
+    if (options.cluster) return runClusterSubcommand(process, options, options.cluster);
     return runClient(process, options);
   };

@@ -1,5 +1,10 @@
 import type { Process } from "../../program.js";
-import { type ClientConnection, connect, NameError, Unreachable } from "../../shell/system/connection.js";
+import {
+  type ClientConnection,
+  connect,
+  HostUnreachableError,
+  NameResolutionError,
+} from "../../shell/system/connection.js";
 import { isGnu } from "../../shell/users.js";
 import type { RedisOptions } from "./options.js";
 import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
@@ -9,8 +14,9 @@ export class RedisConnectionError extends Error {}
 
 /** Words a failed name lookup or connection as the image's C library does. Rethrows any other error. */
 function describeConnectError(process: Process, error: unknown): string {
-  if (error instanceof NameError) return isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
-  if (error instanceof Unreachable) return error.message;
+  if (error instanceof NameResolutionError)
+    return isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
+  if (error instanceof HostUnreachableError) return error.message;
   throw error;
 }
 
@@ -71,7 +77,7 @@ export class RedisClient {
   }
 
   /** Reads the next reply. Throws RedisConnectionError. */
-  async next(): Promise<RedisReply> {
+  async readReply(): Promise<RedisReply> {
     const reply = this.connection && (await this.reader.next(this.connection.input));
     if (reply !== undefined) return reply;
     this.close();
@@ -81,7 +87,7 @@ export class RedisClient {
   /** Sends a command and returns its reply. Throws RedisConnectionError. */
   async request(args: readonly string[]): Promise<RedisReply> {
     await this.connection?.output.write(Buffer.from(encode(args), "latin1"));
-    const reply = await this.next();
+    const reply = await this.readReply();
     const [name = ""] = args;
     if (!(reply instanceof RedisError)) {
       if (/^select$/i.test(name) && !this.isInTransaction) this.db = Number(args[1]);

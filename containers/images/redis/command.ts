@@ -1,5 +1,5 @@
 /** The type of commands, and functions that parse their arguments. */
-import { wildcard } from "../../shell/wildcard.js";
+import { compileWildcard } from "../../shell/wildcard.js";
 import type { RedisKeyspace } from "./keyspace.js";
 import { RedisError, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
@@ -38,8 +38,8 @@ export interface CommandGroup {
 export interface RedisCommand {
   readonly name: string;
   /** The minimum and maximum numbers of arguments. */
-  readonly min: number;
-  readonly max: number;
+  readonly minArgs: number;
+  readonly maxArgs: number;
   readonly kind: keyof CommandGroup;
   /** Whether the command's first argument is a key. */
   readonly hasKey: boolean;
@@ -51,11 +51,11 @@ const KEY_PARAMETER = /^(?:key|source|destination)$/;
 function commandFromUsage(usage: string, kind: keyof CommandGroup, run: RedisHandler): RedisCommand {
   const [name, ...words] = usage.split(" ");
   const isVariadic = words.at(-1) === "...";
-  const min = isVariadic ? words.length - 1 : words.length;
+  const minArgs = isVariadic ? words.length - 1 : words.length;
   return {
     name,
-    min,
-    max: isVariadic ? Number.POSITIVE_INFINITY : min,
+    minArgs,
+    maxArgs: isVariadic ? Number.POSITIVE_INFINITY : minArgs,
     kind,
     hasKey: KEY_PARAMETER.test(words[0] ?? ""),
     run,
@@ -134,7 +134,7 @@ export function parseCommandOptions(
  */
 export function scanFilter(cursor: string, words: readonly string[]): (name: string) => boolean {
   parseInteger(cursor, "ERR invalid cursor");
-  return wildcard(parseCommandOptions(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
+  return compileWildcard(parseCommandOptions(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
 }
 
 /** Splits `field value field value` into pairs. */

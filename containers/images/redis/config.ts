@@ -4,7 +4,7 @@
  */
 
 import type { ProcessFiles } from "../../files/files.js";
-import { wildcard } from "../../shell/wildcard.js";
+import { compileWildcard } from "../../shell/wildcard.js";
 
 const DEFAULTS: Readonly<Record<string, string>> = {
   appenddirname: "appendonlydir",
@@ -116,7 +116,7 @@ export class RedisConfig {
    * "replica" is also matched under its old spelling with "slave".
    */
   matching(pattern: string): string[] {
-    const isSelected = wildcard(pattern.toLowerCase());
+    const isSelected = compileWildcard(pattern.toLowerCase());
     return [...this.values].flatMap(([name, value]) => {
       const names = new Set([name, name.replace("replica", "slave")]);
       return [...names].filter(isSelected).flatMap((alias) => [alias, value]);

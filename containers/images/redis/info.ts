@@ -21,19 +21,19 @@ function formatBytes(bytes: number): string {
 const PING_SECONDS = 10;
 
 /** Describes a replica's link to its master. Returns undefined if the server is a master. */
-function masterLinkFields({ link, stream, process, config }: RedisServer): InfoSection | undefined {
-  if (!link.master) return undefined;
+function masterLinkFields({ masterLink, replicationStream, process, config }: RedisServer): InfoSection | undefined {
+  if (!masterLink.master) return undefined;
   const now = process.now();
-  const isUp = link.state === "connected";
-  const downSeconds = link.downSince === undefined ? -1 : seconds(now - link.downSince);
+  const isUp = masterLink.state === "connected";
+  const downSeconds = masterLink.downSince === undefined ? -1 : seconds(now - masterLink.downSince);
   return {
-    master_host: link.master.host,
-    master_port: link.master.port,
+    master_host: masterLink.master.host,
+    master_port: masterLink.master.port,
     master_link_status: isUp ? "up" : "down",
-    master_last_io_seconds_ago: isUp ? seconds(now - link.lastReceivedAt) % PING_SECONDS : -1,
-    master_sync_in_progress: link.state === "sync" ? 1 : 0,
-    slave_read_repl_offset: stream.offset,
-    slave_repl_offset: stream.offset,
+    master_last_io_seconds_ago: isUp ? seconds(now - masterLink.lastReceivedAt) % PING_SECONDS : -1,
+    master_sync_in_progress: masterLink.state === "sync" ? 1 : 0,
+    slave_read_repl_offset: replicationStream.offset,
+    slave_repl_offset: replicationStream.offset,
     ...(isUp ? {} : { master_link_down_since_seconds: downSeconds }),
     slave_priority: config.get("replica-priority"),
     slave_read_only: config.get("replica-read-only") === "no" ? 0 : 1,
@@ -42,13 +42,13 @@ function masterLinkFields({ link, stream, process, config }: RedisServer): InfoS
 }
 
 function replication(server: RedisServer): InfoSection {
-  const { stream, replicas } = server;
+  const { replicationStream, replicas } = server;
   const linkFields = masterLinkFields(server);
   const replicaEntries = replicas
     .list()
-    .map(({ session, port, acknowledged }, i) => [
+    .map(({ session, port, ackOffset }, i) => [
       `slave${i}`,
-      `ip=${session.host},port=${port},state=online,offset=${acknowledged},lag=0`,
+      `ip=${session.host},port=${port},state=online,offset=${ackOffset},lag=0`,
     ]);
   return {
     role: linkFields ? "slave" : "master",
@@ -56,14 +56,16 @@ function replication(server: RedisServer): InfoSection {
     connected_slaves: replicaEntries.length,
     ...Object.fromEntries(replicaEntries),
     master_failover_state: "no-failover",
-    master_replid: stream.id,
-    master_replid2: stream.formerId,
-    master_repl_offset: stream.hasBacklog ? stream.offset : 0,
-    second_repl_offset: stream.formerEnd,
-    repl_backlog_active: Number(stream.hasBacklog),
+    master_replid: replicationStream.id,
+    master_replid2: replicationStream.formerId,
+    master_repl_offset: replicationStream.hasBacklog ? replicationStream.offset : 0,
+    second_repl_offset: replicationStream.formerEndOffset,
+    repl_backlog_active: Number(replicationStream.hasBacklog),
     repl_backlog_size: BACKLOG_SIZE,
-    repl_backlog_first_byte_offset: stream.hasBacklog ? stream.offset - stream.length + 1 : 0,
-    repl_backlog_histlen: stream.hasBacklog ? stream.length : 0,
+    repl_backlog_first_byte_offset: replicationStream.hasBacklog
+      ? replicationStream.offset - replicationStream.backlogLength + 1
+      : 0,
+    repl_backlog_histlen: replicationStream.hasBacklog ? replicationStream.backlogLength : 0,
   };
 }
 
@@ -98,20 +100,20 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     maxmemory_human: formatBytes(Number(config.get("maxmemory"))),
     maxmemory_policy: config.get("maxmemory-policy"),
   }),
-  Persistence: ({ disk, config }) => ({
+  Persistence: ({ persistence, config }) => ({
     loading: 0,
-    rdb_changes_since_last_save: disk.unsavedChanges,
-    rdb_bgsave_in_progress: Number(disk.isSaving),
-    rdb_last_save_time: disk.savedAt,
-    rdb_last_bgsave_status: disk.lastSaveSucceeded ? "ok" : "err",
-    rdb_saves: disk.saves,
+    rdb_changes_since_last_save: persistence.unsavedChanges,
+    rdb_bgsave_in_progress: Number(persistence.isSaving),
+    rdb_last_save_time: persistence.lastSaveSeconds,
+    rdb_last_bgsave_status: persistence.lastSaveSucceeded ? "ok" : "err",
+    rdb_saves: persistence.saveCount,
     aof_enabled: Number(config.get("appendonly") === "yes"),
     aof_rewrite_in_progress: 0,
-    aof_last_write_status: disk.aofError ? "err" : "ok",
+    aof_last_write_status: persistence.aofError ? "err" : "ok",
   }),
-  Stats: ({ connections, commands }) => ({
-    total_connections_received: connections,
-    total_commands_processed: commands,
+  Stats: ({ totalConnections, totalCommandsReceived }) => ({
+    total_connections_received: totalConnections,
+    total_commands_processed: totalCommandsReceived,
   }),
   Replication: replication,
   CPU: () => ({ used_cpu_sys: "0.010000", used_cpu_user: "0.010000" }),
@@ -122,7 +124,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     const fields: Record<string, string> = {};
     for (const [i, db] of databases.entries()) {
       const keyCount = db.entries().size;
-      if (keyCount > 0) fields[`db${i}`] = `keys=${keyCount},expires=${db.withExpiry},avg_ttl=0`;
+      if (keyCount > 0) fields[`db${i}`] = `keys=${keyCount},expires=${db.volatileKeyCount},avg_ttl=0`;
     }
     return fields;
   },

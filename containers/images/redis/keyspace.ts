@@ -3,8 +3,8 @@ import { RedisError } from "./protocol.js";
 
 export class Hash extends Map<string, string> {}
 /** A sorted set, which maps each member to its score. */
-export class Scores extends Map<string, number> {}
-export type RedisData = string | string[] | Set<string> | Hash | Scores;
+export class RedisSortedSet extends Map<string, number> {}
+export type RedisData = string | string[] | Set<string> | Hash | RedisSortedSet;
 
 export interface RedisEntry {
   data: RedisData;
@@ -44,9 +44,9 @@ export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();
   private expiringKeyCount = 0;
   /** The estimated memory use in bytes. */
-  size = 0;
+  usedBytes = 0;
   /** Incremented by every change. */
-  changes = 0;
+  changeCount = 0;
 
   constructor(readonly now: () => number) {}
 
@@ -71,7 +71,7 @@ export class RedisKeyspace {
   }
 
   /** The number of keys with an expiry. */
-  get withExpiry(): number {
+  get volatileKeyCount(): number {
     this.removeExpired();
     return this.expiringKeyCount;
   }
@@ -90,16 +90,16 @@ export class RedisKeyspace {
 
   getList = (key: string): string[] | undefined => this.getTyped(key, Array<string>);
   getSet = (key: string): Set<string> | undefined => this.getTyped(key, Set<string>);
-  hash = (key: string): Hash | undefined => this.getTyped(key, Hash);
-  scores = (key: string): Scores | undefined => this.getTyped(key, Scores);
+  getHash = (key: string): Hash | undefined => this.getTyped(key, Hash);
+  getSortedSet = (key: string): RedisSortedSet | undefined => this.getTyped(key, RedisSortedSet);
 
   /** Stores a value, replacing any existing value and expiry time. */
   put(key: string, data: RedisData, until?: number): void {
     this.drop(key);
     this.items.set(key, { data, until });
     if (until !== undefined) this.expiringKeyCount++;
-    this.size += estimateBytes([key]) + sizeOf(data);
-    this.changes++;
+    this.usedBytes += estimateBytes([key]) + sizeOf(data);
+    this.changeCount++;
   }
 
   /** Stores a new, empty collection for the caller to fill. */
@@ -111,8 +111,8 @@ export class RedisKeyspace {
   /** Records an in-place change of `deltaBytes` bytes, and removes the key if its collection is now empty. */
   recordChange(key: string, deltaBytes: number): void {
     const item = this.items.get(key);
-    this.size += deltaBytes;
-    this.changes++;
+    this.usedBytes += deltaBytes;
+    this.changeCount++;
     if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }
 
@@ -123,7 +123,7 @@ export class RedisKeyspace {
     if (item.until !== undefined) this.expiringKeyCount--;
     if (until !== undefined) this.expiringKeyCount++;
     item.until = until;
-    this.changes++;
+    this.changeCount++;
     return true;
   }
 
@@ -132,20 +132,20 @@ export class RedisKeyspace {
     const item = this.find(key);
     if (!item) return false;
     this.removeEntry(key, item);
-    this.changes++;
+    this.changeCount++;
     return true;
   }
 
   clear(): void {
-    this.changes += this.items.size;
+    this.changeCount += this.items.size;
     this.items.clear();
-    this.size = 0;
+    this.usedBytes = 0;
     this.expiringKeyCount = 0;
   }
 
   private removeEntry(key: string, { data, until }: RedisEntry): void {
     this.items.delete(key);
-    this.size -= estimateBytes([key]) + sizeOf(data);
+    this.usedBytes -= estimateBytes([key]) + sizeOf(data);
     if (until !== undefined) this.expiringKeyCount--;
   }
 }

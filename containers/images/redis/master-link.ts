@@ -1,6 +1,11 @@
 /** The connection of a replica to its master. Source: replication.c, syncWithMaster. */
 import { SystemError } from "../../errors.js";
-import { type ClientConnection, connect, NameError, Unreachable } from "../../shell/system/connection.js";
+import {
+  type ClientConnection,
+  connect,
+  HostUnreachableError,
+  NameResolutionError,
+} from "../../shell/system/connection.js";
 import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 import { RedisSession } from "./session.js";
@@ -92,9 +97,9 @@ export class ReplicationLink {
   /** Logs why the link failed. Rethrows an unexpected error. */
   private logFailure(error: unknown): void {
     const { log } = this.server;
-    if (error instanceof NameError) {
+    if (error instanceof NameResolutionError) {
       log("#", "Unable to connect to MASTER: Invalid argument");
-    } else if (error instanceof Unreachable) {
+    } else if (error instanceof HostUnreachableError) {
       log("*", "MASTER <-> REPLICA sync started");
       log("#", `Error condition on socket for SYNC: ${error.message}`);
     } else if (error instanceof LinkLostError || error instanceof RedisError || error instanceof SystemError) {
@@ -106,7 +111,7 @@ export class ReplicationLink {
 
   /** Synchronizes with the master, and then applies the master's commands until the link is lost. */
   private async replicate({ input, output }: ClientConnection): Promise<never> {
-    const { stream, process } = this.server;
+    const { replicationStream, process } = this.server;
     const reader = new RedisReader();
     const nextReply = async (): Promise<RedisReply> => {
       const reply = await reader.next(input);
@@ -126,7 +131,7 @@ export class ReplicationLink {
     masterSession.isMaster = true;
     for (;;) {
       // Acknowledge before reading, because the master waits for a first acknowledgement.
-      await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
+      await output.write(encode(["REPLCONF", "ACK", String(replicationStream.offset)]));
       do this.apply(masterSession, await nextReply());
       while (reader.pendingReplies.length > 0);
       await process.turn();
@@ -156,11 +161,15 @@ export class ReplicationLink {
 
   /** Sends PSYNC, and performs the full or partial synchronization that the master chooses. */
   private async synchronize(sendCommand: MasterCommandSender, nextReply: () => Promise<RedisReply>): Promise<void> {
-    const { log, stream } = this.server;
-    const position = stream.offset + 1;
-    if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
+    const { log, replicationStream } = this.server;
+    const position = replicationStream.offset + 1;
+    if (replicationStream.hasBacklog)
+      log("*", `Trying a partial resynchronization (request ${replicationStream.id}:${position}).`);
     else log("*", "Partial resynchronization not possible (no cached master)");
-    const psyncReply = await sendCommand("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
+    const psyncReply = await sendCommand(
+      "PSYNC",
+      ...(replicationStream.hasBacklog ? [replicationStream.id, String(position)] : ["?", "-1"]),
+    );
 
     const [syncType, id, offset] = psyncReply instanceof StatusReply ? psyncReply.text.split(" ") : [];
     if (syncType === "FULLRESYNC") this.fullSync(id, Number(offset), await this.receiveSnapshot(nextReply));
@@ -183,33 +192,33 @@ export class ReplicationLink {
   }
 
   private fullSync(id: string, offset: number, data: string): void {
-    const { log, stream, disk, replicas, config } = this.server;
+    const { log, replicationStream, persistence, replicas, config } = this.server;
     log("*", `Full resync from master: ${id}:${offset}`);
-    if (stream.hasBacklog) log("*", "Discarding previously cached master state.");
+    if (replicationStream.hasBacklog) log("*", "Discarding previously cached master state.");
     log("*", "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk");
     log("*", "MASTER <-> REPLICA sync: Flushing old data");
     log("*", "MASTER <-> REPLICA sync: Loading DB in memory");
     replicas.disconnectAll();
-    disk.loadSnapshot(data);
-    stream.adopt(id, offset);
+    persistence.loadSnapshot(data);
+    replicationStream.adopt(id, offset);
     log("*", "MASTER <-> REPLICA sync: Finished with success");
-    if (config.get("appendonly") === "yes") disk.startAof();
+    if (config.get("appendonly") === "yes") persistence.startAof();
   }
 
   private partialSync(id: string): void {
-    const { log, stream } = this.server;
+    const { log, replicationStream } = this.server;
     log("*", "Successful partial resynchronization with master.");
-    if (id !== stream.id) {
+    if (id !== replicationStream.id) {
       log("*", `Master replication ID changed to ${id}`);
-      stream.rotateId();
-      stream.id = id;
+      replicationStream.rotateId();
+      replicationStream.id = id;
     }
     log("*", "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.");
   }
 
   private apply(master: RedisSession, args: RedisReply): void {
     if (!Array.isArray(args)) return;
-    this.server.discard(this.server.handleCommand(master, args.map(String)));
+    this.server.discardReply(this.server.handleCommand(master, args.map(String)));
     this.server.propagate(encode(args));
   }
 }

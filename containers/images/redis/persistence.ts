@@ -8,7 +8,7 @@ import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
 import { createLogger } from "./log.js";
 import { RedisError, RedisReader } from "./protocol.js";
-import { parseRdb, RdbError, write } from "./rdb.js";
+import { parseRdb, RdbError, serializeRdb } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const FORK_MEMORY_MESSAGE = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
@@ -37,10 +37,10 @@ function logFromChild(child: Process, message: string): void {
   log("*", message);
 }
 
-export class RedisDisk {
+export class RedisPersistence {
   /** The time of the last save in seconds, as LASTSAVE reports it. */
-  savedAt: number;
-  saves = 0;
+  lastSaveSeconds: number;
+  saveCount = 0;
   isSaving = false;
   /** False from a failed background save until the next successful save. */
   lastSaveSucceeded = true;
@@ -56,16 +56,16 @@ export class RedisDisk {
   readonly aof: AppendOnlyFile;
 
   constructor(private readonly server: RedisServer) {
-    const { process, config, isSince } = server;
-    this.savedAt = Math.floor(process.now() / 1000);
+    const { process, config, isVersionAtLeast } = server;
+    this.lastSaveSeconds = Math.floor(process.now() / 1000);
     const folder = config.get("appenddirname");
     const name = config.get("appendfilename");
-    this.aof = new AppendOnlyFile(process, { name, ...(isSince(7) ? { folder } : {}) });
+    this.aof = new AppendOnlyFile(process, { name, ...(isVersionAtLeast(7) ? { folder } : {}) });
   }
 
   /** Changes since the last snapshot. */
   get unsavedChanges(): number {
-    return this.server.changes - this.savedChanges;
+    return this.server.changeCount - this.savedChanges;
   }
 
   private get path(): string {
@@ -74,18 +74,22 @@ export class RedisDisk {
 
   /** Serializes all data in RDB format. `isBase` marks it as the base of an AOF. */
   snapshot(isBase = false): string {
-    const { databases, stream, process, version, link } = this.server;
-    const replicationFields = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };
+    const { databases, replicationStream, process, version, masterLink } = this.server;
+    const replicationFields = {
+      "repl-stream-db": "0",
+      "repl-id": replicationStream.id,
+      "repl-offset": String(replicationStream.offset),
+    };
     const auxFields = {
       "redis-ver": version,
       "redis-bits": "64",
       ctime: String(Math.floor(process.now() / 1000)),
       "used-mem": String(this.server.totalMemory),
-      ...(stream.hasBacklog || link.master ? replicationFields : {}),
+      ...(replicationStream.hasBacklog || masterLink.master ? replicationFields : {}),
       "aof-base": isBase ? "1" : "0",
     };
     const entries = databases.map((db) => db.entries());
-    return write(entries, new Map(Object.entries(auxFields)));
+    return serializeRdb(entries, new Map(Object.entries(auxFields)));
   }
 
   /** Replaces all data with a snapshot. Throws RdbError. */
@@ -128,33 +132,33 @@ export class RedisDisk {
       log("#", "Fatal error loading the DB, check server logs. Exiting.");
       return false;
     }
-    this.savedChanges = this.server.changes;
+    this.savedChanges = this.server.changeCount;
     return true;
   }
 
   private loadRdbFile(): void {
-    const { log, process, stream, link } = this.server;
+    const { log, process, replicationStream, masterLink } = this.server;
     const { auxFields } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
     const id = auxFields.get("repl-id");
     if (id !== undefined) {
-      stream.adopt(id, Number(auxFields.get("repl-offset")));
-      if (!link.master) stream.rotateId();
+      replicationStream.adopt(id, Number(auxFields.get("repl-offset")));
+      if (!masterLink.master) replicationStream.rotateId();
     }
     log("*", "DB loaded from disk: 0.000 seconds");
   }
 
   private loadAof(): void {
-    const { log, loader } = this.server;
+    const { log, aofReplaySession } = this.server;
     const contents = this.aof.read();
     if (contents === undefined) {
       this.startAof(" on server start");
       return;
     }
     // The AOF may start with an RDB snapshot, which the commands follow.
-    const commandsOffset = contents.startsWith("REDIS") ? this.loadSnapshot(contents).end : 0;
+    const commandsOffset = contents.startsWith("REDIS") ? this.loadSnapshot(contents).endOffset : 0;
     const reader = new RedisReader();
     for (const words of reader.push(Buffer.from(contents.slice(commandsOffset), "latin1")))
-      if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
+      if (Array.isArray(words)) this.server.discardReply(this.server.run(aofReplaySession, words.map(String)));
     this.aof.open(reader.incompleteLength);
     if (reader.incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
     log("*", "DB loaded from append only file: 0.000 seconds");
@@ -162,20 +166,20 @@ export class RedisDisk {
 
   /** Writes a new AOF from the current data, and appends every later change to it. */
   startAof(logSuffix = ""): void {
-    const { log, isSince, databases } = this.server;
-    const needsBase = isSince(7) || databases.some((db) => db.entries().size > 0);
+    const { log, isVersionAtLeast, databases } = this.server;
+    const needsBase = isVersionAtLeast(7) || databases.some((db) => db.entries().size > 0);
     const names = this.aof.rewrite(needsBase ? this.snapshot(true) : "");
-    if (isSince(7)) {
+    if (isVersionAtLeast(7)) {
       const fileKinds = ["base", "incr"];
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${fileKinds[i]} file ${name}${logSuffix}`);
     }
-    this.server.stream.reselect();
+    this.server.replicationStream.forceSelect();
   }
 
   /** Appends a change to the AOF. A failed write does not undo the change. */
   appendToAof(text: string): void {
     try {
-      this.aof.add(text);
+      this.aof.append(text);
       if (this.aof.needsRewrite) this.startAof();
       if (this.aofError) this.server.log("#", "AOF write error looks solved, Redis can write again.");
       this.aofError = undefined;
@@ -211,10 +215,10 @@ export class RedisDisk {
 
   /** Writes the snapshot that a shutdown would write, without affecting LASTSAVE or the `save` rules. */
   checkpoint(): void {
-    const { process, config, changes } = this.server;
-    const hasUnsavedChanges = this.unsavedChanges > 0 && changes !== this.checkpointedChanges;
+    const { process, config, changeCount } = this.server;
+    const hasUnsavedChanges = this.unsavedChanges > 0 && changeCount !== this.checkpointedChanges;
     if (!hasUnsavedChanges || this.aof.isOpen || config.get("save") === "") return;
-    if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changes;
+    if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changeCount;
   }
 
   /** When a `save` rule next triggers a snapshot, and the message to log then. Source: serverCron. */
@@ -225,7 +229,10 @@ export class RedisDisk {
     if (!earliestRule) return undefined;
 
     const { seconds, changes } = earliestRule;
-    return { at: (this.savedAt + seconds + 1) * 1000, message: `${changes} changes in ${seconds} seconds. Saving...` };
+    return {
+      at: (this.lastSaveSeconds + seconds + 1) * 1000,
+      message: `${changes} changes in ${seconds} seconds. Saving...`,
+    };
   }
 
   /** Sets a timer for the next time that a `save` rule triggers a snapshot. */
@@ -256,14 +263,14 @@ export class RedisDisk {
     if (!this.writeSnapshot(process, this.snapshot())) return false;
     this.lastSaveSucceeded = true;
     log("*", "DB saved on disk");
-    this.markSaved(this.server.changes);
+    this.markSaved(this.server.changeCount);
     return true;
   }
 
   private markSaved(changes: number): void {
     this.savedChanges = changes;
-    this.savedAt = Math.floor(this.server.process.now() / 1000);
-    this.saves++;
+    this.lastSaveSeconds = Math.floor(this.server.process.now() / 1000);
+    this.saveCount++;
   }
 
   /**
@@ -289,7 +296,7 @@ export class RedisDisk {
 
   /** `BGSAVE`: a child process writes the current data. */
   backgroundSave(): void {
-    const { log, changes } = this.server;
+    const { log, changeCount } = this.server;
     const text = this.snapshot();
     this.isSaving = true;
     const pid = this.runInChildProcess(
@@ -301,7 +308,7 @@ export class RedisDisk {
       () => {
         this.isSaving = false;
         if (this.lastSaveSucceeded) {
-          this.markSaved(changes);
+          this.markSaved(changeCount);
           log("*", "Background saving terminated with success");
           this.scheduleSave();
         } else log("#", "Background saving error");

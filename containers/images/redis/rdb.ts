@@ -1,5 +1,5 @@
 /** Reads and writes RDB snapshots, which real servers can load. Source: rdb.h, rdb.c. */
-import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
+import { Hash, type RedisData, type RedisEntry, RedisSortedSet } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
@@ -53,7 +53,7 @@ function encodeValue(data: RedisData): [type: number, content: string] {
   ];
 }
 
-export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], auxFields: RdbHeader): string {
+export function serializeRdb(databases: readonly ReadonlyMap<string, RedisEntry>[], auxFields: RdbHeader): string {
   const parts = [
     MAGIC,
     ...[...auxFields].map(([name, value]) => encodeByte(AUX) + encodeString(name) + encodeString(value)),
@@ -142,7 +142,7 @@ class RdbReader {
         return hash;
       }
       case TYPES.scores: {
-        const scores = new Scores();
+        const scores = new RedisSortedSet();
         this.forEachItem(() => scores.set(this.readString(), this.readDouble()));
         return scores;
       }
@@ -159,7 +159,7 @@ class RdbReader {
 export function parseRdb(
   contents: string,
   put: (found: RdbRecord) => void,
-): { readonly auxFields: RdbHeader; readonly end: number } {
+): { readonly auxFields: RdbHeader; readonly endOffset: number } {
   if (!contents.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
   const reader = new RdbReader(contents);
   const auxFields = new Map<string, string>();
@@ -181,5 +181,5 @@ export function parseRdb(
   }
   // Skip the checksum.
   reader.readRaw(CHECKSUM_BYTES);
-  return { auxFields, end: reader.offset };
+  return { auxFields, endOffset: reader.offset };
 }

@@ -8,7 +8,7 @@ interface RedisReplica {
   /** The port on which the replica listens. */
   port: number;
   /** The replica's last reported position. */
-  acknowledged: number;
+  ackOffset: number;
 }
 
 const nameOf = ({ session, port }: RedisReplica): string => `${session.host}:${port}`;
@@ -28,14 +28,14 @@ export class RedisReplicas {
    * "?" if it has none. `position` is the offset of the first byte that the replica needs.
    */
   handlePsync(session: RedisSession, id: string, position: number): void {
-    const { stream, log } = this.server;
-    const replica: RedisReplica = { session, port: session.replicaPort, acknowledged: position - 1 };
+    const { replicationStream, log } = this.server;
+    const replica: RedisReplica = { session, port: session.replicaPort, ackOffset: position - 1 };
     const name = nameOf(replica);
     log("*", `Replica ${name} asks for synchronization`);
 
-    const missed = stream.backlogSince(id, position);
+    const missed = replicationStream.backlogSince(id, position);
     if (missed !== undefined) {
-      session.send(`+CONTINUE ${stream.id}\r\n${missed}`);
+      session.send(`+CONTINUE ${replicationStream.id}\r\n${missed}`);
       log(
         "*",
         `Partial resynchronization request from ${name} accepted. Sending ${missed.length} bytes of backlog starting from offset ${position}.`,
@@ -53,32 +53,37 @@ export class RedisReplicas {
   }
 
   private explainFullResync(replicaName: string, id: string, position: number): string {
-    const { stream } = this.server;
+    const { replicationStream } = this.server;
     if (id === "?") return `Full resync requested by replica ${replicaName}`;
-    if (id === stream.id)
+    if (id === replicationStream.id)
       return `Unable to partial resync with replica ${replicaName} for lack of backlog (Replica request was: ${position}).`;
-    const ours = `'${stream.id}' and '${stream.formerId}'`;
+    const ours = `'${replicationStream.id}' and '${replicationStream.formerId}'`;
     return `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are ${ours})`;
   }
 
   private startFullResync(replica: RedisReplica): void {
-    const { stream, log, disk } = this.server;
-    if (!stream.hasBacklog) {
-      stream.rotateId();
+    const { replicationStream, log, persistence } = this.server;
+    if (!replicationStream.hasBacklog) {
+      replicationStream.rotateId();
       // A new backlog has no previous replication ID.
-      stream.formerId = "0".repeat(40);
-      stream.formerEnd = -1;
-      stream.hasBacklog = true;
-      log("*", `Replication backlog created, my new replication IDs are '${stream.id}' and '${stream.formerId}'`);
+      replicationStream.formerId = "0".repeat(40);
+      replicationStream.formerEndOffset = -1;
+      replicationStream.hasBacklog = true;
+      log(
+        "*",
+        `Replication backlog created, my new replication IDs are '${replicationStream.id}' and '${replicationStream.formerId}'`,
+      );
     }
 
-    stream.reselect();
-    replica.acknowledged = stream.offset;
-    replica.session.send(`+FULLRESYNC ${stream.id} ${stream.offset}\r\n${encode(disk.snapshot())}`);
+    replicationStream.forceSelect();
+    replica.ackOffset = replicationStream.offset;
+    replica.session.send(
+      `+FULLRESYNC ${replicationStream.id} ${replicationStream.offset}\r\n${encode(persistence.snapshot())}`,
+    );
 
     // The snapshot is already sent. The child process only imitates the pid and log messages of a real transfer.
     log("*", "Starting BGSAVE for SYNC with target: replicas sockets");
-    const pid = disk.runInChildProcess(
+    const pid = persistence.runInChildProcess(
       "redis-rdb-to-slaves",
       () => {},
       () => {
@@ -98,13 +103,13 @@ export class RedisReplicas {
   acknowledge(session: RedisSession, offset: number): void {
     const replica = this.bySession.get(session);
     if (!replica) return;
-    replica.acknowledged = offset;
+    replica.ackOffset = offset;
     this.server.blockedClients.retryAll();
   }
 
   /** Appends to the replication stream, and sends it to the replicas. */
   propagate(text: string): void {
-    this.server.stream.add(text);
+    this.server.replicationStream.append(text);
     for (const session of this.bySession.keys()) session.send(text);
   }
 
@@ -115,8 +120,8 @@ export class RedisReplicas {
 
   /** `WAIT`: blocks until `count` replicas have acknowledged the current offset, and returns how many have. */
   waitForAcks(session: RedisSession, count: number, ms: number): RedisReply | Promise<RedisReply> {
-    const { offset } = this.server.stream;
-    const countAcks = (): number => this.list().filter(({ acknowledged }) => acknowledged >= offset).length;
+    const { offset } = this.server.replicationStream;
+    const countAcks = (): number => this.list().filter(({ ackOffset }) => ackOffset >= offset).length;
     return this.server.blockedClients.block(
       session,
       ms,

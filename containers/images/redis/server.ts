@@ -22,7 +22,7 @@ import type { RedisConfig } from "./config.js";
 import { RedisKeyspace } from "./keyspace.js";
 import { createLogger, type RedisLog } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
-import { RedisDisk } from "./persistence.js";
+import { RedisPersistence } from "./persistence.js";
 import { RedisError, StatusReply } from "./protocol.js";
 import { RedisReplicas } from "./replicas.js";
 import { RedisSession } from "./session.js";
@@ -70,21 +70,21 @@ export class RedisServer {
   readonly startedAt: number;
   readonly log: RedisLog;
   readonly databases: readonly RedisKeyspace[];
-  readonly stream = new ReplicationStream();
+  readonly replicationStream = new ReplicationStream();
   readonly blockedClients: BlockedClients;
   readonly replicas = new RedisReplicas(this);
   /** The connection to this server's master. `link.master` is set only on a replica. */
-  readonly link: ReplicationLink;
-  readonly disk: RedisDisk;
+  readonly masterLink: ReplicationLink;
+  readonly persistence: RedisPersistence;
   readonly sessions = new Set<RedisSession>();
   /** The session that replays the AOF. */
-  readonly loader: RedisSession;
+  readonly aofReplaySession: RedisSession;
   /** The number of connections accepted since the start. */
-  connections = 0;
+  totalConnections = 0;
   /** The number of commands received since the start. */
-  commands = 0;
+  totalCommandsReceived = 0;
   /** How many commands exist. */
-  readonly commandCount = COMMANDS.size;
+  readonly knownCommandCount = COMMANDS.size;
   hasStopped = false;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
@@ -98,32 +98,32 @@ export class RedisServer {
   ) {
     this.startedAt = process.now();
     // The log shows the role as S for a replica and M for a master.
-    this.log = createLogger(process, () => (this.link.master ? "S" : "M"));
+    this.log = createLogger(process, () => (this.masterLink.master ? "S" : "M"));
     this.databases = Array.from(
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
       () => new RedisKeyspace(() => process.now()),
     );
     this.blockedClients = new BlockedClients(process);
-    this.link = new ReplicationLink(this);
-    this.disk = new RedisDisk(this);
-    this.loader = new RedisSession(this, 0);
-    this.loader.isMaster = true;
+    this.masterLink = new ReplicationLink(this);
+    this.persistence = new RedisPersistence(this);
+    this.aofReplaySession = new RedisSession(this, 0);
+    this.aofReplaySession.isMaster = true;
   }
 
   /** Whether the server's version is at least `major.minor`. */
-  isSince = (major: number, minor = 0): boolean => {
+  isVersionAtLeast = (major: number, minor = 0): boolean => {
     const [ownMajor, ownMinor] = this.version.split(".").map(Number);
     return ownMajor > major || (ownMajor === major && ownMinor >= minor);
   };
 
   /** The total number of changes to the data. */
-  get changes(): number {
-    return this.databases.reduce((sum, db) => sum + db.changes, 0);
+  get changeCount(): number {
+    return this.databases.reduce((sum, db) => sum + db.changeCount, 0);
   }
 
   /** The size of the data in bytes. */
   get dataSize(): number {
-    return this.databases.reduce((sum, db) => sum + db.size, 0);
+    return this.databases.reduce((sum, db) => sum + db.usedBytes, 0);
   }
 
   /** The data size plus the server's base memory. */
@@ -132,27 +132,27 @@ export class RedisServer {
   }
 
   serve(connection: Duplex): void {
-    const session = new RedisSession(this, ++this.connections, connection);
+    const session = new RedisSession(this, ++this.totalConnections, connection);
     this.sessions.add(session);
     session.onClose(() => this.sessions.delete(session));
   }
 
   /** Runs a client's command, converting errors to error replies. */
   handleCommand(session: RedisSession, argv: readonly string[]): RedisResult {
-    this.commands++;
+    this.totalCommandsReceived++;
     try {
       return this.run(session, argv);
     } catch (error) {
       // A SystemError means that the server could not write to its data folder.
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
       if (!(error instanceof RedisError)) throw error;
-      if (session.queue) session.hasQueueError = true;
+      if (session.queuedCommands) session.hasQueueError = true;
       return error;
     }
   }
 
   /** Discards the reply to a replayed or replicated command. */
-  discard(reply: RedisResult): void {
+  discardReply(reply: RedisResult): void {
     if (reply instanceof Promise) this.process.background(reply);
   }
 
@@ -161,12 +161,12 @@ export class RedisServer {
     const [name, ...args] = argv;
     const command = requireCommand(name, args);
     session.lastCommand = name.toLowerCase();
-    if (args.length < command.min || args.length > command.max)
+    if (args.length < command.minArgs || args.length > command.maxArgs)
       throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
     if (!session.isMaster) this.assertClientMayRun(session, command, args);
 
-    if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
-      session.queue.push(argv);
+    if (session.queuedCommands && !UNQUEUED_COMMANDS.has(command.name)) {
+      session.queuedCommands.push(argv);
       return new StatusReply("QUEUED");
     }
     const call: RedisCall = { db: this.databases[session.db], server: this, session };
@@ -179,7 +179,7 @@ export class RedisServer {
     if (command.kind !== "open" && !session.isAuthenticated && this.config.get("requirepass") !== "")
       throw new RedisError("NOAUTH Authentication required.");
     if (this.cluster) this.assertKeysAreLocal(this.cluster, command, session, args);
-    if (command.kind === "writes" || command.name === "PING") this.disk.assertWritable();
+    if (command.kind === "writes" || command.name === "PING") this.persistence.assertWritable();
   }
 
   /** Throws a redirection error if another cluster node owns the command's keys. */
@@ -189,14 +189,14 @@ export class RedisServer {
     session: RedisSession,
     args: readonly string[],
   ): void {
-    const { isAsking, isReading } = session;
+    const { isAsking, allowsReplicaReads } = session;
     // `ASKING` applies to only one command.
     session.isAsking = false;
     const error = findRedirection(view, {
       keys: extractKeys(command, args),
       isWrite: command.kind === "writes",
       isAsking,
-      isReading,
+      allowsReplicaReads,
       hasKey: (key) => this.databases[0].find(key) !== undefined,
     });
     if (error !== undefined) throw new RedisError(error);
@@ -205,26 +205,26 @@ export class RedisServer {
   /** Runs a write command. If it changes data, propagates it and retries the blocked clients. */
   private runWriteCommand({ name, run }: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
     const { session } = call;
-    if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
+    if (this.masterLink.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");
     if (!session.isMaster && !ALLOWED_WHEN_FULL.test(name)) this.evict();
 
-    const changesBefore = this.changes;
+    const changesBefore = this.changeCount;
     const reply = run(call, ...argv.slice(1));
-    if (this.changes === changesBefore) return reply;
+    if (this.changeCount === changesBefore) return reply;
 
     // Commands from this server's master are not propagated here, because the replication link forwards them unchanged.
-    if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? argv));
+    if (!session.isMaster) this.propagate(this.replicationStream.encodeCommand(session.db, call.propagateAs ?? argv));
     this.blockedClients.retryAll();
     // Do not acknowledge a change that has not reached the AOF.
-    if (!session.isMaster && this.disk.aofError) this.disk.assertWritable();
+    if (!session.isMaster && this.persistence.aofError) this.persistence.assertWritable();
     return reply;
   }
 
   /** Sends an encoded write command to the replicas, and appends it to the AOF. */
   propagate(text: string): void {
     this.replicas.propagate(text);
-    this.disk.appendToAof(text);
+    this.persistence.appendToAof(text);
   }
 
   /**
@@ -242,7 +242,7 @@ export class RedisServer {
         // The `volatile-*` policies evict only keys that have an expiry time.
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
-        this.propagate(this.stream.encodeCommand(dbIndex, ["DEL", key]));
+        this.propagate(this.replicationStream.encodeCommand(dbIndex, ["DEL", key]));
       }
     }
     if (this.dataSize > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");

@@ -16,9 +16,9 @@ export class RedisSession {
   /** Set by `ASKING`. The next command may use a slot that this server is importing. */
   isAsking = false;
   /** Set by `READONLY`. A replica may then serve this client's reads instead of its master. */
-  isReading = false;
+  allowsReplicaReads = false;
   /** The commands queued since `MULTI`, or undefined outside a transaction. */
-  queue: (readonly string[])[] | undefined;
+  queuedCommands: (readonly string[])[] | undefined;
   /** A queued command was invalid, so EXEC will abort. */
   hasQueueError = false;
   /** Whether `EXEC` is running the queued commands right now. */
@@ -28,7 +28,7 @@ export class RedisSession {
   readonly host: string;
   readonly address: string;
   /** The time at which the client connected. */
-  readonly since: number;
+  readonly connectedAt: number;
   lastCommand = "NULL";
   private readonly requests: (readonly string[])[] = [];
   /** Whether a blocking command is waiting for its reply. */
@@ -45,7 +45,7 @@ export class RedisSession {
     const { remoteAddress = "127.0.0.1", remotePort = 0 } = (connection ?? {}) as Partial<SocketPeer>;
     this.host = remoteAddress;
     this.address = `${remoteAddress}:${remotePort}`;
-    this.since = server.process.now();
+    this.connectedAt = server.process.now();
     const reader = new RedisReader();
     connection?.on("data", (bytes: Buffer) =>
       this.runGuarded(() => {

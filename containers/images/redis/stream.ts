@@ -13,20 +13,20 @@ export class ReplicationStream {
   /** The previous replication ID. */
   formerId = NO_ID;
   /** The offset at which the previous ID was replaced, or -1 if there was none. */
-  formerEnd = -1;
+  formerEndOffset = -1;
   /** The total number of bytes written to the stream. */
   offset = 0;
   /** Whether a backlog is being kept. It starts when the first replica connects. */
   hasBacklog = false;
   private chunks: string[] = [];
   /** The length of the backlog. */
-  length = 0;
+  backlogLength = 0;
   /** The database of the last SELECT in the stream. */
   private db: number | undefined;
 
   rotateId(): void {
     this.formerId = this.id;
-    this.formerEnd = this.offset + 1;
+    this.formerEndOffset = this.offset + 1;
     this.id = newId();
   }
 
@@ -35,13 +35,13 @@ export class ReplicationStream {
     this.id = id;
     this.offset = offset;
     this.chunks = [];
-    this.length = 0;
+    this.backlogLength = 0;
     this.hasBacklog = true;
-    this.reselect();
+    this.forceSelect();
   }
 
   /** Forces a SELECT before the next command, for new replicas. */
-  reselect(): void {
+  forceSelect(): void {
     this.db = undefined;
   }
 
@@ -52,16 +52,16 @@ export class ReplicationStream {
     return select + encode(words);
   }
 
-  add(text: string): void {
+  append(text: string): void {
     this.offset += text.length;
     this.chunks.push(text);
-    this.length += text.length;
+    this.backlogLength += text.length;
 
     // Let the backlog grow to twice its size before trimming it.
-    if (this.length < 2 * BACKLOG_SIZE) return;
+    if (this.backlogLength < 2 * BACKLOG_SIZE) return;
     const tail = this.chunks.join("").slice(-BACKLOG_SIZE);
     this.chunks = [tail];
-    this.length = tail.length;
+    this.backlogLength = tail.length;
   }
 
   /**
@@ -69,9 +69,9 @@ export class ReplicationStream {
    * belongs to another stream, or the position is no longer in the backlog.
    */
   backlogSince(id: string, position: number): string | undefined {
-    const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);
+    const isOurs = id === this.id || (id === this.formerId && position <= this.formerEndOffset);
     const missedLength = this.offset + 1 - position;
-    if (!this.hasBacklog || !isOurs || missedLength < 0 || missedLength > this.length) return undefined;
+    if (!this.hasBacklog || !isOurs || missedLength < 0 || missedLength > this.backlogLength) return undefined;
     return missedLength === 0 ? "" : this.chunks.join("").slice(-missedLength);
   }
 }

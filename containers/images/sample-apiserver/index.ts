@@ -8,14 +8,14 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Program } from "../../program.js";
-import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../agnhost/identity.js";
+import { FATAL_EXIT_CODE, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../agnhost/identity.js";
 import { serve } from "../agnhost/serving.js";
 import { debianSystem } from "../debian.js";
-import { readFlags } from "../go/flags.js";
-import { log } from "../go/log.js";
+import { parseGoFlags } from "../go/flags.js";
+import { writeKlog } from "../go/log.js";
 import { createTextResponse, notFound } from "../go/web.js";
 import type { ImageCatalogue } from "../image.js";
-import { layers } from "../system.js";
+import { mergeLayers } from "../system.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
 import { GROUP, SampleApiError, type SampleApiPath, type SampleApiResource, SampleObjectStore } from "./objects.js";
 
@@ -156,12 +156,12 @@ const FLAGS = {
 };
 
 const sampleApiServer: Program = async (process) => {
-  const { flags } = readFlags(process.args.slice(1), FLAGS, { v: "v" });
+  const { flags } = parseGoFlags(process.args.slice(1), FLAGS, { v: "v" });
   const identity = await loadTlsIdentity(process, flags, "run.go:72");
-  if (!identity) return FATAL;
+  if (!identity) return FATAL_EXIT_CODE;
   const objects = new SampleObjectStore(() => process.now());
   const respond: WebHandler = (request) => handleRequest(objects, request);
-  await log(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
+  await writeKlog(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
   return serve(process, [[flags["secure-port"], respond, identity]]);
 };
 
@@ -170,6 +170,6 @@ const PROGRAM = "sample-apiserver";
 export const SAMPLE_API_SERVER: ImageCatalogue = {
   "e2e-test-images/sample-apiserver": () => ({
     entrypoint: [`/${PROGRAM}`],
-    layer: layers(debianSystem("12"), folder({ [PROGRAM]: executable(sampleApiServer) })),
+    layer: mergeLayers(debianSystem("12"), folder({ [PROGRAM]: executable(sampleApiServer) })),
   }),
 };

@@ -1,9 +1,9 @@
 /** Translates the statements about databases, users and privileges. */
 import { createHash } from "node:crypto";
-import { dropStatements, readOption } from "./definitions.js";
+import { dropStatements, skipIgnoredOption } from "./definitions.js";
 import { fail } from "./errors.js";
 import type { SqlContext } from "./expressions.js";
-import { setEntry } from "./store.js";
+import { setCatalogEntrySql } from "./store.js";
 import { findTable, readTableName, type SqlPlan, type SqlTable } from "./tables.js";
 
 export interface SqlUser {
@@ -48,8 +48,8 @@ export const isGranted = ({ grants }: SqlUser, privilege: string, ...scopes: rea
 
 /** Reads `name` or `name@host`. Returns a user with that identity, an empty password and no privileges. */
 function readAccount({ tokens, isPostgres }: SqlContext): SqlUser {
-  const name = isPostgres ? tokens.name() : tokens.string();
-  return createUser(name, tokens.take("@") ? tokens.string() : "%", EMPTY_PASSWORD);
+  const name = isPostgres ? tokens.readIdentifier() : tokens.readString();
+  return createUser(name, tokens.take("@") ? tokens.readString() : "%", EMPTY_PASSWORD);
 }
 
 const findUser = ({ catalog }: SqlContext, account: SqlUser): SqlUser =>
@@ -61,11 +61,12 @@ function readAttributes({ tokens }: SqlContext, user: SqlUser): SqlUser {
   for (;;) {
     if (tokens.take("IDENTIFIED WITH")) tokens.next();
     else if (tokens.take("IDENTIFIED BY", "BY", "PASSWORD"))
-      result = { ...result, password: hashPassword(tokens.string()) };
+      result = { ...result, password: hashPassword(tokens.readString()) };
     else if (tokens.take("LOGIN", "NOLOGIN"))
-      result = { ...result, cannotLogin: tokens.key(PREVIOUS_TOKEN) === "NOLOGIN" };
+      result = { ...result, cannotLogin: tokens.peekKeyword(PREVIOUS_TOKEN) === "NOLOGIN" };
     else if (tokens.take("SUPERUSER")) result = withGrants(result, ["*.*"], ["ALL"]);
-    else if (tokens.take("CREATEDB", "CREATEROLE")) result = withGrants(result, ["*.*"], [tokens.key(PREVIOUS_TOKEN)]);
+    else if (tokens.take("CREATEDB", "CREATEROLE"))
+      result = withGrants(result, ["*.*"], [tokens.peekKeyword(PREVIOUS_TOKEN)]);
     else if (!tokens.take("WITH", "ENCRYPTED", "REPLICATION")) return result;
   }
 }
@@ -99,22 +100,22 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   // CREATE needs a new account, while ALTER and DROP need an existing one.
   const isPossible = isCreation ? existing === undefined : existing !== undefined;
   if (!isPossible && !existenceClause) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
-  const statements = isPossible ? [setEntry(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
-  return { tag: verb.replace("USER", "ROLE"), statements };
+  const statements = isPossible ? [setCatalogEntrySql(userKey(user), verb.startsWith("DROP") ? undefined : user)] : [];
+  return { commandTag: verb.replace("USER", "ROLE"), statements };
 }
 
 /** Reads the target of `GRANT … ON`, and returns it as keys of `SqlUser.grants`. */
 function readScopes(context: SqlContext): string[] {
   const { tokens, database, catalog } = context;
-  const readNameOrStar = (): string => tokens.take("*") ?? tokens.name();
+  const readNameOrStar = (): string => tokens.take("*") ?? tokens.readIdentifier();
   if (!context.isPostgres) {
     const first = readNameOrStar();
     return [tokens.take(".") ? `${first}.${readNameOrStar()}` : `${database ?? fail("noneSelected")}.${first}`];
   }
   const objectType = tokens.take("DATABASE", "SCHEMA", "ALL TABLES IN SCHEMA", "ALL SEQUENCES IN SCHEMA", "TABLE");
   if (!objectType || objectType === "TABLE")
-    return tokens.list(() => `${database}.${findTable(context, readTableName(context), OWNER_OR_ALL).name}`);
-  const name = tokens.name();
+    return tokens.readList(() => `${database}.${findTable(context, readTableName(context), OWNER_OR_ALL).name}`);
+  const name = tokens.readIdentifier();
   if (objectType === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
   if (objectType.includes("TABLES"))
     return catalog.list<SqlTable>(`table:${database}.`).map((table) => `${database}.${table.name}`);
@@ -125,35 +126,36 @@ function readScopes(context: SqlContext): string[] {
 
 /** Reads a privilege of one or more words. `ALL PRIVILEGES` becomes `ALL`, and `REPLICA` its synonym `SLAVE`. */
 function readPrivilege({ tokens }: SqlContext): string {
-  let words = tokens.name().toUpperCase();
-  while (!["ON", ",", "TO"].includes(tokens.key())) words += ` ${tokens.name().toUpperCase()}`;
+  let words = tokens.readIdentifier().toUpperCase();
+  while (!["ON", ",", "TO"].includes(tokens.peekKeyword())) words += ` ${tokens.readIdentifier().toUpperCase()}`;
   return words.replace(" PRIVILEGES", "").replace(/REPLICA$/, "SLAVE");
 }
 
 export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
   const { tokens } = context;
-  const privileges = tokens.list(() => readPrivilege(context));
+  const privileges = tokens.readList(() => readPrivilege(context));
   tokens.expect("ON");
   const scopes = readScopes(context);
   tokens.expect("TO");
   const account = readAccount(context);
   // In MariaDB and MySQL 5, `GRANT … IDENTIFIED BY` also creates the user.
   const mayCreateUser =
-    tokens.key() === "IDENTIFIED" && (tokens.dialect.product === "MariaDB" || tokens.dialect.version.startsWith("5."));
+    tokens.peekKeyword() === "IDENTIFIED" &&
+    (tokens.dialect.product === "MariaDB" || tokens.dialect.version.startsWith("5."));
   const user = mayCreateUser
     ? readAttributes(context, context.catalog.get(userKey(account)) ?? account)
     : findUser(context, account);
   tokens.take("WITH GRANT OPTION");
   if (!isGranted(actor, "ALL")) fail("notSimulated", "GRANT by a user without all privileges");
-  return { tag: "GRANT", statements: [setEntry(userKey(user), withGrants(user, scopes, privileges))] };
+  return { commandTag: "GRANT", statements: [setCatalogEntrySql(userKey(user), withGrants(user, scopes, privileges))] };
 }
 
 /** Reads the options after a database's name. Returns the owner, if they specify one. */
 function readDatabaseOwner(context: SqlContext): string | undefined {
   const { tokens } = context;
   let owner: string | undefined;
-  while (readOption(context) || tokens.take("WITH", "OWNER =", "OWNER")) {
-    const isOwnerNext = ["OWNER", "="].includes(tokens.key(PREVIOUS_TOKEN));
+  while (skipIgnoredOption(context) || tokens.take("WITH", "OWNER =", "OWNER")) {
+    const isOwnerNext = ["OWNER", "="].includes(tokens.peekKeyword(PREVIOUS_TOKEN));
     if (isOwnerNext) owner = findUser(context, readAccount(context)).name;
   }
   return owner;
@@ -171,22 +173,22 @@ export function translateDatabase(context: SqlContext, verb: string, actor: SqlU
   const { tokens, catalog, isPostgres } = context;
   const isCreation = verb.startsWith("CREATE");
   const existenceClause = isCreation && isPostgres ? undefined : tokens.take("IF NOT EXISTS", "IF EXISTS");
-  const name = tokens.name();
+  const name = tokens.readIdentifier();
   if (name.includes(".")) fail("notSimulated", "a dot in the name of a database");
   const owner = readDatabaseOwner(context) ?? actor.name;
   if (!mayCreateOrDropDatabase(context, verb, actor, name)) fail("databaseDenied", actor.name, actor.host, name);
 
-  const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
+  const commandTag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
   const exists = catalog.get(`database:${name}`) !== undefined;
   const isPossible = isCreation ? !exists : exists;
   if (!isPossible && !existenceClause) fail(isCreation ? "databaseExists" : "noDatabaseToDrop", name);
-  if (!isPossible) return { tag, statements: [], notice: `database "${name}" does not exist, skipping` };
+  if (!isPossible) return { commandTag, statements: [], notice: `database "${name}" does not exist, skipping` };
   if (isPostgres && name === context.database) fail("other", "cannot drop the currently open database");
 
   const tables = catalog.list<SqlTable>(`table:${name}.`);
   const statements = [
     ...tables.flatMap(dropStatements),
-    setEntry(`database:${name}`, isCreation ? { name, owner } : undefined),
+    setCatalogEntrySql(`database:${name}`, isCreation ? { name, owner } : undefined),
   ];
-  return { tag, statements, records: isCreation ? 1 : tables.length };
+  return { commandTag, statements, valuesRowCount: isCreation ? 1 : tables.length };
 }

@@ -5,7 +5,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import type { SqlEvent } from "./connection.js";
 import { type BinlogEvent, toLogText } from "./events.js";
-import { LOG_START, type SqlStore, setEntry } from "./store.js";
+import { BINLOG_START_POSITION, type SqlStore, setCatalogEntrySql } from "./store.js";
 import type { SqlScalar } from "./types.js";
 
 /** The approximate size limit of the binary log. Older entries are purged. */
@@ -72,15 +72,15 @@ export class SqlBinlog {
   }
 
   /** The position of the oldest entry. */
-  start(): number {
+  startPosition(): number {
     const [[oldestStart]] = this.store.reader.query("SELECT min(start) FROM log");
-    return Number(oldestStart ?? LOG_START);
+    return Number(oldestStart ?? BINLOG_START_POSITION);
   }
 
   /** The position at which the next entry will be written. */
-  end(): number {
+  endPosition(): number {
     const [lastRow] = this.store.reader.query("SELECT next FROM log ORDER BY start DESC LIMIT 1");
-    return Number(lastRow?.[0] ?? LOG_START);
+    return Number(lastRow?.[0] ?? BINLOG_START_POSITION);
   }
 
   entryAt(position: number): BinlogEntry | undefined {
@@ -96,26 +96,26 @@ export class SqlBinlog {
   }
 
   private *entries(): Generator<BinlogEntry> {
-    for (let entry = this.entryAt(this.start()); entry; entry = this.entryAt(entry.end)) yield entry;
+    for (let entry = this.entryAt(this.startPosition()); entry; entry = this.entryAt(entry.end)) yield entry;
   }
 
   /** The last executed transaction of each origin. */
-  executed(): Gtid[] {
+  executedGtids(): Gtid[] {
     return this.store.catalog().list("executed:");
   }
 
   /** The transaction that this server executed last, or the last one that it replicated. */
-  last(kind: "executed" | "replicated"): Gtid | undefined {
+  lastGtid(kind: "executed" | "replicated"): Gtid | undefined {
     return this.store.catalog().get(`last ${kind}`);
   }
 
   /** The transactions that a replica must have already, because the log no longer reaches back to them. */
-  purged(): Gtid[] {
+  purgedGtids(): Gtid[] {
     const recorded = this.store.catalog().list<Gtid>("purged:");
     // Earlier mockube releases purged entries without recording them. In that case, require the oldest remaining entry,
     // because a replica that has it also has all earlier ones.
-    const hasUnrecordedPurge = recorded.length === 0 && this.start() > LOG_START;
-    const oldest = hasUnrecordedPurge ? this.entryAt(this.start()) : undefined;
+    const hasUnrecordedPurge = recorded.length === 0 && this.startPosition() > BINLOG_START_POSITION;
+    const oldest = hasUnrecordedPurge ? this.entryAt(this.startPosition()) : undefined;
     return oldest ? [oldest.id] : recorded;
   }
 
@@ -141,7 +141,7 @@ export class SqlBinlog {
    */
   addReplicated({ id, events }: BinlogTransaction): void {
     this.markExecuted(id);
-    if (id.sequence > 0) this.store.writer.query(setEntry("last replicated", id));
+    if (id.sequence > 0) this.store.writer.query(setCatalogEntrySql("last replicated", id));
     const loggingSwitches = ["@@log_bin", "@@log_replica_updates", "@@log_slave_updates"];
     if (loggingSwitches.some((name) => this.variables.get(name) === 0)) this.markPurged(id);
     else this.append({ id, events });
@@ -150,18 +150,18 @@ export class SqlBinlog {
   /** Empties the log, and forgets the executed transactions whose origin starts with a prefix. */
   reset(originPrefix: string): void {
     const { writer } = this.store;
-    this.purge(this.end());
+    this.purge(this.endPosition());
     const recordPrefixes = ["executed", "unnumbered", "applied"].map((kind) => `${kind}:${originPrefix}`);
     for (const prefix of ["purged:", "last executed", ...recordPrefixes])
       writer.query("DELETE FROM catalog WHERE instr(key, ?) = 1", prefix);
     // Sequence numbers restart at 1. Change this server's origin, so that other servers can tell the new transactions
     // from the old ones.
-    writer.query(setEntry("log generation", randomUUID()));
+    writer.query(setCatalogEntrySql("log generation", randomUUID()));
     this.loggedOrigins = undefined;
   }
 
   private append(transaction: BinlogTransaction): void {
-    const start = this.end();
+    const start = this.endPosition();
     const text = toLogText(transaction);
     if (start > LOG_BYTES) this.purge(start - LOG_BYTES);
     this.store.writer.query("INSERT INTO log VALUES (?, ?, ?)", start, start + text.length, text);
@@ -169,7 +169,7 @@ export class SqlBinlog {
 
   /** Deletes the entries that start before a position. */
   private purge(position: number): void {
-    if (this.start() >= position) return;
+    if (this.startPosition() >= position) return;
     for (const { id, end } of this.entries()) {
       if (id.sequence === 0) this.markExecuted(id);
       this.markPurged(id);
@@ -179,8 +179,8 @@ export class SqlBinlog {
   }
 
   private markExecuted(id: Gtid): void {
-    this.store.writer.query(setEntry(executedKey(id), id));
-    if (id.sequence > 0) this.store.writer.query(setEntry("last executed", id));
+    this.store.writer.query(setCatalogEntrySql(executedKey(id), id));
+    if (id.sequence > 0) this.store.writer.query(setCatalogEntrySql("last executed", id));
   }
 
   /**
@@ -188,6 +188,6 @@ export class SqlBinlog {
    * record.
    */
   private markPurged(id: Gtid): void {
-    this.store.writer.query(setEntry(`purged:${id.sequence > 0 ? id.origin : ""}`, id));
+    this.store.writer.query(setCatalogEntrySql(`purged:${id.sequence > 0 ? id.origin : ""}`, id));
   }
 }

@@ -5,7 +5,7 @@
  */
 import { asText, castForAssignment, withColumnCheck } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
-import { expression, type SqlContext, type SqlValue } from "./expressions.js";
+import { parseExpression, type SqlContext, type SqlValue } from "./expressions.js";
 import { constantChecks, readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
 import {
   findColumn,
@@ -14,11 +14,11 @@ import {
   type SqlColumn,
   type SqlPlan,
   type SqlTable,
-  sourceOf,
   sqliteName,
+  tableAsSource,
 } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
-import { FLOAT, type SqlScalar, typeText } from "./types.js";
+import { FLOAT, type SqlScalar, serializeType } from "./types.js";
 import { formatValue } from "./values.js";
 
 interface InsertTarget {
@@ -29,8 +29,8 @@ interface InsertTarget {
 
 /** Makes `table` the statement's target, and lets expressions refer to its columns. */
 function addToScope({ scope }: SqlContext, table: SqlTable, alias = table.name): void {
-  scope.target = sqliteName(table);
-  scope.sources.push({ ...sourceOf(table), alias, sql: scope.target });
+  scope.targetTable = sqliteName(table);
+  scope.sources.push({ ...tableAsSource(table), alias, sql: scope.targetTable });
 }
 
 /** Returns the SQL for a column that is given no value. A NOT NULL ENUM defaults to its first member. */
@@ -47,7 +47,7 @@ function defaultOf({ isPostgres, tokens }: SqlContext, column: SqlColumn): strin
 
 /** Reads an expression. Returns undefined for DEFAULT. */
 const readValue = (context: SqlContext): SqlValue | undefined =>
-  context.tokens.take("DEFAULT") ? undefined : expression(context);
+  context.tokens.take("DEFAULT") ? undefined : parseExpression(context);
 
 function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue): string {
   if (!value) return defaultOf(context, column);
@@ -61,12 +61,12 @@ function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue
 /** Reads the column before the equals sign of an assignment. MySQL also accepts `table.column`. */
 function readAssignedColumn(context: SqlContext, table: SqlTable): SqlColumn {
   const { tokens, scope, isPostgres } = context;
-  if (!isPostgres && tokens.key(1) === ".") {
-    const qualifier = tokens.name();
+  if (!isPostgres && tokens.peekKeyword(1) === ".") {
+    const qualifier = tokens.readIdentifier();
     tokens.next();
-    if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
+    if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.readIdentifier()}`, "field list");
   }
-  return findColumn(context, table, tokens.name());
+  return findColumn(context, table, tokens.readIdentifier());
 }
 
 /** Reads `column = value`, and adds the value's SQL to `values`, which has the earlier assignments of the clause. */
@@ -78,12 +78,12 @@ function readAssignment(context: SqlContext, table: SqlTable, values: Map<SqlCol
   tokens.expect("=");
 
   // Clear the list, so that it collects only the columns that this assignment reads.
-  scope.used.length = 0;
+  scope.unaggregatedColumns.length = 0;
   const sql = valueOrDefault(context, column, readValue(context));
   // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
   // its old one.
   const isAssigned = (value: SqlValue): boolean => [...values.keys()].some(({ name }) => name === value.name);
-  if (!isPostgres && scope.used.some(({ value }) => isAssigned(value)))
+  if (!isPostgres && scope.unaggregatedColumns.some(({ value }) => isAssigned(value)))
     fail("notSimulated", "an assignment that uses an earlier one");
   if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
 
@@ -104,7 +104,7 @@ interface TranslatedAssignments {
 
 function readAssignments(context: SqlContext, table: SqlTable): TranslatedAssignments {
   const values = new Map<SqlColumn, string>();
-  context.tokens.list(() => readAssignment(context, table, values));
+  context.tokens.readList(() => readAssignment(context, table, values));
   const changeConditions = [...values].map(([{ name, type }, newValue]) => {
     // Compare floats as text, so that -0 differs from 0.
     const comparable = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
@@ -126,17 +126,23 @@ function autoIncrementOf({ database, name, columns }: SqlTable, rowCount?: numbe
 }
 
 /** Parses an optional RETURNING clause, and builds the plan for `sql`. `records` is the number of rows after VALUES. */
-function planWithReturning(context: SqlContext, tag: string, table: SqlTable, sql: string, records?: number): SqlPlan {
+function planWithReturning(
+  context: SqlContext,
+  commandTag: string,
+  table: SqlTable,
+  sql: string,
+  valuesRowCount?: number,
+): SqlPlan {
   const columns = context.tokens.take("RETURNING") ? readColumns(context) : undefined;
   if (columns && context.tokens.dialect.product === "MySQL") fail("syntax", "RETURNING", "MySQL", 1);
   if (columns?.some((column) => readsTable(column.sql, table)))
     fail("notSimulated", "a subquery on the changed table in RETURNING");
   return {
-    tag,
+    commandTag,
     table,
     columns,
-    records,
-    autoIncrement: autoIncrementOf(table, records),
+    valuesRowCount,
+    autoIncrement: autoIncrementOf(table, valuesRowCount),
     statements: [columns ? `${sql} RETURNING ${columns.map((column) => column.sql)}` : sql],
   };
 }
@@ -158,21 +164,24 @@ function completeRow(
 function readRows(context: SqlContext, target: InsertTarget): string[] {
   const { tokens } = context;
   const readRow = () =>
-    !context.isPostgres && tokens.take("( )") ? [] : tokens.parenthesized(() => tokens.list(() => readValue(context)));
-  return tokens.list(readRow).map((values, i) => `(${completeRow(context, target, values, i + 1)})`);
+    !context.isPostgres && tokens.take("( )")
+      ? []
+      : tokens.parenthesized(() => tokens.readList(() => readValue(context)));
+  return tokens.readList(readRow).map((values, i) => `(${completeRow(context, target, values, i + 1)})`);
 }
 
 /** Reads the query of INSERT … SELECT, and names its columns as SQLite names those of VALUES. */
 function readSelectedRows(context: SqlContext, target: InsertTarget): string {
   const { tokens } = context;
-  const query = tokens.key() === "(" ? tokens.parenthesized(() => translateQuery(context)) : translateQuery(context);
+  const query =
+    tokens.peekKeyword() === "(" ? tokens.parenthesized(() => translateQuery(context)) : translateQuery(context);
   const values = completeRow(context, target, untypedValues(query), 1).map((sql, i) => `${sql} AS column${i + 1}`);
   return `WITH selected AS MATERIALIZED (${query.sql}) SELECT ${values} FROM selected`;
 }
 
 /** Returns the SQL for the value of each column of `table`, in an INSERT that supplies only `targetColumns`. */
 function insertedValues(context: SqlContext, table: SqlTable, targetColumns: readonly SqlColumn[]): string[] {
-  const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
+  const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.lookUpConstant("@@sql_mode")));
   return table.columns.map((column) => {
     // SQLite names the columns of VALUES column1, column2 and so on
     const value = targetColumns.includes(column)
@@ -181,13 +190,13 @@ function insertedValues(context: SqlContext, table: SqlTable, targetColumns: rea
     if (!column.isAutoIncrement) return withColumnCheck(value, column);
     // next_id('') generates an ID. NULL asks for one, and so does 0 unless NO_AUTO_VALUE_ON_ZERO is set.
     const explicitId = keepsZero ? withColumnCheck(value, column) : `nullif(${withColumnCheck(value, column)}, 0)`;
-    return `convert_or_refuse(next_id(ifnull(${explicitId}, '')), ${typeText(column.type)})`;
+    return `convert_or_refuse(next_id(ifnull(${explicitId}, '')), ${serializeType(column.type)})`;
   });
 }
 
 function readConflictClause({ tokens }: SqlContext): string {
   if (!tokens.take("ON CONFLICT")) return "";
-  const conflictColumns = tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : "";
+  const conflictColumns = tokens.peekKeyword() === "(" ? `(${tokens.readIdentifierList().map(quoteName)})` : "";
   return ` ON CONFLICT ${conflictColumns} ${tokens.expect("DO NOTHING")}`;
 }
 
@@ -198,8 +207,10 @@ export function translateInsert(context: SqlContext): SqlPlan {
   tokens.expect("INTO");
   const table = findTable(context, readTableName(context), "INSERT");
   const hasEmptyColumnList = tokens.take("( )");
-  const hasColumnList = !hasEmptyColumnList && tokens.key() === "(" && tokens.key(1) !== "SELECT";
-  const targetColumns = hasColumnList ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
+  const hasColumnList = !hasEmptyColumnList && tokens.peekKeyword() === "(" && tokens.peekKeyword(1) !== "SELECT";
+  const targetColumns = hasColumnList
+    ? tokens.readIdentifierList().map((name) => findColumn(context, table, name))
+    : table.columns;
   if (new Set(targetColumns).size < targetColumns.length) fail("other", "a column is specified more than once");
 
   const target: InsertTarget = { columns: targetColumns, hasColumnList };
@@ -235,7 +246,7 @@ export function translateUpdate(context: SqlContext): SqlPlan {
   // MySQL reports how many rows match the WHERE clause, but writes only those whose values change.
   const countMatchingRows = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
   return {
-    tag: "UPDATE",
+    commandTag: "UPDATE",
     table,
     autoIncrement: autoIncrementOf(table),
     statements: [countMatchingRows, `${sql} AND (${changesRow})`],
@@ -256,7 +267,7 @@ export function translateDelete(context: SqlContext): SqlPlan {
  */
 export function explainViolation(
   { isPostgres, tokens }: SqlContext,
-  { tag, table }: SqlPlan,
+  { commandTag, table }: SqlPlan,
   error: SqlError,
   lastWrittenValue: (column: string) => SqlScalar,
 ): SqlError {
@@ -272,7 +283,7 @@ export function explainViolation(
   if (kind === "CHECK") return new SqlError("check", detail, table.name);
   // SQLite does not say which side of the foreign key failed, so infer it from the statement and the table.
   if (kind === "FOREIGN KEY")
-    return new SqlError(tag === "DELETE" || table.parents.length === 0 ? "hasChildren" : "noParent", table.name);
+    return new SqlError(commandTag === "DELETE" || table.parents.length === 0 ? "hasChildren" : "noParent", table.name);
 
   // The remaining case is UNIQUE. Find the unique index with exactly these columns.
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);

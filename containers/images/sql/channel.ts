@@ -51,7 +51,7 @@ export const tableReply = (names: readonly string[], rows: SqlReply["rows"]): Sq
 });
 
 /** Answers a query such as `SELECT 1` without SQLite. Returns undefined for any other statement. */
-export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undefined {
+export function answerConstantSelect(sql: string, isPostgres: boolean): SqlReply | undefined {
   const [, number] = /^select\s+(0|[1-9]\d*);?$/i.exec(sql.trim()) ?? [];
   if (number === undefined) return undefined;
   const columns = [{ name: isPostgres ? "?column?" : number, isNumber: true, isRequired: true }];
@@ -124,7 +124,7 @@ export class SqlChannel {
   async query(sql: string, isPostgres: boolean): Promise<SqlReply | undefined> {
     if (!this.isForeign) return this.request({ sql });
     const error = new SqlError("notSimulated", "the server at this address").describe(isPostgres);
-    return selectNumber(sql, isPostgres) ?? { error };
+    return answerConstantSelect(sql, isPostgres) ?? { error };
   }
 
   close(): void {

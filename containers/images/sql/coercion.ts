@@ -20,9 +20,9 @@ import {
   isTextual,
   isUnsigned,
   type SqlType,
+  serializeType,
   TEXT,
   TIMESTAMP,
-  typeText,
   UNKNOWN,
   UUID,
 } from "./types.js";
@@ -47,14 +47,14 @@ export const isConstant = (value: SqlValue): boolean => value.isConstant ?? !rea
  */
 export const refuseIf = (condition: string, feature: string, sql: string): string =>
   `iif(${condition}, refuse(${quoteText(feature)}), ${sql})`;
-export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
+export const isIntegral = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
 /** Whether this is one of PostgreSQL's CHAR types, which are padded with spaces. */
 const isBlankPadded = ({ name }: SqlType): boolean => name === "character" || name === BPCHAR.name;
 const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
 /** Returns a copy of the type whose decimals are shown with trailing zeros up to its scale. */
-export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
+export const withDecimalPadding = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
 /** Wraps `sql` in a run-time conversion to `type`. */
-export const withConversion = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
+export const withConversion = (sql: string, type: SqlType): string => `convert(${sql}, ${serializeType(type)})`;
 
 /** Returns the type of a string that is built from these values. It is binary or national if any of the values is. */
 export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
@@ -65,7 +65,7 @@ export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
 
 /** Returns SQL that formats a value as the text that a client would receive. */
 export const asText = ({ sql, type }: SqlValue): string =>
-  isTextual(type) && type.name !== "character" ? sql : `format_as(${sql}, ${typeText(type)})`;
+  isTextual(type) && type.name !== "character" ? sql : `format_as(${sql}, ${serializeType(type)})`;
 
 /**
  * Returns SQL that formats a value for a MySQL text column. Unlike `asText`, it keeps all digits of a calculated
@@ -77,7 +77,7 @@ export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue, co
   const text = asText({ sql, type: dropsScale ? { ...type, scale: undefined } : type });
   // If the text is too long for the column, MySQL would shorten the float. That is not simulated, so such a value is
   // refused.
-  return `convert_or_refuse(${text}, ${typeText(columnType)})`;
+  return `convert_or_refuse(${text}, ${serializeType(columnType)})`;
 }
 
 /** Returns SQL that rounds a number to its displayed scale. MySQL calculates with more digits than it shows. */
@@ -102,11 +102,11 @@ function castLiteral({ tokens }: SqlContext, { text, at }: NonNullable<SqlValue[
 function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, type: SqlType): string {
   const conversion = isPostgres ? "convert" : "convert_or_refuse";
   if (type.kind === "float")
-    return from.kind === "float" && type.bits !== 32 ? sql : `${conversion}(${sql}, ${typeText(type)})`;
+    return from.kind === "float" && type.bits !== 32 ? sql : `${conversion}(${sql}, ${serializeType(type)})`;
   if (from.kind === type.kind) return sql;
   if (type.kind === "boolean") return `(CAST(${sql} AS REAL) <> 0)`;
-  if (isWhole(from)) return type.kind === "integer" ? sql : `CAST(${sql} AS TEXT)`;
-  if (type.kind === "integer") return `${conversion}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
+  if (isIntegral(from)) return type.kind === "integer" ? sql : `CAST(${sql} AS TEXT)`;
+  if (type.kind === "integer") return `${conversion}(round_${from.kind}(${sql}, 0), ${serializeType(BIGINT)})`;
   // The remaining case is float to decimal, where PostgreSQL keeps only the float's reliable digits.
   const significantDigits = from.bits === 32 ? 6 : 15;
   return withConversion(isPostgres ? `round_significant(${sql}, ${significantDigits})` : sql, DECIMAL);
@@ -129,7 +129,7 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
     };
   }
   if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
-  if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
+  if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${serializeType(DECIMAL)})`, type: DECIMAL };
   // The result is not needed. This call throws now if the literal is invalid, because MySQL may evaluate a constant
   // even if no row needs it.
   if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
@@ -180,7 +180,7 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   if (from.name === "character") return withConversion(asText(value), type);
   if (from.name === "uuid") fail("notSimulated", `using a UUID as a ${type.kind}`);
   if (literal) return constantValue(convertOrRefuse(literal.text, type, context.tokens.dialect.product)).sql;
-  return `${isPostgres ? "convert" : "convert_or_refuse"}(${sql}, ${typeText(type)})`;
+  return `${isPostgres ? "convert" : "convert_or_refuse"}(${sql}, ${serializeType(type)})`;
 }
 
 function canCastInPostgres(from: SqlType, to: SqlType): boolean {
@@ -213,14 +213,14 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   const invalidBecomesNull =
     !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
   if (invalidBecomesNull && value.type.name !== "uuid" && value.type.name !== "json")
-    return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
+    return `date_or_null(${value.sql}, ${serializeType(type.kind === "date" ? { ...type, size: 6 } : type)})`;
 
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
   const truncatesText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
   if (truncatesText) sql = `substr(${sql}, 1, ${type.size})`;
   if (isPostgres) return withConversion(sql, type);
   // Unlike a CHAR column, a cast to CHAR keeps trailing spaces.
-  return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
+  return `convert_or_refuse(${sql}, ${serializeType(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
 }
 
 /** PostgreSQL converts implicitly only within a family of types, and to text. */
@@ -265,7 +265,7 @@ function castForMysqlAssignment(context: SqlContext, value: SqlValue, type: SqlT
 
 /** Returns SQL that checks and converts a value while it is written to a column. */
 export const withColumnCheck = (sql: string, { name, type }: SqlColumn): string =>
-  `store(${sql}, ${typeText(type)}, ${quoteText(name)})`;
+  `store(${sql}, ${serializeType(type)}, ${quoteText(name)})`;
 
 export function asCondition(context: SqlContext, value: SqlValue): string {
   if (context.isPostgres && value.type.kind !== "boolean" && value.type.kind !== "unknown")
@@ -286,7 +286,7 @@ function widestType(types: readonly SqlType[]): SqlType {
 /** The number of digits that MySQL shows after the decimal point, or NaN if it varies. */
 export function scaleOf({ tokens }: SqlContext, type: SqlType): number {
   const isMariadbEnum = type.values && tokens.dialect.product === "MariaDB";
-  return isWhole(type) || type.name === "null" || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
+  return isIntegral(type) || type.name === "null" || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
 }
 
 /** Sets the scale of a MySQL type, capped at the server's maximum. Digits beyond the cap are calculated but hidden. */
@@ -320,7 +320,7 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
     return { kind, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
   }
   if (types.some((type) => isTextual(type) || isTemporal(type))) return textTypeOf(values);
-  if (isWhole(widest)) return commonMysqlIntegerType(context, types, widest);
+  if (isIntegral(widest)) return commonMysqlIntegerType(context, types, widest);
 
   const scale = Math.max(...types.map((type) => scaleOf(context, type)));
   if (widest.kind === "decimal") {
@@ -329,7 +329,7 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
   }
 
   // Whether this result is a FLOAT depends on the display width of the rounded number, which is not tracked.
-  const hasRoundedInteger = values.some(({ name, type }) => isWhole(type) && /^(?:floor|ceil)/.test(name ?? ""));
+  const hasRoundedInteger = values.some(({ name, type }) => isIntegral(type) && /^(?:floor|ceil)/.test(name ?? ""));
   if (widest.bits === 32 && hasRoundedInteger) fail("notSimulated", "combining a FLOAT with floor() or ceil()");
   const fitsFloat32 = ({ kind, bits }: SqlType): boolean =>
     kind === "float" ? bits === 32 : kind === "integer" && bits !== 32;
@@ -394,7 +394,8 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
   if (types.some(isTemporal)) return temporalComparisonType(context, typedValues);
   if (types.every(isTextual) || types.some(({ name }) => name === "uuid")) return commonType(context, values);
   // A literal of up to 18 digits always fits in a BIGINT.
-  if (typedValues.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
+  if (typedValues.every(({ type, literal }) => isIntegral(type) || /^\d{1,18}$/.test(literal?.text ?? "")))
+    return BIGINT;
   const readsTextAsFloat = context.tokens.dialect.product === "MySQL" && types.some(isTextual);
   return readsTextAsFloat || types.some(({ kind }) => kind === "float") ? FLOAT : DECIMAL;
 }
@@ -403,7 +404,7 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
  * Returns the COLLATE clause for equality tests on a type, or for sorting if `isForSorting` is set. The lower-case
  * collations are defined in collations.ts.
  */
-export function collation(context: SqlContext, type: SqlType, isForSorting = false): string {
+export function collationClause(context: SqlContext, type: SqlType, isForSorting = false): string {
   const { product, isPostgres } = context.tokens.dialect;
   if (isPostgres && type.name === "json") fail("other", "could not identify an equality operator for type json");
   if (isForSorting && (type.name === "jsonb" || isMysqlJson(context, type)))

@@ -16,9 +16,9 @@ import { convert } from "./values.js";
 
 const MIB = 1024 * 1024;
 /** The maximum length of a statement's text. */
-export const MAX_STATEMENT = MIB;
+export const MAX_STATEMENT_LENGTH = MIB;
 /** The maximum size of a result, a value, or a transaction in the binary log. */
-export const MAX_RESULT = 8 * MIB;
+export const MAX_RESULT_SIZE = 8 * MIB;
 const MAX_DATABASE_BYTES = 64 * MIB;
 const PAGE_BYTES = 4096;
 /** SQLite's virtual machine runs this many instructions between two checks of the deadline. */
@@ -49,7 +49,7 @@ export interface SqlEvent {
  * Wall time is too high on a busy machine, and the process's CPU time includes other threads, so the smaller of the two
  * is used.
  */
-export function stopwatch(): () => number {
+export function startCpuStopwatch(): () => number {
   const [start, usage] = [performance.now(), process.cpuUsage()];
   return () => {
     const wallMs = performance.now() - start;
@@ -61,7 +61,7 @@ export function stopwatch(): () => number {
 }
 
 const failTooLarge = (): never =>
-  fail("limit", `a value, a result and a logged transaction to ${MAX_RESULT / MIB} MiB`);
+  fail("limit", `a value, a result and a logged transaction to ${MAX_RESULT_SIZE / MIB} MiB`);
 
 export class SqlConnection {
   /** The last value that the statement has written to each column, for error messages. */
@@ -84,7 +84,7 @@ export class SqlConnection {
     const database = file.connect();
     this.database = database;
     database.exec(`PRAGMA max_page_count = ${MAX_DATABASE_BYTES / PAGE_BYTES}`);
-    capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT);
+    capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT_SIZE);
     // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
     const authorize = (_: number, action: number, name: unknown) =>
@@ -98,7 +98,7 @@ export class SqlConnection {
       {
         ...runtimeFunctions(product),
         repeat: (text: string, count: number) =>
-          text.length * Number(count) > MAX_RESULT ? failTooLarge() : text.repeat(Math.max(0, Number(count))),
+          text.length * Number(count) > MAX_RESULT_SIZE ? failTooLarge() : text.repeat(Math.max(0, Number(count))),
       },
     );
     this.defineStatefulFunctions(product, nextval);
@@ -187,7 +187,7 @@ export class SqlConnection {
     let size = 0;
     const callback = (row: unknown[]): void => {
       for (const value of row) size += VALUE_OVERHEAD_BYTES + String(value).length;
-      if (size > MAX_RESULT + MIB) failTooLarge();
+      if (size > MAX_RESULT_SIZE + MIB) failTooLarge();
       rows.push(row as SqlScalar[]);
     };
     this.functionError = undefined;
@@ -218,7 +218,7 @@ export class SqlConnection {
     event: SqlEvent,
     timeFactor = 1,
     observer?: SqlRowObserver,
-  ): { results: SqlScalar[][][]; changes: number; firstId?: SqlScalar } {
+  ): { results: SqlScalar[][][]; affectedRows: number; firstId?: SqlScalar } {
     const { capi } = this.file.sqlite;
     this.event = event;
     this.randomCount = 0;
@@ -226,8 +226,8 @@ export class SqlConnection {
     this.lastWrittenByColumn.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
 
-    const limitMs = timeFactor * (CPU_LIMIT_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
-    const elapsedMs = stopwatch();
+    const limitMs = timeFactor * (CPU_LIMIT_MS + Math.min(event.statements.join().length, MAX_STATEMENT_LENGTH) / 1000);
+    const elapsedMs = startCpuStopwatch();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
     // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
     this.isPastDeadline = () => elapsedMs() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
@@ -235,7 +235,7 @@ export class SqlConnection {
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes]] = this.query("SELECT changes()") as number[][];
-      return { results, changes, firstId: this.idAllocator?.finish() };
+      return { results, affectedRows: changes, firstId: this.idAllocator?.finish() };
     } finally {
       this.isPastDeadline = () => false;
       watch?.stop();
@@ -256,7 +256,7 @@ export class SqlConnection {
     const prepared = new Map<string, PreparedStatement>();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(checksForeignKeys), 0);
     this.query("PRAGMA defer_foreign_keys = ON");
-    const elapsedMs = stopwatch();
+    const elapsedMs = startCpuStopwatch();
     this.isPastDeadline = () => elapsedMs() > timeFactor * CPU_LIMIT_MS;
     try {
       work((sql, values) => {

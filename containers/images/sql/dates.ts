@@ -74,7 +74,7 @@ function limitPrecision(fraction: string, type: SqlType, product: SqlProduct): s
  * Normalizes text to `YYYY-MM-DD`, `hh:mm:ss[.fraction]` or both, depending on `type`. Returns undefined if the text is
  * invalid. Throws a "not simulated" error if mockube cannot parse the text but a real server might.
  */
-export function parseMoment(text: string, type: SqlType, product: SqlProduct): string | undefined {
+export function normalizeDateTime(text: string, type: SqlType, product: SqlProduct): string | undefined {
   const parts = splitMoment(text, type, product);
   if (!parts) return undefined;
   const { localIso, fraction, zone } = parts;

@@ -4,11 +4,11 @@
  * and sequences.
  */
 
-import { asCondition, castForAssignment, collation, withColumnCheck } from "./coercion.js";
+import { asCondition, castForAssignment, collationClause, withColumnCheck } from "./coercion.js";
 import { roundDecimal } from "./decimal.js";
 import { fail } from "./errors.js";
-import { expression, precedenceOf, type SqlContext, type SqlValue } from "./expressions.js";
-import { setEntry } from "./store.js";
+import { parseExpression, precedenceOf, type SqlContext, type SqlValue } from "./expressions.js";
+import { setCatalogEntrySql } from "./store.js";
 import {
   findColumn,
   findTable,
@@ -17,12 +17,12 @@ import {
   type SqlIndex,
   type SqlPlan,
   type SqlTable,
-  sourceOf,
   sqliteName,
+  tableAsSource,
   tableKey,
 } from "./tables.js";
 import { isAtLeast, quoteName, quoteText } from "./tokens.js";
-import { readType, typeText } from "./types.js";
+import { readType, serializeType } from "./types.js";
 
 /**
  * SQLite's column affinity for each kind of type; other kinds use TEXT. Floats use BLOB, which stores values unchanged,
@@ -118,7 +118,7 @@ class TableBuilder {
       constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${prefix}`)).length;
     const mysqlPrefix = `${table.name}_chk_`;
     if (!context.isPostgres) return mysqlPrefix + (countWithPrefix(mysqlPrefix) + 1);
-    const columns = [...new Set(context.scope.used.map(({ value }) => value.name))];
+    const columns = [...new Set(context.scope.unaggregatedColumns.map(({ value }) => value.name))];
     const base = columns.length === 1 ? `${table.name}_${columns[0]}_check` : `${table.name}_check`;
     return base + (countWithPrefix(base) || "");
   }
@@ -144,7 +144,7 @@ class TableBuilder {
   readConstraint(column?: SqlColumn): boolean {
     const { context } = this;
     const { tokens } = context;
-    let name = tokens.take("CONSTRAINT") && tokens.name();
+    let name = tokens.take("CONSTRAINT") && tokens.readIdentifier();
     const allowsPlainIndex = !column && !context.isPostgres;
     const keyword = tokens.take(...CONSTRAINT_KEYWORDS, ...(allowsPlainIndex ? ["KEY", "INDEX"] : []));
     if (!keyword) return false;
@@ -153,8 +153,8 @@ class TableBuilder {
       return true;
     }
 
-    if (!column && tokens.key() !== "(") name = tokens.name();
-    const columns = column ? [column.name] : tokens.names();
+    if (!column && tokens.peekKeyword() !== "(") name = tokens.readIdentifier();
+    const columns = column ? [column.name] : tokens.readIdentifierList();
     if (keyword === "FOREIGN KEY") tokens.expect("REFERENCES");
     if (keyword === "FOREIGN KEY" || keyword === "REFERENCES") this.readReference(columns, keyword === "REFERENCES");
     else if (keyword === "PRIMARY KEY") this.addIndex(keyword, columns, name);
@@ -167,13 +167,15 @@ class TableBuilder {
     const { context, table } = this;
     const { tokens } = context;
     // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
-    context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
-    context.scope.used.length = 0;
+    context.scope.sources[0] = { ...tableAsSource(table), sql: sqliteName(table) };
+    context.scope.unaggregatedColumns.length = 0;
     context.scope.isStrict = true;
-    const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
+    const condition = tokens.parenthesized(() => asCondition(context, parseExpression(context)));
 
     const name = explicitName ?? this.generateCheckName();
-    if (context.scope.used.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement))
+    if (
+      context.scope.unaggregatedColumns.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement)
+    )
       fail("checksId", name);
     this.constraints.push(`CONSTRAINT ${quoteName(name)} CHECK (${condition})`);
   }
@@ -194,14 +196,14 @@ class TableBuilder {
     const { context, table } = this;
     const { tokens } = context;
     const parent = readTableName(context);
-    const keys = tokens.key() === "(" ? tokens.names() : [];
+    const keys = tokens.peekKeyword() === "(" ? tokens.readIdentifierList() : [];
     let sql = `FOREIGN KEY (${columns.map(quoteName)}) REFERENCES ${sqliteName(parent)}`;
     if (keys.length > 0) sql += ` (${keys.map(quoteName)})`;
     sql += ` ${readReferentialActions(context)}`;
 
     // Before 9.0, MySQL ignores REFERENCES in a column's definition.
     if (isInline && tokens.dialect.product === "MySQL" && !isAtLeast(tokens.dialect.version, "9")) return;
-    if (context.constant("@@foreign_key_checks") !== 0) {
+    if (context.lookUpConstant("@@foreign_key_checks") !== 0) {
       const parentTable = tableKey(parent) === tableKey(table) ? table : findTable(context, parent, "REFERENCES");
       if (!context.isPostgres) this.checkReferencedTypes(columns, parentTable, keys);
     }
@@ -214,7 +216,7 @@ class TableBuilder {
     const { tokens, isPostgres } = context;
     const start = tokens.peek();
     // Parse with the precedence of NOT, so that a following NOT NULL is not read as part of the expression.
-    const value = expression(context, precedenceOf("NOT"));
+    const value = parseExpression(context, precedenceOf("NOT"));
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
 
@@ -248,18 +250,18 @@ class TableBuilder {
     for (;;) {
       const keyword = tokens.take("NOT NULL", "NULL", "DEFAULT", "ON UPDATE", ...autoIdKeywords);
       if (keyword === "NOT NULL") column.isRequired = true;
-      else if (keyword === "ON UPDATE") column.onUpdate = expression(context, precedenceOf("NOT")).sql;
+      else if (keyword === "ON UPDATE") column.onUpdate = parseExpression(context, precedenceOf("NOT")).sql;
       else if (keyword === "DEFAULT") this.readDefault(column);
       else if (keyword) hasAutoId ||= autoIdKeywords.includes(keyword);
-      else if (!readOption(context) && !this.readConstraint(column)) return { hasAutoId };
+      else if (!skipIgnoredOption(context) && !this.readConstraint(column)) return { hasAutoId };
     }
   }
 
   readColumn(): SqlColumn {
     const { context, table } = this;
     const { tokens, isPostgres } = context;
-    const name = tokens.name();
-    const hasSerialType = tokens.key().endsWith("SERIAL");
+    const name = tokens.readIdentifier();
+    const hasSerialType = tokens.peekKeyword().endsWith("SERIAL");
     const column: SqlColumn = { name, type: readType(tokens) };
     if (table.columns.some((other) => other.name === name)) fail("columnExists", name);
     table.columns.push(column);
@@ -271,7 +273,7 @@ class TableBuilder {
         sql: `nextval(${quoteText(sequenceKey(table, column))})`,
         text: `nextval('${sequenceName(table, column)}'::regclass)`,
       };
-      this.statements.push(setEntry(sequenceKey(table, column), 0));
+      this.statements.push(setCatalogEntrySql(sequenceKey(table, column), 0));
     }
     return Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres });
   }
@@ -281,8 +283,8 @@ class TableBuilder {
     const { tokens, isPostgres } = this.context;
     const start = tokens.position;
     for (;;) {
-      if (!isPostgres && tokens.take("AUTO_INCREMENT =", "AUTO_INCREMENT")) this.setNextId(tokens.integer());
-      else if (!readOption(this.context)) return tokens.position > start;
+      if (!isPostgres && tokens.take("AUTO_INCREMENT =", "AUTO_INCREMENT")) this.setNextId(tokens.readInteger());
+      else if (!skipIgnoredOption(this.context)) return tokens.position > start;
       tokens.take(",");
     }
   }
@@ -303,7 +305,7 @@ class TableBuilder {
 
   columnSql({ name, type, isRequired, isAutoIncrement }: SqlColumn): string {
     if (isAutoIncrement) return `${quoteName(name)} INTEGER PRIMARY KEY AUTOINCREMENT`;
-    const collate = type.name === "json" ? "" : collation(this.context, type);
+    const collate = type.name === "json" ? "" : collationClause(this.context, type);
     return `${quoteName(name)} ${AFFINITY[type.kind] ?? "TEXT"}${collate}${isRequired ? " NOT NULL" : ""}`;
   }
 
@@ -311,19 +313,23 @@ class TableBuilder {
    * Builds a plan that runs `leadingStatements`, then the collected statements, and then saves the table in the
    * catalog.
    */
-  plan(tag: string, ...leadingStatements: readonly string[]): SqlPlan {
+  plan(commandTag: string, ...leadingStatements: readonly string[]): SqlPlan {
     const { table, statements } = this;
-    return { tag, table, statements: [...leadingStatements, ...statements, setEntry(tableKey(table), table)] };
+    return {
+      commandTag,
+      table,
+      statements: [...leadingStatements, ...statements, setCatalogEntrySql(tableKey(table), table)],
+    };
   }
 }
 
 /** Skips a column, table or database option that has no effect here. Returns false if none follows. */
-export function readOption({ tokens }: SqlContext): boolean {
+export function skipIgnoredOption({ tokens }: SqlContext): boolean {
   const keywords = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
   const keyword = tokens.take(...keywords, ...keywords.map((option) => `DEFAULT ${option}`));
   if (!keyword) return false;
   tokens.take("=");
-  const value = tokens.string();
+  const value = tokens.readString();
   // Only case-insensitive collations, whose names end in `_ci`, are simulated.
   if (keyword.endsWith("COLLATE") && !/_ci$/i.test(value)) fail("notSimulated", `the collation ${value}`);
   return true;
@@ -338,14 +344,14 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
 
   const table: SqlTable = { database, name, owner, columns: [], indexes: [], parents: [] };
   const builder = new TableBuilder(context, table);
-  tokens.parenthesized(() => tokens.list(() => builder.readConstraint() || builder.readColumn()));
+  tokens.parenthesized(() => tokens.readList(() => builder.readConstraint() || builder.readColumn()));
   builder.readTableOptions();
   if (catalog.get(tableKey(table)))
     return mayExist
-      ? { tag: "CREATE TABLE", statements: [], notice: `relation "${name}" already exists, skipping` }
+      ? { commandTag: "CREATE TABLE", statements: [], notice: `relation "${name}" already exists, skipping` }
       : fail("tableExists", name);
 
-  const { primaryKey } = sourceOf(table);
+  const { primaryKey } = tableAsSource(table);
   const autoIncrementColumn = table.columns.find((column) => column.isAutoIncrement);
   if (autoIncrementColumn && `${primaryKey}` !== autoIncrementColumn.name)
     fail("notSimulated", "AUTO_INCREMENT on a column that is not the primary key");
@@ -364,10 +370,10 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
 export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPlan {
   const { tokens } = context;
   const mayExist = tokens.take("IF NOT EXISTS");
-  const name = tokens.key() === "ON" ? undefined : tokens.name();
+  const name = tokens.peekKeyword() === "ON" ? undefined : tokens.readIdentifier();
   tokens.expect("ON");
   const builder = new TableBuilder(context, findTable(context, readTableName(context), "INDEX"));
-  const columns = tokens.names();
+  const columns = tokens.readIdentifierList();
   // An index name must be unique within the database in PostgreSQL, and within the table in MySQL.
   const tables = context.isPostgres ? context.catalog.list<SqlTable>(`table:${context.database}.`) : [builder.table];
   const isNameTaken = tables.some(({ indexes }) => indexes.some((index) => index.name === name));
@@ -379,7 +385,7 @@ export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPla
 /** The value that MySQL gives a new NOT NULL column in existing rows. */
 function zeroValue({ type }: SqlColumn): string {
   const zero = type.kind === "text" ? quoteText(type.values?.[0] ?? "") : "0";
-  return `convert_or_refuse(${zero}, ${typeText(type)})`;
+  return `convert_or_refuse(${zero}, ${serializeType(type)})`;
 }
 
 export function alterTable(context: SqlContext): SqlPlan {
@@ -391,7 +397,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   if (tokens.take("DISABLE KEYS", "ENABLE KEYS")) return builder.plan("ALTER TABLE");
   if (builder.readTableOptions()) return builder.plan("ALTER TABLE");
   if (tokens.take("DROP COLUMN")) {
-    const column = findColumn(context, table, tokens.name());
+    const column = findColumn(context, table, tokens.readIdentifier());
     if (table.indexes.some(({ columns }) => columns.includes(column.name)))
       fail("notSimulated", "dropping an indexed column");
     table.columns.splice(table.columns.indexOf(column), 1);
@@ -399,11 +405,11 @@ export function alterTable(context: SqlContext): SqlPlan {
   }
 
   tokens.expect("ADD COLUMN", "ADD");
-  const { primaryKey } = sourceOf(table);
-  if (tokens.key() === "IF") tokens.unexpected();
+  const { primaryKey } = tableAsSource(table);
+  if (tokens.peekKeyword() === "IF") tokens.throwUnexpected();
   const column = builder.readConstraint() ? undefined : builder.readColumn();
   // `primaryKey` was read before parsing, so a different value now means that the statement has added a primary key.
-  if (builder.constraints.length > 0 || column?.isAutoIncrement || sourceOf(table).primaryKey !== primaryKey)
+  if (builder.constraints.length > 0 || column?.isAutoIncrement || tableAsSource(table).primaryKey !== primaryKey)
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");
 
@@ -415,16 +421,20 @@ export function alterTable(context: SqlContext): SqlPlan {
 
 export const dropStatements = (table: SqlTable): string[] => [
   `DROP TABLE ${sqliteName(table)}`,
-  setEntry(tableKey(table)),
-  ...table.columns.filter(isSerial).map((column) => setEntry(sequenceKey(table, column))),
+  setCatalogEntrySql(tableKey(table)),
+  ...table.columns.filter(isSerial).map((column) => setCatalogEntrySql(sequenceKey(table, column))),
 ];
 
 /**
  * Fails if a foreign key of another table refers to one of `tables`, as real servers do. SQLite would apply the key's
  * ON DELETE action instead.
  */
-function checkUnreferenced({ catalog, constant }: SqlContext, tables: readonly SqlTable[], cascade?: string): void {
-  if (constant("@@foreign_key_checks") === 0) return;
+function checkUnreferenced(
+  { catalog, lookUpConstant }: SqlContext,
+  tables: readonly SqlTable[],
+  cascade?: string,
+): void {
+  if (lookUpConstant("@@foreign_key_checks") === 0) return;
   const keys = tables.map(tableKey);
   const others = catalog.list<SqlTable>("table:").filter((other) => !keys.includes(tableKey(other)));
   const parent = tables.find((table) => others.some(({ parents }) => parents.includes(tableKey(table))));
@@ -435,13 +445,13 @@ function checkUnreferenced({ catalog, constant }: SqlContext, tables: readonly S
 export function dropTable(context: SqlContext): SqlPlan {
   const { tokens, catalog } = context;
   const mayBeMissing = tokens.take("IF EXISTS");
-  const names = tokens.list(() => readTableName(context));
+  const names = tokens.readList(() => readTableName(context));
   const missing = names.find((name) => !catalog.get(tableKey(name)));
   if (missing && !mayBeMissing) fail("noTableToDrop", missing.database, missing.name);
   const tables = names.filter((name) => catalog.get(tableKey(name))).map((name) => findTable(context, name, "DROP"));
   checkUnreferenced(context, tables, tokens.take("CASCADE"));
   return {
-    tag: "DROP TABLE",
+    commandTag: "DROP TABLE",
     statements: tables.flatMap(dropStatements),
     notice: missing && `table "${missing.name}" does not exist, skipping`,
   };
@@ -453,5 +463,5 @@ export function truncateTable(context: SqlContext): SqlPlan {
   const statements = [`DELETE FROM ${sqliteName(table)}`];
   if (table.columns.some((column) => column.isAutoIncrement))
     statements.push(`DELETE FROM sqlite_sequence WHERE name = ${quoteText(`${table.database}.${table.name}`)}`);
-  return { tag: "TRUNCATE TABLE", statements };
+  return { commandTag: "TRUNCATE TABLE", statements };
 }

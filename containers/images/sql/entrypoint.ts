@@ -48,7 +48,7 @@ export async function reportIncompleteData(process: Process, { incompleteData = 
   process.skip(INCOMPLETE_DATA_PREFIX + incompleteData.slice(0, MAX_REPORTED_TABLES).join(", ") + ellipsis);
 }
 
-export const listScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
+export const listInitScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
 
 /**
  * Runs a script under its own supervisor (see containers/supervision), so that an unsimulated command in it calls
@@ -112,7 +112,7 @@ async function runOrSkipScript(
  * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
  * executes SQL from stdin.
  */
-export async function runScripts(
+export async function runInitScriptFiles(
   server: SqlServer,
   clientArgs: readonly string[],
   env: ReadonlyMap<string, string>,
@@ -122,7 +122,7 @@ export async function runScripts(
   const state = new SqlInitialization();
   server.initialization = state;
 
-  for (const path of listScripts(process)) {
+  for (const path of listInitScripts(process)) {
     const [, extension] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
     await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
     if (!extension) continue;

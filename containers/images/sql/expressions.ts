@@ -8,16 +8,16 @@ import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
 import type { SqlDependency } from "./grouping.js";
 import {
-  calculate,
-  choice,
-  comparable,
+  coerceForComparison,
   compare,
   concatenate,
   condition,
-  like,
   negate,
+  translateArithmetic,
   translateBetween,
+  translateCase,
   translateInList,
+  translateLike,
 } from "./operators.js";
 import { selectedValues, translateQuery } from "./queries.js";
 import type { SqlCatalog } from "./store.js";
@@ -83,7 +83,8 @@ export class SqlScope {
   readonly sources: SqlSource[] = [];
   aliases: readonly SqlValue[] = [];
   /** The columns that were used outside of aggregate functions. */
-  readonly used: { readonly source: SqlSource; readonly value: SqlValue; readonly at: number }[] = [];
+  readonly unaggregatedColumns: { readonly source: SqlSource; readonly value: SqlValue; readonly offset: number }[] =
+    [];
   readonly dependencies: SqlDependency[] = [];
   isDistinct = false;
   hasAggregate = false;
@@ -91,20 +92,20 @@ export class SqlScope {
    * Whether the select list has an aggregate whose rounding depends on the GROUP BY keys. If so, the list is translated
    * again once they are known.
    */
-  dependsOnKeys = false;
+  dependsOnGroupKeys = false;
   /** The clause that is being read, as MySQL names it in errors. */
   clause = "field list";
 
   /** The keys of GROUP BY. */
-  keys: readonly SqlValue[] = [];
+  groupKeys: readonly SqlValue[] = [];
   /** In statements that write, MySQL turns warnings such as a division by zero into errors. */
   isStrict: boolean;
   /** The SQLite name of the table that an UPDATE or DELETE changes. */
-  target: string | undefined;
+  targetTable: string | undefined;
 
   constructor(readonly outer?: SqlScope) {
     this.isStrict = outer?.isStrict ?? false;
-    this.target = outer?.target;
+    this.targetTable = outer?.targetTable;
   }
 }
 
@@ -115,7 +116,7 @@ export interface SqlContext {
   readonly catalog: SqlCatalog;
   scope: SqlScope;
   /** A value that is fixed during a statement, such as `@@hostname` or `version()`. */
-  constant(name: string): SqlScalar | undefined;
+  lookUpConstant(name: string): SqlScalar | undefined;
   /** Throws if the user lacks the privilege. */
   authorize(privilege: string, database: string, table?: string): void;
 }
@@ -157,15 +158,15 @@ export const isSameName = ({ isPostgres }: SqlContext, a: string, b = ""): boole
 /** Reads a column reference, and resolves it from the innermost query outward. */
 function readColumnReference(context: SqlContext): SqlValue {
   const { tokens, scope } = context;
-  const { at } = tokens.peek();
-  const path = [tokens.name()];
-  while (tokens.take(".")) path.push(tokens.name());
+  const { offset } = tokens.peek();
+  const path = [tokens.readIdentifier()];
+  while (tokens.take(".")) path.push(tokens.readIdentifier());
   const [name, table] = path.toReversed();
 
   const findAlias = ({ aliases }: SqlScope) => aliases.find((alias) => !table && isSameName(context, name, alias.name));
   const aliased = findAlias(scope);
   // In MySQL's HAVING, a name from the select list hides a column, unless the query is grouped by that column.
-  const groupedColumn = scope.keys.find((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
+  const groupedColumn = scope.groupKeys.find((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
   if (aliased && scope.clause === "having clause") return groupedColumn ?? aliased;
 
   let isPartial = false;
@@ -176,34 +177,34 @@ function readColumnReference(context: SqlContext): SqlValue {
       .flatMap((source) =>
         source.columns
           .filter((candidate) => isSameName(context, candidate.name, name))
-          .map((candidate) => ({ source, value: columnValue(source, candidate), at })),
+          .map((candidate) => ({ source, value: columnValue(source, candidate), offset })),
       );
-    if (matchingColumns.length > 1) failAt(at, "ambiguous", name, scope.clause);
-    level.used.push(...matchingColumns);
+    if (matchingColumns.length > 1) failAt(offset, "ambiguous", name, scope.clause);
+    level.unaggregatedColumns.push(...matchingColumns);
     const value = matchingColumns[0]?.value ?? findAlias(level);
     if (value) return value;
   }
   if (isPartial) fail("notSimulated", `the system column ${name}`);
-  return failAt(at, "noColumn", path.join("."), scope.clause);
+  return failAt(offset, "noColumn", path.join("."), scope.clause);
 }
 
 function readCase(context: SqlContext): SqlValue {
   const { tokens } = context;
-  let subject = tokens.key() === "WHEN" ? undefined : expression(context);
+  let subject = tokens.peekKeyword() === "WHEN" ? undefined : parseExpression(context);
   if (context.isPostgres && subject?.type.kind === "unknown") subject = { sql: subject.sql, type: TEXT };
   const conditions: string[] = [];
   const results: SqlValue[] = [];
   while (tokens.take("WHEN")) {
-    let when = expression(context);
+    let when = parseExpression(context);
     const comparesText = tokens.dialect.product === "MySQL" && subject && isTextual(subject.type);
     if (comparesText && isTemporal(when.type)) when = { sql: asText(when), type: TEXT };
     conditions.push(subject ? compare(context, "=", subject, when).sql : asCondition(context, when));
     tokens.expect("THEN");
-    results.push(expression(context));
+    results.push(parseExpression(context));
   }
-  results.push(tokens.take("ELSE") ? expression(context) : constantValue(null));
+  results.push(tokens.take("ELSE") ? parseExpression(context) : constantValue(null));
   tokens.expect("END");
-  return { ...choice(context, conditions, results), name: "case" };
+  return { ...translateCase(context, conditions, results), name: "case" };
 }
 
 function readCast(context: SqlContext, value: SqlValue): SqlValue {
@@ -229,10 +230,10 @@ function readSubquery(context: SqlContext): [string, SqlValue] {
 
 function readVariable(context: SqlContext, prefix: string): SqlValue {
   context.tokens.take("GLOBAL .", "SESSION .");
-  const name = prefix + context.tokens.name().toLowerCase();
-  const value = context.constant(name) ?? null;
+  const name = prefix + context.tokens.readIdentifier().toLowerCase();
+  const value = context.lookUpConstant(name) ?? null;
   if (value === null && prefix === "@@") fail("notSimulated", `the variable ${name}`);
-  const kind = value !== null && context.constant(`kind of ${name}`);
+  const kind = value !== null && context.lookUpConstant(`kind of ${name}`);
   if (kind === "float") return numberValue(Number(value).toExponential(), false);
   if (kind === "integer") return numberValue(String(value), false);
   if (kind !== "decimal") return constantValue(value);
@@ -243,7 +244,7 @@ function readVariable(context: SqlContext, prefix: string): SqlValue {
   };
 }
 
-const startsQuery = (tokens: SqlTokens): boolean => ["SELECT", "WITH"].includes(tokens.key());
+const startsQuery = (tokens: SqlTokens): boolean => ["SELECT", "WITH"].includes(tokens.peekKeyword());
 /** Reserved words, which cannot start an expression or be an alias. */
 export const RESERVED =
   /^(?:ALL|AND|AS|CROSS|DISTINCT|DIV|EXCEPT|FETCH|FOR|FROM|FULL|GROUP|HAVING|INNER|INTERSECT|INTO|JOIN|LEFT|LIMIT|MOD|NATURAL|OFFSET|ON|OR|ORDER|RETURNING|RIGHT|SELECT|SET|TABLE|UNION|USING|WHERE|WINDOW)$/;
@@ -251,8 +252,8 @@ export const RESERVED =
 const UNSUPPORTED = /^(?:ARRAY|BINARY|DEFAULT|INTERVAL|0[XB]\w+|_\w+\d|CURRENT_TIME|LOCALTIME)$/;
 
 function readStringLiteral({ tokens, isPostgres }: SqlContext): SqlValue {
-  const { text, at } = tokens.peek();
-  const literal = { text: tokens.string(), at };
+  const { text, offset } = tokens.peek();
+  const literal = { text: tokens.readString(), at: offset };
   // PostgreSQL gives a national character string, N'…', the type bpchar.
   if (isPostgres && /^n/i.test(text)) return { sql: quoteText(literal.text), type: { ...TEXT, name: "bpchar" } };
   return { sql: quoteText(literal.text), type: UNKNOWN, literal, isRequired: true };
@@ -268,7 +269,7 @@ function readScalarSubquery(context: SqlContext): SqlValue {
 /** Reads the rest of `CAST(value AS type)`, after the opening parenthesis. */
 function readCastCall(context: SqlContext): SqlValue {
   const { tokens } = context;
-  const value = expression(context);
+  const value = parseExpression(context);
   tokens.expect("AS");
   const result = readCast(context, value);
   tokens.expect(")");
@@ -281,10 +282,11 @@ function readCallOrColumn(context: SqlContext): SqlValue {
   tokens.take("PG_CATALOG .");
   // A typed literal is one such as DATE '2024-01-01'.
   const isTypedLiteral = isWord && tokens.peek(1).kind === "string";
-  if (UNSUPPORTED.test(tokens.key()) || isTypedLiteral) tokens.unexpected();
-  const isCall = isWord && (tokens.key(1) === "(" || /^CURRENT_(?:DATE|TIMESTAMP|USER)$/.test(tokens.key()));
+  if (UNSUPPORTED.test(tokens.peekKeyword()) || isTypedLiteral) tokens.throwUnexpected();
+  const isCall =
+    isWord && (tokens.peekKeyword(1) === "(" || /^CURRENT_(?:DATE|TIMESTAMP|USER)$/.test(tokens.peekKeyword()));
   if (isCall) return translateCall(context);
-  return RESERVED.test(tokens.key()) ? tokens.unexpected() : readColumnReference(context);
+  return RESERVED.test(tokens.peekKeyword()) ? tokens.throwUnexpected() : readColumnReference(context);
 }
 
 /** Reads a literal, variable, column, call, parenthesized expression or prefix operation. */
@@ -293,11 +295,11 @@ function readOperand(context: SqlContext): SqlValue {
   const { kind, text } = tokens.peek();
   if (kind === "string") return readStringLiteral(context);
   // `::` binds more tightly than a minus sign, so the sign in `-1::text` is not part of the number.
-  const isNegativeNumber = text === "-" && tokens.peek(1).kind === "number" && tokens.key(2) !== "::";
+  const isNegativeNumber = text === "-" && tokens.peek(1).kind === "number" && tokens.peekKeyword(2) !== "::";
   if (kind === "number" || isNegativeNumber)
     return numberValue((tokens.take("-") ?? "") + tokens.next().text, context.isPostgres);
-  if (tokens.key() === "(")
-    return tokens.parenthesized(() => (startsQuery(tokens) ? readScalarSubquery(context) : expression(context)));
+  if (tokens.peekKeyword() === "(")
+    return tokens.parenthesized(() => (startsQuery(tokens) ? readScalarSubquery(context) : parseExpression(context)));
 
   const word = tokens.take("NULL", "TRUE", "FALSE", "NOT", "-", "+", "CASE", "EXISTS", "CAST (", "@@", "@");
   switch (word) {
@@ -307,11 +309,11 @@ function readOperand(context: SqlContext): SqlValue {
     case "FALSE":
       return { sql: word, type: BOOLEAN };
     case "NOT":
-      return condition(`NOT ${asCondition(context, expression(context, precedenceOf("AND")))}`);
+      return condition(`NOT ${asCondition(context, parseExpression(context, precedenceOf("AND")))}`);
     case "-":
-      return negate(context, expression(context, precedenceOf("*")));
+      return negate(context, parseExpression(context, precedenceOf("*")));
     case "+": {
-      const value = expression(context, precedenceOf("*"));
+      const value = parseExpression(context, precedenceOf("*"));
       return context.isPostgres ? numericOperand(context, "+", value) : value;
     }
     case "CASE":
@@ -333,12 +335,12 @@ function readOperand(context: SqlContext): SqlValue {
 function readIn(context: SqlContext, left: SqlValue): string {
   const { tokens } = context;
   if (!startsQuery(tokens)) {
-    const items = tokens.list(() => expression(context));
+    const items = tokens.readList(() => parseExpression(context));
     return translateInList(context, left, items);
   }
 
   const [sql, selected] = readSubquery(context);
-  const [subject, item] = comparable(context, "=", [left, selected]);
+  const [subject, item] = coerceForComparison(context, "=", [left, selected]);
   const exactMatchSql = `${subject} IN (SELECT ${item} FROM (${sql}))`;
   const scale = [left, selected].find(({ type }) => type.kind === "float" && type.scale !== undefined)?.type.scale;
   if (scale === undefined) return exactMatchSql;
@@ -363,14 +365,15 @@ function readPredicate(context: SqlContext, operator: string, left: SqlValue): s
   if (operator === "IN") return tokens.parenthesized(() => readIn(context, left));
   if (operator !== "BETWEEN") {
     // The operator is LIKE or ILIKE.
-    const pattern = expression(context, precedenceOf(operator));
+    const pattern = parseExpression(context, precedenceOf(operator));
     // MariaDB may read the next predicate as part of the pattern.
-    if (!isPostgres && PREDICATES.includes(tokens.key())) fail("notSimulated", "a predicate directly after LIKE");
-    return like(context, operator, left, pattern);
+    if (!isPostgres && PREDICATES.includes(tokens.peekKeyword()))
+      fail("notSimulated", "a predicate directly after LIKE");
+    return translateLike(context, operator, left, pattern);
   }
-  const low = expression(context, precedenceOf(isPostgres ? "AND" : "="));
+  const low = parseExpression(context, precedenceOf(isPostgres ? "AND" : "="));
   tokens.expect("AND");
-  return translateBetween(context, left, low, expression(context, precedenceOf(isPostgres ? "BETWEEN" : "=")));
+  return translateBetween(context, left, low, parseExpression(context, precedenceOf(isPostgres ? "BETWEEN" : "=")));
 }
 
 const COMPARISONS = ["=", "<>", "!=", "<", "<=", ">", ">="];
@@ -401,25 +404,25 @@ export const precedenceOf = (operator: string): number =>
 function readOperation(context: SqlContext, left: SqlValue, operator: string): SqlValue {
   if (operator === "::") return readCast(context, left);
   if (operator === "IS" || PREDICATES.includes(operator)) return condition(readPredicate(context, operator, left));
-  const right = expression(context, precedenceOf(operator));
+  const right = parseExpression(context, precedenceOf(operator));
   if (operator === "AND" || operator === "OR") {
     const equalities = operator === "AND" ? [left, right].flatMap((side) => side.equalities ?? []) : [];
     return { ...condition(`${asCondition(context, left)} ${operator} ${asCondition(context, right)}`), equalities };
   }
   if (operator === "||") return concatenate(context, left, right);
-  if (!COMPARISONS.includes(operator)) return calculate(context, operator, left, right);
-  if (context.isPostgres && COMPARISONS.includes(context.tokens.key())) context.tokens.unexpected(true);
+  if (!COMPARISONS.includes(operator)) return translateArithmetic(context, operator, left, right);
+  if (context.isPostgres && COMPARISONS.includes(context.tokens.peekKeyword())) context.tokens.throwUnexpected(true);
   return { ...compare(context, operator, left, right), equalities: operator === "=" ? [[left.sql, right.sql]] : [] };
 }
 
 /** Parses an expression whose operators have a higher precedence than `minPrecedence`. */
-export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
+export function parseExpression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
   let left = readOperand(context);
   for (;;) {
     if (left.sql.length > MAX_TRANSLATION_LENGTH) fail("limit", "the size of an expression");
     // In MySQL, `||` means OR rather than concatenation.
-    const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();
+    const operator = tokens.peekKeyword() === "||" && !isPostgres ? "OR" : tokens.peekKeyword();
     if (precedenceOf(operator) <= minPrecedence) return left;
     tokens.next();
     left = readOperation(context, left, operator);

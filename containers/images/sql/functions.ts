@@ -7,26 +7,26 @@ import {
   asCondition,
   asText,
   cast,
-  collation,
+  collationClause,
   commonType,
   comparisonType,
   enumPosition,
   explicitCast,
   isColumn,
+  isIntegral,
   isNull,
-  isWhole,
-  padded,
   refuseIf,
   scaleOf,
   textTypeOf,
   withConversion,
+  withDecimalPadding,
   withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
 import { fail } from "./errors.js";
-import { constantValue, expression, type SqlContext, type SqlValue } from "./expressions.js";
+import { constantValue, parseExpression, type SqlContext, type SqlValue } from "./expressions.js";
 import { needsTemporaryTable, storageOrder } from "./grouping.js";
-import { calculate, choice, compare, isPlainText } from "./operators.js";
+import { compare, isPlainText, translateArithmetic, translateCase } from "./operators.js";
 import { isAtLeast, quoteName } from "./tokens.js";
 import {
   BIGINT,
@@ -39,9 +39,9 @@ import {
   isTemporal,
   LARGE_UNSIGNED,
   type SqlType,
+  serializeType,
   TEXT,
   TIMESTAMP,
-  typeText,
   UUID,
 } from "./types.js";
 
@@ -50,7 +50,7 @@ import {
  * `{date}` stand for the next argument, converted to that type. A `my:` or `pg:` prefix limits a name to one dialect.
  */
 const TEMPLATES: readonly (readonly [string, string, SqlType])[] = [
-  ["now/0 current_timestamp/0", `convert(now(), ${typeText(TIMESTAMP)})`, TIMESTAMP],
+  ["now/0 current_timestamp/0", `convert(now(), ${serializeType(TIMESTAMP)})`, TIMESTAMP],
   ["current_date/0 my:curdate/0", "substr(now(), 1, 10)", DATE],
   ["date/1", "{date}", DATE],
   ["my:year/1", "CAST(strftime('%Y', {date}) AS INT)", INTEGER],
@@ -94,7 +94,7 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
   if (context.isPostgres && type.kind !== "unknown") failNoFunction(name, value);
   if (type.kind === "boolean") return { sql, type: INTEGER };
   if (type.kind === "integer" || type.kind === "decimal")
-    return { sql: cast(context, value, type), type: padded(type) };
+    return { sql: cast(context, value, type), type: withDecimalPadding(type) };
   return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(context, type)) };
 }
 
@@ -105,10 +105,10 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
 function summedTerm(context: SqlContext, value: SqlValue): string {
   const { scope } = context;
   if (!value.type.hasHiddenDigits) return value.sql;
-  scope.dependsOnKeys = true;
-  if (!needsTemporaryTable(context, scope.keys)) return value.sql;
+  scope.dependsOnGroupKeys = true;
+  if (!needsTemporaryTable(context, scope.groupKeys)) return value.sql;
   const rounded = withoutHiddenDigits(value);
-  if (!scope.keys.some((key) => key.mayBeIndexed)) return rounded;
+  if (!scope.groupKeys.some((key) => key.mayBeIndexed)) return rounded;
   return refuseIf(
     `${rounded} COLLATE decimal <> ${value.sql}`,
     "adding up inexact quotients by an indexed column",
@@ -155,8 +155,8 @@ function translateSumOrAverage(
     : summedTerm(context, { sql, type: operandType });
   // Unlike a conversion to text, quote() keeps all digits of a float.
   const exactTerm = isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term;
-  const terms = `${distinctKeyword} ${exactTerm}${collation(context, operandType)}`;
-  if (isPostgres && name === "sum" && isWhole(operandType) && operandType.bits !== 64)
+  const terms = `${distinctKeyword} ${exactTerm}${collationClause(context, operandType)}`;
+  if (isPostgres && name === "sum" && isIntegral(operandType) && operandType.bits !== 64)
     return { sql: `sum(${terms})`, type: BIGINT };
 
   const order = isFloat ? summationOrder(context, term, distinctKeyword, argument) : "";
@@ -167,30 +167,30 @@ function translateSumOrAverage(
     scaleOf(context, operandType),
     operandType.hasHiddenDigits,
   );
-  const sum = { sql: `sum_list(group_concat(${terms}${order}), ${typeText(type)})`, type };
+  const sum = { sql: `sum_list(group_concat(${terms}${order}), ${serializeType(type)})`, type };
   if (name === "sum") return sum;
 
   const count = { sql: `count(${terms})`, type: BIGINT };
   const floatSql = isPostgres ? undefined : `(${cast(context, sum, FLOAT)} * 1.0 / ${count.sql})`;
-  return { ...calculate(context, "/", sum, count), floatSql };
+  return { ...translateArithmetic(context, "/", sum, count), floatSql };
 }
 
 function translateMinOrMax(context: SqlContext, name: string, value: SqlValue): SqlValue {
   const { tokens, scope, isPostgres } = context;
   if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) failNoFunction(name, value);
 
-  let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
+  let type = value.type.kind === "unknown" ? TEXT : withDecimalPadding(value.type);
   // min() and max() compare ENUM values as text, but ORDER BY still sorts their results by position in the ENUM.
   if (type.values) type = { ...type, isUncertain: true };
   // A computed FLOAT becomes a DOUBLE in MariaDB, and in MySQL's temporary tables.
   if (!isPostgres && type.kind === "float" && type.bits === 32 && !isColumn(value)) {
-    scope.dependsOnKeys = true;
-    if (tokens.dialect.product === "MariaDB" || needsTemporaryTable(context, scope.keys))
+    scope.dependsOnGroupKeys = true;
+    if (tokens.dialect.product === "MariaDB" || needsTemporaryTable(context, scope.groupKeys))
       type = { ...FLOAT, scale: type.scale };
   }
 
   const compared = isTemporal(type) ? cast(context, value, type) : value.sql;
-  const sql = `${name}(${compared}${collation(context, type, true)})`;
+  const sql = `${name}(${compared}${collationClause(context, type, true)})`;
   if (!type.values || !value.mayBeIndexed) return { sql, type };
   const differsInIndexSql = `${enumPosition({ sql, type })} <> ${name}(${enumPosition(value)})`;
   return { sql: refuseIf(differsInIndexSql, `${name}() of an indexed ENUM`, sql), type };
@@ -199,24 +199,24 @@ function translateMinOrMax(context: SqlContext, name: string, value: SqlValue): 
 function readAggregate(context: SqlContext, name: string): SqlValue {
   const { tokens, scope } = context;
   const { clause, outer = scope } = scope;
-  const usedBefore = scope.used.length;
-  const outerUsedBefore = outer.used.length;
+  const usedBefore = scope.unaggregatedColumns.length;
+  const outerUsedBefore = outer.unaggregatedColumns.length;
   const distinctKeyword = tokens.take("DISTINCT") ?? "";
   // Inside an aggregate, names refer to columns first, even in HAVING.
   scope.clause = "field list";
-  const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
+  const value = name === "count" && tokens.take("*") ? constantValue(1) : parseExpression(context);
   scope.clause = clause;
 
   // An aggregate of only the outer query's columns belongs to that query.
-  const isOuter = scope.used.length === usedBefore && outer.used.length > outerUsedBefore;
+  const isOuter = scope.unaggregatedColumns.length === usedBefore && outer.unaggregatedColumns.length > outerUsedBefore;
   const owner = isOuter ? outer : scope;
   // Forget the columns used inside the aggregate, because they need not be grouped.
-  owner.used.length = isOuter ? outerUsedBefore : usedBefore;
+  owner.unaggregatedColumns.length = isOuter ? outerUsedBefore : usedBefore;
   owner.hasAggregate = true;
 
   if (name === "sum" || name === "avg") return translateSumOrAverage(context, name, distinctKeyword, value);
   if (name === "min" || name === "max") return translateMinOrMax(context, name, value);
-  const collateClause = distinctKeyword ? collation(context, value.type) : "";
+  const collateClause = distinctKeyword ? collationClause(context, value.type) : "";
   return { sql: `count(${distinctKeyword} ${value.sql}${collateClause})`, type: BIGINT };
 }
 
@@ -246,8 +246,8 @@ function translateRounding(context: SqlContext, name: string, argument: SqlValue
   const scale = Number(digits?.sql ?? 0);
   if (isPostgres && digits && argument.type.kind === "float") failNoFunction(name, argument, digits);
   const value = numericOperand(context, name, argument);
-  if (product === "MariaDB" && name !== "round" && isWhole(value.type)) return withSafeDigits(value);
-  if ((isWhole(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
+  if (product === "MariaDB" && name !== "round" && isIntegral(value.type)) return withSafeDigits(value);
+  if ((isIntegral(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
   // MariaDB's floor() and ceil() return an integer or a decimal, depending on their argument's precision. The type is
   // not known here, so refuse to round their result to decimal places.
   if (product === "MariaDB" && value.type.isUncertain && scale > 0)
@@ -272,7 +272,7 @@ function translateNullIf(context: SqlContext, value: SqlValue, other: SqlValue):
   // MySQL returns a date or time as text.
   if (context.tokens.dialect.product === "MySQL" && isTemporal(value.type))
     return { sql: `iif(${equalitySql}, NULL, ${asText(value)})`, type: { ...TEXT, isUncertain: true } };
-  if (!context.isPostgres) return choice(context, [equalitySql], [constantValue(null), value]);
+  if (!context.isPostgres) return translateCase(context, [equalitySql], [constantValue(null), value]);
   // PostgreSQL converts the value if it has no operator for the two types.
   const compared = comparisonType(context, [value, other], "=");
   const isConverted = (value.type.kind !== compared.kind && !isTemporal(value.type)) || compared.name === "text";
@@ -314,7 +314,7 @@ function translateScalar(context: SqlContext, name: string, args: readonly SqlVa
 
   const [first, second] = args;
   const signature = `${name}/${args.length}`;
-  if (signature === "if/3") return choice(context, [asCondition(context, first)], args.slice(1));
+  if (signature === "if/3") return translateCase(context, [asCondition(context, first)], args.slice(1));
   if (signature === "ifnull/2" || (first && name === "coalesce")) {
     const type = commonType(context, args);
     return { sql: `coalesce(${args.map((value) => cast(context, value, type))}, NULL)`, type };
@@ -325,7 +325,7 @@ function translateScalar(context: SqlContext, name: string, args: readonly SqlVa
   if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return translateRounding(context, name, first, second);
   if (first && (name === "concat" || name === "concat_ws")) return translateConcat(context, name, args);
 
-  const constant = first ? undefined : context.constant(`${name}()`);
+  const constant = first ? undefined : context.lookUpConstant(`${name}()`);
   if (constant !== undefined) return constantValue(constant);
   const hasOtherForm = name === "round" || TEMPLATES.some(([names]) => names.split(/[ /]/).includes(name));
   return fail("notSimulated", `the function ${name}()${hasOtherForm ? " with these arguments" : ""}`);
@@ -333,16 +333,16 @@ function translateScalar(context: SqlContext, name: string, args: readonly SqlVa
 
 export function translateCall(context: SqlContext): SqlValue {
   const { tokens } = context;
-  const name = tokens.name().toLowerCase();
+  const name = tokens.readIdentifier().toLowerCase();
   // These functions have a special argument syntax, which the parser does not support.
   if (/^(?:convert|extract|group_concat|position|string_agg)$/.test(name))
     fail("notSimulated", `the function ${name}()`);
   const read = (): SqlValue => {
     if (/^(?:count|sum|avg|min|max)$/.test(name)) return readAggregate(context, name);
-    const args = tokens.key() === ")" ? [] : tokens.list(() => expression(context));
+    const args = tokens.peekKeyword() === ")" ? [] : tokens.readList(() => parseExpression(context));
     return translateScalar(context, name, args);
   };
-  const value = tokens.key() === "(" ? tokens.parenthesized(read) : translateScalar(context, name, []);
+  const value = tokens.peekKeyword() === "(" ? tokens.parenthesized(read) : translateScalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
   return { ...value, name, isRequired: name === "count" };
 }

@@ -82,19 +82,19 @@ export function storageOrder({ isPostgres }: SqlContext, table: SqlSource): stri
 
 /** Rejects columns that are neither grouped nor aggregated. MariaDB and MySQL 5.6 allow them. */
 export function checkGrouping(context: SqlContext): void {
-  const { keys, hasAggregate, used: columnUses, sources } = context.scope;
+  const { groupKeys, hasAggregate, unaggregatedColumns: columnUses, sources } = context.scope;
   const { product, version } = context.tokens.dialect;
   if (product === "MariaDB" || !isAtLeast(version, "5.7")) return;
-  const isGroupedQuery = hasAggregate || keys.length > 0;
+  const isGroupedQuery = hasAggregate || groupKeys.length > 0;
   if (!isGroupedQuery) return;
 
-  const determined = determinedColumns(context, keys);
-  for (const { source, value, at } of columnUses) {
-    if (determined.has(value.sql) || keys.some((key) => key.sql.includes(value.sql))) continue;
+  const determined = determinedColumns(context, groupKeys);
+  for (const { source, value, offset } of columnUses) {
+    if (determined.has(value.sql) || groupKeys.some((key) => key.sql.includes(value.sql))) continue;
     const name = `${source.alias}.${value.name}`;
     if (product === "MySQL" && sources.some(({ isDerived }) => isDerived))
       fail("notSimulated", `checking only_full_group_by for ${name} with a derived table`);
-    failAt(at, product === "MySQL" && keys.length === 0 ? "unaggregated" : "ungrouped", name);
+    failAt(offset, product === "MySQL" && groupKeys.length === 0 ? "unaggregated" : "ungrouped", name);
   }
 }
 
@@ -107,7 +107,7 @@ export function checkDistinctOrder(context: SqlContext, key: SqlValue, columns: 
   const isSelected = ({ sql }: SqlValue): boolean => columns.some((column) => column.sql === sql);
   if (!scope.isDistinct || isSelected(key) || tokens.dialect.product === "MariaDB") return;
   if (isPostgres) failAt(at, "unselectedOrder");
-  const unselected = scope.used.find((use) => use.at >= at && !isSelected(use.value));
-  if (unselected && /ONLY_FULL_GROUP_BY/i.test(String(context.constant("@@sql_mode"))))
+  const unselected = scope.unaggregatedColumns.find((use) => use.offset >= at && !isSelected(use.value));
+  if (unselected && /ONLY_FULL_GROUP_BY/i.test(String(context.lookUpConstant("@@sql_mode"))))
     fail("unselectedOrder", `${unselected.source.alias}.${unselected.value.name}`);
 }

@@ -4,7 +4,7 @@ import { Editor } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
 import { readTextLines, takeLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
-import { MAX_STATEMENT } from "./connection.js";
+import { MAX_STATEMENT_LENGTH } from "./connection.js";
 import { type SqlToken, tokenize } from "./tokens.js";
 
 export interface SqlInput {
@@ -13,7 +13,7 @@ export interface SqlInput {
   /** The client command that follows the statement, such as `\G`, `\dt` or `use shop`. */
   readonly command?: string;
   /** The statement's first and last line numbers. */
-  readonly lines: readonly [number, number];
+  readonly lineRange: readonly [number, number];
 }
 
 const MYSQL_COMMAND = /^\s*((?:exit|quit|status|help|use|source|delimiter)\b[^;]*|delimiter\s+\S+);?\s*$/i;
@@ -45,10 +45,10 @@ class StatementSplitter {
     const sql = this.pending.trim();
     this.pending = "";
     this.openQuote = "";
-    if (sql.length > MAX_STATEMENT)
-      throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT / 2 ** 20} MiB`);
+    if (sql.length > MAX_STATEMENT_LENGTH)
+      throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT_LENGTH / 2 ** 20} MiB`);
     this.isInCopyData = this.isPostgres && this.isScript && COPY_FROM_STDIN.test(command ?? sql);
-    return { sql, command, lines: [sql ? this.firstLine : this.lineNumber, this.lineNumber] };
+    return { sql, command, lineRange: [sql ? this.firstLine : this.lineNumber, this.lineNumber] };
   }
 
   /** Processes one input line, and yields the statements and commands that it completes. */
@@ -88,24 +88,24 @@ class StatementSplitter {
     this.openQuote = "";
 
     for (const token of tokenize(text, this.isPostgres)) {
-      const { at } = token;
+      const { offset } = token;
       if (token.kind === "open") this.openQuote = token.text;
-      if (at < consumedEnd) continue;
+      if (offset < consumedEnd) continue;
       if (this.pending === "") {
         this.firstLine = this.lineNumber;
-        consumedEnd = at;
+        consumedEnd = offset;
       }
 
       if (this.isDroppedComment(token)) {
         consumedEnd += token.text.length;
       } else if (this.endsStatement(text, token)) {
         const command = this.backslashCommandAt(text, token);
-        this.pending += text.slice(consumedEnd, at);
-        consumedEnd = at + (command ?? this.delimiter).length;
+        this.pending += text.slice(consumedEnd, offset);
+        consumedEnd = offset + (command ?? this.delimiter).length;
         yield this.flush(command?.trim());
       } else {
-        this.pending += text.slice(consumedEnd, at + token.text.length);
-        consumedEnd = at + token.text.length;
+        this.pending += text.slice(consumedEnd, offset + token.text.length);
+        consumedEnd = offset + token.text.length;
       }
       this.rejectOversizedStatement();
     }
@@ -119,19 +119,19 @@ class StatementSplitter {
     return kind === "comment" && this.pending === "" && !text.startsWith("/*!");
   }
 
-  private endsStatement(line: string, { kind, text, at }: SqlToken): boolean {
-    return text === "\\" || (kind === "symbol" && line.startsWith(this.delimiter, at));
+  private endsStatement(line: string, { kind, text, offset }: SqlToken): boolean {
+    return text === "\\" || (kind === "symbol" && line.startsWith(this.delimiter, offset));
   }
 
   /** A backslash command takes the rest of the line in psql, and one letter in mysql. */
-  private backslashCommandAt(line: string, { text, at }: SqlToken): string | undefined {
+  private backslashCommandAt(line: string, { text, offset }: SqlToken): string | undefined {
     if (text !== "\\") return undefined;
-    return line.slice(at, this.isPostgres ? line.length : at + 2);
+    return line.slice(offset, this.isPostgres ? line.length : offset + 2);
   }
 
   private rejectOversizedStatement(): void {
     // `flush` throws for an oversized statement. Call it now, instead of buffering until a delimiter arrives.
-    if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
+    if (this.pending.length > 2 * MAX_STATEMENT_LENGTH) this.flush();
   }
 }
 
@@ -165,7 +165,7 @@ export async function* readTerminal(
     // An interrupt discards the pending statement.
     if (line === "interrupted") splitter.flush();
     else {
-      editor.remember(line);
+      editor.addToHistory(line);
       yield* splitter.feed(line);
     }
   }

@@ -6,11 +6,11 @@
 import {
   asText,
   cast,
-  collation,
+  collationClause,
   commonType,
   comparisonType,
   isColumn,
-  isWhole,
+  isIntegral,
   readsColumns,
   refuseIf,
   scaleOf,
@@ -34,8 +34,8 @@ import {
   isUnsigned,
   LARGE_UNSIGNED,
   type SqlType,
+  serializeType,
   TEXT,
-  typeText,
 } from "./types.js";
 
 export const condition = (sql: string): SqlValue => ({ sql: `(${sql})`, type: BOOLEAN });
@@ -48,14 +48,14 @@ const failNoOperator = (left: SqlValue, operator: string, right: SqlValue): neve
  * Converts the operands of a comparison to one type, and returns their SQL. Any COLLATE clause is appended to the first
  * operand.
  */
-export function comparable(
+export function coerceForComparison(
   context: SqlContext,
   operator: string,
   values: readonly SqlValue[],
   type = comparisonType(context, values, operator),
 ): string[] {
   const [first, ...others] = values.map((value) => cast(context, value, type));
-  return [first + collation(context, type, /^[<>]=?$/.test(operator)), ...others];
+  return [first + collationClause(context, type, /^[<>]=?$/.test(operator)), ...others];
 }
 
 /**
@@ -74,7 +74,7 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
   const values = [left, right].map((value) =>
     comparesShownDigits ? { ...value, sql: withoutHiddenDigits(value) } : value,
   );
-  const [a, b] = comparable(context, operator, values, type);
+  const [a, b] = coerceForComparison(context, operator, values, type);
   const sql = `${a} ${operator} ${b}`;
   if (context.tokens.dialect.product === "MySQL" && type.kind === "time" && values.some(isPlainText)) {
     const otherResult = otherTimeOperands(values).join(` ${operator} `);
@@ -93,7 +93,7 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
 
 /** Translates `left IN (items)`. */
 export function translateInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
-  const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
+  const types = items.map((item) => serializeType(comparisonType(context, [left, item], "=")));
   const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
   if (hasMysqlDates && items.some(({ type }) => isNumeric(type))) fail("notSimulated", "a list of dates and numbers");
   // Whether the whole list is compared in one type. PostgreSQL does that if all items are constants, and MySQL if the
@@ -104,7 +104,7 @@ export function translateInList(context: SqlContext, left: SqlValue, items: read
   if (items.length === 1 || (!hasOneType && items.length < 500))
     return items.map((item) => compare(context, "=", left, item).sql).join(" OR ");
   const listType = context.isPostgres ? commonType(context, [left, ...items]) : undefined;
-  const [subject, ...list] = comparable(context, "=", [left, ...items], listType);
+  const [subject, ...list] = coerceForComparison(context, "=", [left, ...items], listType);
   return `${subject} IN (${list})`;
 }
 
@@ -116,11 +116,11 @@ export function translateBetween(context: SqlContext, value: SqlValue, low: SqlV
   const hasNumberOrTime = [low, high].some(({ type }) => isNumeric(type) || type.kind === "time");
   if (isPlainText(value) && [low, high].some(isPlainText) && hasNumberOrTime)
     fail("notSimulated", "a text BETWEEN bounds of different types");
-  const [subject, from, to] = comparable(context, ">=", [value, low, high]);
+  const [subject, from, to] = coerceForComparison(context, ">=", [value, low, high]);
   return `${subject} BETWEEN ${from} AND ${to}`;
 }
 
-export function like(context: SqlContext, operator: string, text: SqlValue, pattern: SqlValue): string {
+export function translateLike(context: SqlContext, operator: string, text: SqlValue, pattern: SqlValue): string {
   if ([text, pattern].some(({ type }) => type.name === "bytea")) fail("notSimulated", "LIKE on bytea");
   if (context.isPostgres && ![text, pattern].every(isPlainText)) failNoOperator(text, "~~", pattern);
   const ignoresCase = context.isPostgres ? operator === "ILIKE" : !textTypeOf([text, pattern]).isBinary;
@@ -137,7 +137,11 @@ export function concatenate(context: SqlContext, left: SqlValue, right: SqlValue
 }
 
 /** Translates CASE and `if`. The last result is that of ELSE. */
-export function choice(context: SqlContext, conditions: readonly string[], results: readonly SqlValue[]): SqlValue {
+export function translateCase(
+  context: SqlContext,
+  conditions: readonly string[],
+  results: readonly SqlValue[],
+): SqlValue {
   const otherwise = results[conditions.length];
   // Among equally suitable types, PostgreSQL prefers that of ELSE.
   const type = commonType(context, [otherwise, ...results]);
@@ -168,19 +172,19 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
 
 function mysqlArithmeticType(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlType {
   const types = [left.type, right.type];
-  if (types.every((type) => isWhole(type) || type.name === LARGE_UNSIGNED.name) && operator !== "/") {
+  if (types.every((type) => isIntegral(type) || type.name === LARGE_UNSIGNED.name) && operator !== "/") {
     const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);
     return hasNoSign ? { ...BIGINT, name: "bigint unsigned" } : BIGINT;
   }
 
   const [leftScale, rightScale] = [left, right].map((value) => scaleOf(context, value.type));
   const widerScale = Math.max(leftScale, rightScale);
-  if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
+  if (!types.every((type) => isIntegral(type) || type.kind === "decimal"))
     return withScale(context, FLOAT, operator === "/" ? widerScale + DIVISION_EXTRA_SCALE : widerScale);
   if (operator === "/") return withScale(context, DECIMAL, leftScale + DIVISION_EXTRA_SCALE, true);
 
   const hasHiddenDigits = types.some((type) => type.hasHiddenDigits);
-  const isUncertain = types.every((type) => isWhole(type) || type.isUncertain);
+  const isUncertain = types.every((type) => isIntegral(type) || type.isUncertain);
   return withScale(
     context,
     { ...DECIMAL, isUncertain },
@@ -195,10 +199,10 @@ function mysqlArithmeticType(context: SqlContext, operator: string, left: SqlVal
  */
 function mayBeUnsigned({ tokens }: SqlContext, types: readonly SqlType[]): boolean {
   if (tokens.dialect.product === "MySQL" && types.every(isUnsigned)) return true;
-  return types.some((type) => isWhole(type) && isUnsigned(type)) && types.some((type) => type.isUncertain);
+  return types.some((type) => isIntegral(type) && isUnsigned(type)) && types.some((type) => type.isUncertain);
 }
 
-export function calculate(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
+export function translateArithmetic(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
   const type = arithmeticType(context, operator, left, right);
   const [a, b] = [left, right].map((value) => (value.type === LARGE_UNSIGNED ? value.sql : cast(context, value, type)));
   const operation: SqlArithmetic = { operator, type, rejectsZero: context.isPostgres || context.scope.isStrict };
@@ -219,8 +223,8 @@ export function calculate(context: SqlContext, operator: string, left: SqlValue,
 export function negate(context: SqlContext, value: SqlValue): SqlValue {
   const exceedsBigint = value.type === LARGE_UNSIGNED || value.sql === String(-(2n ** 63n));
   if (exceedsBigint) return negate(context, { sql: asText(value), type: { ...DECIMAL, scale: 0 } });
-  const signed = isWhole(value.type) && !context.isPostgres ? { ...value, type: BIGINT } : value;
+  const signed = isIntegral(value.type) && !context.isPostgres ? { ...value, type: BIGINT } : value;
   // Negate by multiplying by -1. In PostgreSQL, -1 gets the operand's type, so that the result keeps that type.
   const factorType = context.isPostgres ? value.type : BIGINT;
-  return calculate(context, "*", signed, { sql: "(-1)", type: factorType });
+  return translateArithmetic(context, "*", signed, { sql: "(-1)", type: factorType });
 }

@@ -6,20 +6,20 @@ import {
   asCondition,
   asStoredText,
   cast,
-  collation,
+  collationClause,
   commonType,
   enumPosition,
   isConstant,
-  padded,
   readsColumns,
   refuseIf,
+  withDecimalPadding,
   withoutHiddenDigits,
 } from "./coercion.js";
 import { fail } from "./errors.js";
 import {
   columnValue,
-  expression,
   isSameName,
+  parseExpression,
   precedenceOf,
   RESERVED,
   type SqlContext,
@@ -28,7 +28,7 @@ import {
   type SqlValue,
 } from "./expressions.js";
 import { addDependencies, checkDistinctOrder, checkGrouping, needsTemporaryTable } from "./grouping.js";
-import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
+import { findTable, readTableName, sqliteName, tableAsSource } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
 import { type SqlType, TEXT } from "./types.js";
 
@@ -80,16 +80,18 @@ export function constantChecks({ isPostgres }: SqlContext, expressions: readonly
 }
 
 export function readAlias({ tokens }: SqlContext): string | undefined {
-  if (tokens.take("AS")) return tokens.peek().kind === "string" ? tokens.string() : tokens.name();
+  if (tokens.take("AS")) return tokens.peek().kind === "string" ? tokens.readString() : tokens.readIdentifier();
   const { kind } = tokens.peek();
-  return kind === "name" || (kind === "word" && !RESERVED.test(tokens.key())) ? tokens.name() : undefined;
+  return kind === "name" || (kind === "word" && !RESERVED.test(tokens.peekKeyword()))
+    ? tokens.readIdentifier()
+    : undefined;
 }
 
 /** Reads a table or subquery in FROM. Returns its SQL, and a source with its default alias and its columns. */
 function readRelation(context: SqlContext): readonly [string, SqlSource] {
   const { tokens, isPostgres } = context;
-  if (tokens.key() === "(") {
-    context.scope.target = undefined;
+  if (tokens.peekKeyword() === "(") {
+    context.scope.targetTable = undefined;
     const query = tokens.parenthesized(() => translateQuery(context));
     return [`(${query.sql})`, { alias: "subquery", columns: selectedValues(context, query), isDerived: true }];
   }
@@ -108,8 +110,9 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
   }
   const table = findTable(context, name, "SELECT");
   // MySQL lets a statement read the table that it changes only through a derived table.
-  if (tokens.dialect.product === "MySQL" && context.scope.target === sqliteName(table)) fail("readsTarget", table.name);
-  return [sqliteName(table), sourceOf(table)];
+  if (tokens.dialect.product === "MySQL" && context.scope.targetTable === sqliteName(table))
+    fail("readsTarget", table.name);
+  return [sqliteName(table), tableAsSource(table)];
 }
 
 /** Returns the tables whose rows an outer join always keeps. The last source is the table that is being joined. */
@@ -133,7 +136,7 @@ function readJoins(context: SqlContext): string {
     const preserved = preservedSources(join, scope.sources);
     sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON", preserved)}`;
   }
-  if (/^(?:FULL|NATURAL|USING)$/.test(tokens.key())) tokens.unexpected();
+  if (/^(?:FULL|NATURAL|USING)$/.test(tokens.peekKeyword())) tokens.throwUnexpected();
   const needsParentheses = earlierSources.length > 0 && scope.sources.length > 1;
   scope.sources.unshift(...earlierSources);
   return needsParentheses ? `(${sql})` : sql;
@@ -142,7 +145,7 @@ function readJoins(context: SqlContext): string {
 export function readCondition(context: SqlContext, keyword: string, preserved: readonly SqlSource[] = []): string {
   if (!context.tokens.take(keyword)) return "";
   context.scope.clause = `${keyword.toLowerCase()} clause`;
-  const condition = expression(context);
+  const condition = parseExpression(context);
   if (keyword !== "HAVING") addDependencies(context.scope, condition, preserved);
   return ` ${keyword} ${asCondition(context, condition)}`;
 }
@@ -153,25 +156,27 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
   scope.clause = "field list";
   const readSelectItem = (): SqlQuery["columns"] => {
     const start = tokens.peek();
-    const table = tokens.key(1) === "." && tokens.key(2) === "*" ? tokens.name() : undefined;
+    const table = tokens.peekKeyword(1) === "." && tokens.peekKeyword(2) === "*" ? tokens.readIdentifier() : undefined;
     if (tokens.take("*", ". *")) {
       const sources = scope.sources.filter(({ alias }) => table === undefined || alias === table);
       const used = sources.flatMap((source) =>
-        source.columns.map((column) => ({ source, value: columnValue(source, column), at: start.at })),
+        source.columns.map((column) => ({ source, value: columnValue(source, column), offset: start.offset })),
       );
-      scope.used.push(...used);
-      return used.length > 0 ? used.map(({ value }) => value as SqlQuery["columns"][number]) : tokens.unexpected(true);
+      scope.unaggregatedColumns.push(...used);
+      return used.length > 0
+        ? used.map(({ value }) => value as SqlQuery["columns"][number])
+        : tokens.throwUnexpected(true);
     }
-    const value = expression(context);
+    const value = parseExpression(context);
 
     // MySQL's heading is the expression as it was written.
-    const isColumnReference = value === scope.used.at(-1)?.value;
+    const isColumnReference = value === scope.unaggregatedColumns.at(-1)?.value;
     const mysqlHeading =
       value.literal?.text ?? (isColumnReference ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
     const defaultHeading = isPostgres ? (value.name ?? "?column?") : mysqlHeading;
     return [{ ...value, name: readAlias(context) ?? defaultHeading }];
   };
-  return tokens.list(readSelectItem).flat();
+  return tokens.readList(readSelectItem).flat();
 }
 
 /** Reads an item of GROUP BY or ORDER BY, which may be the position or name of a result column. */
@@ -179,16 +184,16 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
   const { tokens, scope, isPostgres } = context;
   const start = tokens.position;
   const { kind } = tokens.peek();
-  const name = kind === "word" || kind === "name" ? tokens.name() : tokens.next().text;
+  const name = kind === "word" || kind === "name" ? tokens.readIdentifier() : tokens.next().text;
   const hasName = (column: { name: string }): boolean => isSameName(context, column.name, name);
   // GROUP BY prefers the columns of tables, and ORDER BY those of the result.
   const isTableColumn = scope.clause !== "order clause" && scope.sources.some((source) => source.columns.some(hasName));
-  const isBareName = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
+  const isBareName = precedenceOf(tokens.peekKeyword()) === 0 && !/^[.(]$/.test(tokens.peekKeyword());
   const namedColumn = isBareName && !isTableColumn && columns.find(hasName);
   if (namedColumn && kind !== "number") return namedColumn;
 
   tokens.position = start;
-  const value = expression(context);
+  const value = parseExpression(context);
   const constant =
     tokens.dialect.product === "MariaDB" ? value.sql.replace(/^TRUE$/, "1").replace(/^FALSE$/, "0") : value.sql;
   const isPosition = tokens.dialect.product === "MySQL" ? /^\d+$/.test(constant) : /^-?\d+$/.test(constant);
@@ -209,16 +214,16 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
   const { tokens, isPostgres } = context;
   if (!tokens.take("ORDER BY")) return "";
   context.scope.clause = "order clause";
-  const keys = tokens.list(() => {
-    const { at } = tokens.peek();
+  const keys = tokens.readList(() => {
+    const { offset } = tokens.peek();
     const value = readKey(context, columns);
-    checkDistinctOrder(context, value, columns, at);
+    checkDistinctOrder(context, value, columns, offset);
     const direction = tokens.take("ASC", "DESC") ?? "ASC";
     // NULL is the largest value in PostgreSQL, and the smallest in MySQL.
     const nullsSortLast = isPostgres ? direction === "ASC" : direction !== "ASC";
     const defaultNulls = nullsSortLast ? "NULLS LAST" : "NULLS FIRST";
     const nulls = tokens.take("NULLS FIRST", "NULLS LAST") ?? defaultNulls;
-    const key = value.type.values ? enumPosition(value) : keySql(value) + collation(context, value.type, true);
+    const key = value.type.values ? enumPosition(value) : keySql(value) + collationClause(context, value.type, true);
     return `${key} ${direction} ${nulls}`;
   });
   return ` ORDER BY ${keys}`;
@@ -240,8 +245,8 @@ function rereadColumns(context: SqlContext, start: number): SqlQuery["columns"] 
 function skipSelectList({ tokens }: SqlContext): void {
   let depth = 0;
   // The pattern's empty alternative matches the end of the input.
-  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key())) {
-    if (tokens.key() === "(") depth++;
+  while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.peekKeyword())) {
+    if (tokens.peekKeyword() === "(") depth++;
     if (tokens.next().text === ")") depth--;
   }
 }
@@ -274,29 +279,29 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   skipSelectList(context);
   const fromStart = tokens.position;
   const hasTables = !tokens.take("FROM DUAL") && tokens.take("FROM");
-  const from = hasTables ? ` FROM ${tokens.list(() => readJoins(context))}` : "";
+  const from = hasTables ? ` FROM ${tokens.readList(() => readJoins(context))}` : "";
   const fromEnd = tokens.position;
 
   tokens.position = start;
-  scope.used.length = 0;
+  scope.unaggregatedColumns.length = 0;
   let columns = readColumns(context);
   // The select list must end at FROM. Continue after that clause.
   if (fromEnd > fromStart) {
-    if (tokens.position !== fromStart) tokens.unexpected();
+    if (tokens.position !== fromStart) tokens.throwUnexpected();
     tokens.position = fromEnd;
   }
 
-  const usedBefore = scope.used.length;
+  const usedBefore = scope.unaggregatedColumns.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
-  if (tokens.take("GROUP BY")) scope.keys = tokens.list(() => readKey(context, columns));
-  if (scope.dependsOnKeys && scope.keys.length > 0) columns = rereadColumns(context, start);
+  if (tokens.take("GROUP BY")) scope.groupKeys = tokens.readList(() => readKey(context, columns));
+  if (scope.dependsOnGroupKeys && scope.groupKeys.length > 0) columns = rereadColumns(context, start);
   // Columns that only WHERE and GROUP BY use need not be grouped.
-  scope.used.length = usedBefore;
+  scope.unaggregatedColumns.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
-  refuseGroupingByQuotient(context, scope.keys, columns);
+  refuseGroupingByQuotient(context, scope.groupKeys, columns);
 
-  const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));
+  const keys = scope.groupKeys.map((key) => keySql(key) + collationClause(context, key.type));
   const group = keys.length > 0 ? ` GROUP BY ${keys}` : "";
   let having = readCondition(context, "HAVING");
   // Without grouping, MySQL's HAVING filters rows.
@@ -307,7 +312,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
     // SQLite treats all rows as one group only if the select list has an aggregate, so add a count(*) that does not
     // change the value.
     const value = isOneGroup ? { ...column, sql: `iif(count(*) >= 0, ${column.sql}, NULL)` } : column;
-    const sql = scope.isDistinct ? withoutHiddenDigits(value) + collation(context, value.type) : value.sql;
+    const sql = scope.isDistinct ? withoutHiddenDigits(value) + collationClause(context, value.type) : value.sql;
     return `${sql} AS column${i + 1}`;
   });
   const sql = `SELECT ${quantifier} ${list}${from}${where}${group}${having}`;
@@ -319,15 +324,15 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
  * table, which an aggregate does only in a DISTINCT query.
  */
 function padColumns(context: SqlContext, columns: SqlQuery["columns"], order: string): SqlQuery["columns"] {
-  const { isDistinct, keys, sources } = context.scope;
+  const { isDistinct, groupKeys, sources } = context.scope;
   const sortsJoin = sources.filter(({ alias }) => order.includes(`${quoteName(alias)}.`)).length > 1;
   const isPadded = (column: SqlValue): boolean => {
     const isAggregate = AGGREGATE_CALL.test(column.sql);
     if (!column.type.isUnpadded || (isConstant(column) && !isAggregate)) return false;
     if (isDistinct && needsTemporaryTable(context, columns)) return true;
-    return !isAggregate && (sortsJoin || needsTemporaryTable(context, keys));
+    return !isAggregate && (sortsJoin || needsTemporaryTable(context, groupKeys));
   };
-  return columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column));
+  return columns.map((column) => (isPadded(column) ? { ...column, type: withDecimalPadding(column.type) } : column));
 }
 
 /** Converts the column of a branch to the type of the UNION. `source` is the column's translated expression. */
@@ -355,7 +360,7 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
   const { tokens } = context;
   const branches = [{ operator: "", query: first }];
   let columns = untypedValues(first);
-  while (tokens.key() === "UNION") {
+  while (tokens.peekKeyword() === "UNION") {
     checkGrouping(context);
     const operator = tokens.expect("UNION ALL", "UNION");
     const query = readSelect(context, outer);
@@ -373,7 +378,7 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
     const list = untypedValues(query).map((value, i) => {
       const { type } = columns[i];
       const sql = castBranch(context, value, query.columns[i].sql, type);
-      return `${sql}${isDistinct ? collation(context, type) : ""} AS ${value.sql}`;
+      return `${sql}${isDistinct ? collationClause(context, type) : ""} AS ${value.sql}`;
     });
     return `${operator} SELECT ${list} FROM (${query.sql})`;
   });
@@ -385,11 +390,11 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
 /** Reads LIMIT and OFFSET. Returns their SQL, which is empty if all rows are returned. */
 function readLimit({ tokens, scope }: SqlContext): string {
   // Either `LIMIT count` or MySQL's `LIMIT offset, count`. A count of -1 means no limit.
-  const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
+  const [first = -1, second] = tokens.take("LIMIT") ? tokens.readList(() => tokens.readInteger()) : [];
   const offsetInLimit = second === undefined ? 0 : first;
-  const offset = tokens.take("OFFSET") ? tokens.integer() : offsetInLimit;
+  const offset = tokens.take("OFFSET") ? tokens.readInteger() : offsetInLimit;
 
-  const isDistinctConstant = scope.isDistinct && scope.used.every(({ value }) => value.isConstant);
+  const isDistinctConstant = scope.isDistinct && scope.unaggregatedColumns.every(({ value }) => value.isConstant);
   // MariaDB applies the offset before it removes the duplicates.
   if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
     fail("notSimulated", "an offset into DISTINCT constants");
@@ -402,14 +407,14 @@ function readLimit({ tokens, scope }: SqlContext): string {
 export function translateQuery(context: SqlContext): SqlQuery {
   const { tokens, scope: outer } = context;
   const select = readSelect(context, outer);
-  let { sql, columns } = tokens.key() === "UNION" ? readUnion(context, select, outer) : select;
+  let { sql, columns } = tokens.peekKeyword() === "UNION" ? readUnion(context, select, outer) : select;
 
-  const { used, keys, hasAggregate } = context.scope;
-  const usedBefore = used.length;
+  const { unaggregatedColumns, groupKeys, hasAggregate } = context.scope;
+  const usedBefore = unaggregatedColumns.length;
   const order = readOrder(context, columns);
   // An aggregate query without GROUP BY returns one row, and MySQL ignores its ORDER BY. So exclude that clause's
   // columns from the grouping check.
-  if (!context.isPostgres && hasAggregate && keys.length === 0) used.length = usedBefore;
+  if (!context.isPostgres && hasAggregate && groupKeys.length === 0) unaggregatedColumns.length = usedBefore;
   sql += order;
   columns = padColumns(context, columns, order);
   checkGrouping(context);

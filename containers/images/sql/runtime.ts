@@ -3,7 +3,7 @@
  * checks and binary logs in data directories call them too, so their names and parameters must never change.
  */
 import { memoize } from "../../shell/memoize.js";
-import { parseMoment } from "./dates.js";
+import { normalizeDateTime } from "./dates.js";
 import {
   calculateDecimal,
   calculateInteger,
@@ -114,7 +114,7 @@ export function runtimeFunctions(product: SqlProduct): Record<string, (...args: 
     convert_or_refuse: (value: SqlScalar, type: string) => convertOrRefuse(value, parseType(type), product),
     date_or_null(text: string, type: string) {
       // Only a text without digits, or with nothing but digits and dashes, can become NULL.
-      const isInvalid = /^\D*$|^[\d-]+$/.test(text) && parseMoment(text, parseType(type), product) === undefined;
+      const isInvalid = /^\D*$|^[\d-]+$/.test(text) && normalizeDateTime(text, parseType(type), product) === undefined;
       return isInvalid ? null : convertOrRefuse(text, parseType(type), product);
     },
     calculate(a: string, b: string, operation: string) {

@@ -7,7 +7,7 @@ import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";
 import { SqlBinlog } from "./binlog.js";
 import { SqlChannel, type SqlLogin, type SqlReply } from "./channel.js";
-import { MAX_STATEMENT } from "./connection.js";
+import { MAX_STATEMENT_LENGTH } from "./connection.js";
 import { SqlError } from "./errors.js";
 import type { SqlInitialization } from "./initialization.js";
 import { SqlSession } from "./session.js";
@@ -16,7 +16,7 @@ import type { SqlDialect, SqlTokens } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
 /** The limit on a request's line of JSON, which contains the statement in escaped form. */
-const MAX_REQUEST_LENGTH = 8 * MAX_STATEMENT;
+const MAX_REQUEST_LENGTH = 8 * MAX_STATEMENT_LENGTH;
 
 /** The behavior that differs between MySQL and PostgreSQL. */
 export interface SqlFlavor {
@@ -92,7 +92,7 @@ export class SqlServer {
     const channel = new SqlChannel(process, stream);
     const isSimulatedClient = await this.flavor.greet(channel);
     if (!isSimulatedClient) return;
-    const login = await channel.receive<SqlLogin>(MAX_STATEMENT);
+    const login = await channel.receive<SqlLogin>(MAX_STATEMENT_LENGTH);
     if (!login) return;
 
     const host = login.isSocket && isLoopback(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
@@ -116,12 +116,12 @@ export class SqlServer {
           await this.flavor.serve?.(session, channel, request);
         } else {
           const reply = await this.execute(session, request.sql).catch((error) => this.errorReply(error));
-          await channel.send({ ...reply, database: session.database, transaction: session.transaction });
+          await channel.send({ ...reply, database: session.database, transaction: session.transactionState });
         }
         await process.turn();
       }
     } finally {
-      this.store.release(session);
+      this.store.rollBackAndUnlock(session);
     }
   }
 

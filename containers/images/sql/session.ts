@@ -7,8 +7,8 @@ import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { isGranted, type SqlUser, translateDatabase, translateGrant, translateUser } from "./accounts.js";
 import { explainViolation, translateDelete, translateInsert, translateUpdate } from "./changes.js";
-import { type SqlReply, selectNumber } from "./channel.js";
-import { MAX_RESULT, type SqlEvent, stopwatch } from "./connection.js";
+import { answerConstantSelect, type SqlReply } from "./channel.js";
+import { MAX_RESULT_SIZE, type SqlEvent, startCpuStopwatch } from "./connection.js";
 import { alterTable, createIndex, createTable, dropTable, truncateTable } from "./definitions.js";
 import { fail, SqlError } from "./errors.js";
 import { type BinlogEvent, type DefinitionEvent, MAX_ROW_BYTES, RowRecorder, toLogText } from "./events.js";
@@ -30,9 +30,9 @@ const SLOW_STATEMENT_MS = 100;
 let pause: Promise<void> | undefined;
 
 /** Runs `work` once the current pause has ended. If `work` is slow, starts a new pause. */
-export async function throttled<T>(work: () => T): Promise<T> {
+export async function runThrottled<T>(work: () => T): Promise<T> {
   while (pause) await pause;
-  const elapsed = stopwatch();
+  const elapsed = startCpuStopwatch();
   try {
     return work();
   } finally {
@@ -67,14 +67,14 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   if (tokens.take("DROP TABLE")) return dropTable(context);
   if (tokens.take("TRUNCATE TABLE", "TRUNCATE")) return truncateTable(context);
   if (tokens.take("GRANT")) return translateGrant(context, user);
-  if (tokens.take("CREATE", "ALTER", "DROP")) tokens.unexpected();
+  if (tokens.take("CREATE", "ALTER", "DROP")) tokens.throwUnexpected();
 
   const { sql, columns } = translateQuery(context);
   const checks = constantChecks(
     context,
     columns.map((column) => column.sql),
   );
-  return { tag: "SELECT", statements: [...checks, sql], columns };
+  return { commandTag: "SELECT", statements: [...checks, sql], columns };
 }
 
 /**
@@ -82,17 +82,17 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
  */
 function buildReply(
   context: SqlContext,
-  { tag, columns, records }: SqlPlan,
+  { commandTag, columns, valuesRowCount }: SqlPlan,
   results: readonly (readonly (readonly SqlScalar[])[])[],
   changes: number,
 ): SqlReply {
   const { product } = context.tokens.dialect;
   return {
-    tag,
-    records: tag === "INSERT" ? (records ?? changes) : undefined,
-    count: ROW_CHANGE.test(tag) ? changes : undefined,
+    tag: commandTag,
+    records: commandTag === "INSERT" ? (valuesRowCount ?? changes) : undefined,
+    count: ROW_CHANGE.test(commandTag) ? changes : undefined,
     // If an UPDATE has several results, the first is the number of matched rows.
-    matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
+    matched: commandTag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
     columns: columns?.map(({ name, type, isRequired }) => ({
       name,
       isNumber: isNumeric(type) || (type.kind === "boolean" && !context.isPostgres),
@@ -113,7 +113,7 @@ export class SqlSession {
   /** The kind of read lock that this session holds, if any. While it holds one, its own writes fail too. */
   readLock: "global" | "tables" | undefined;
   /** The state of the current transaction. Undefined outside a transaction. */
-  transaction: SqlReply["transaction"];
+  transactionState: SqlReply["transaction"];
   private hasWritten = false;
   /** The events that the current transaction adds to the binary log when it commits. */
   private events: BinlogEvent[] = [];
@@ -141,10 +141,10 @@ export class SqlSession {
       ["current_user()", account(user.host)],
       ["user()", account(this.host)],
     ]);
-    const constant = (name: string) =>
+    const lookUpConstant = (name: string) =>
       [builtIns, variables, server.variables].find((values) => values.has(name))?.get(name);
     const authorize = this.createAuthorizer(catalog);
-    return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
+    return { tokens, isPostgres, database, catalog, scope: new SqlScope(), lookUpConstant, authorize };
   }
 
   /** Creates the function that throws SqlError unless the session's user has a privilege on a database or table. */
@@ -173,24 +173,24 @@ export class SqlSession {
     const { server } = this;
     const { isPostgres } = server.dialect;
     // Answer health checks such as `SELECT 1` without loading SQLite.
-    const healthCheckReply = this.transaction === undefined && selectNumber(sql, isPostgres);
+    const healthCheckReply = this.transactionState === undefined && answerConstantSelect(sql, isPostgres);
     if (healthCheckReply) return healthCheckReply;
     try {
       if (sql.includes("\0")) fail("other", "the statement contains a NUL byte; is it UTF-16 instead of UTF-8?");
       await server.store.open();
-      const tokens = await throttled(() => new SqlTokens(sql, server.dialect));
+      const tokens = await runThrottled(() => new SqlTokens(sql, server.dialect));
       const transactionReply = this.controlTransaction(tokens);
       if (transactionReply) return transactionReply;
-      if (this.transaction === "failed") fail("aborted");
+      if (this.transactionState === "failed") fail("aborted");
       return (await server.flavor.execute(this, tokens)) ?? (await this.run(tokens));
     } catch (error) {
       // After some errors, SQLite has rolled back the whole transaction.
       const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
       const abortsTransaction = isPostgres && !server.initialization?.shouldSkip(error);
-      if (this.transaction && (abortsTransaction || wasRolledBack)) this.finish("failed");
+      if (this.transactionState && (abortsTransaction || wasRolledBack)) this.finish("failed");
       throw this.explainSqlMode(error);
     } finally {
-      if (this.transaction === undefined) this.finish();
+      if (this.transactionState === undefined) this.finish();
     }
   }
 
@@ -202,15 +202,15 @@ export class SqlSession {
     const word = tokens.take("BEGIN", "START TRANSACTION", "COMMIT", "END", "ROLLBACK");
     if (!word) return undefined;
     tokens.take("TRANSACTION", "WORK");
-    tokens.end();
+    tokens.expectEnd();
     const { isPostgres } = tokens.dialect;
     const isStart = word === "BEGIN" || word === "START TRANSACTION";
-    const hasFailed = this.transaction === "failed";
+    const hasFailed = this.transactionState === "failed";
     // A failed transaction accepts only ROLLBACK. PostgreSQL also accepts COMMIT and END, and reports a rollback.
     if (hasFailed && word !== "ROLLBACK" && (isStart || !isPostgres)) fail("aborted");
     if (word === "ROLLBACK") this.finish();
     else if (!isStart || !isPostgres) this.commit();
-    if (isStart) this.transaction = "open";
+    if (isStart) this.transactionState = "open";
     if (isStart && this.readLock === "tables") this.readLock = undefined;
     return { tag: hasFailed ? "ROLLBACK" : word.replace("END", "COMMIT") };
   }
@@ -234,11 +234,11 @@ export class SqlSession {
    */
   finish(nextState?: "failed"): void {
     const { store } = this.server;
-    this.transaction = nextState;
+    this.transactionState = nextState;
     this.hasWritten = false;
     this.events = [];
     this.memory.free();
-    if (!this.keepsLock) store.release(this);
+    if (!this.keepsLock) store.rollBackAndUnlock(this);
     else if (store.writer.isInTransaction) store.writer.query("ROLLBACK");
   }
 
@@ -284,40 +284,40 @@ export class SqlSession {
 
   private async run(tokens: SqlTokens): Promise<SqlReply> {
     const { dialect } = this.server;
-    const verb = tokens.key();
+    const verb = tokens.peekKeyword();
     const isChange = ROW_CHANGE.test(verb);
     const isDefinition = /^(?:CREATE|ALTER|DROP|TRUNCATE|GRANT)$/.test(verb);
-    if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, { isWrite: false }));
+    if (!isChange && !isDefinition) return runThrottled(() => this.runPlan(tokens, { isWrite: false }));
 
     if (this.readLock) fail("readLock");
     this.checkWritable();
     // In MySQL, a schema change first commits the open transaction.
     if (isDefinition && !dialect.isPostgres) this.commit();
-    else if (this.variables.get("@@autocommit") === 0) this.transaction = "open";
+    else if (this.variables.get("@@autocommit") === 0) this.transactionState = "open";
     await this.lock();
-    const reply = await throttled(() => this.runPlan(tokens, { isWrite: true }));
-    if (this.transaction === undefined) this.commit();
+    const reply = await runThrottled(() => this.runPlan(tokens, { isWrite: true }));
+    if (this.transactionState === undefined) this.commit();
     return reply;
   }
 
   /** Runs a statement that writes, and keeps its event for the binary log. */
   private runLogged(
-    { tag, table }: SqlPlan,
+    { commandTag, table }: SqlPlan,
     statement: SqlEvent,
     sql: string,
     constants: DefinitionEvent["constants"],
   ) {
     const { store, dialect } = this.server;
-    if (this.memory.size + toLogText(statement).length > MAX_RESULT)
-      fail("limit", `a transaction to ${MAX_RESULT / 2 ** 20} MiB of statements`);
+    if (this.memory.size + toLogText(statement).length > MAX_RESULT_SIZE)
+      fail("limit", `a transaction to ${MAX_RESULT_SIZE / 2 ** 20} MiB of statements`);
 
     let recorder: RowRecorder | undefined;
-    if (table && ROW_CHANGE.test(tag)) {
-      const generatesIds = tag === "INSERT" && table.columns.some((column) => column.isAutoIncrement);
+    if (table && ROW_CHANGE.test(commandTag)) {
+      const generatesIds = commandTag === "INSERT" && table.columns.some((column) => column.isAutoIncrement);
       recorder = new RowRecorder(
         table,
         MAX_ROW_BYTES - this.memory.size,
-        generatesIds ? store.counterOf(table) : undefined,
+        generatesIds ? store.getAutoIncrement(table) : undefined,
       );
     }
     const result = store.writer.run(statement, 1, recorder);
@@ -338,28 +338,30 @@ export class SqlSession {
     const context = this.contextOf(tokens);
     // Record the variables that the statement reads, so that a replica can translate it with the same values.
     const usedConstants: Record<string, SqlScalar | undefined> = {};
-    const constant = (name: string) => {
-      usedConstants[name] = context.constant(name);
+    const lookUpConstant = (name: string) => {
+      usedConstants[name] = context.lookUpConstant(name);
       return usedConstants[name];
     };
-    const plan = translate({ ...context, constant }, this.user);
-    tokens.end();
+    const plan = translate({ ...context, lookUpConstant }, this.user);
+    tokens.expectEnd();
 
-    const { tag, statements, notice, autoIncrement } = plan;
-    const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !/^(?:DROP|TRUNCATE)/.test(tag);
+    const { commandTag, statements, notice, autoIncrement } = plan;
+    const checksForeignKeys =
+      context.lookUpConstant("@@foreign_key_checks") !== 0 && !/^(?:DROP|TRUNCATE)/.test(commandTag);
     const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys, autoIncrement };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
-    const isLogged = isWrite && context.constant("@@log_bin") === 1 && context.constant("@@sql_log_bin") !== 0;
+    const isLogged =
+      isWrite && context.lookUpConstant("@@log_bin") === 1 && context.lookUpConstant("@@sql_log_bin") !== 0;
 
     if (isWrite) store.begin();
     try {
-      const { results, changes, firstId } = isLogged
+      const { results, affectedRows, firstId } = isLogged
         ? this.runLogged(plan, event, tokens.text, usedConstants)
         : connection.run(event);
       if (firstId) this.variables.set("last_insert_id()", firstId);
       this.hasWritten ||= isWrite;
       const hidesNotices = /^(?:warning|error)$/.test(String(this.setting("client_min_messages")));
-      return { notice: hidesNotices ? undefined : notice, ...buildReply(context, plan, results, changes) };
+      return { notice: hidesNotices ? undefined : notice, ...buildReply(context, plan, results, affectedRows) };
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       throw explainViolation(

@@ -15,7 +15,7 @@ import type { SqlScalar } from "./types.js";
 export const SEED_FILE = "mockube.json";
 export const DATA_FILE = "mockube.sqlite";
 /** The position of the first transaction in a binary log. */
-export const LOG_START = 157;
+export const BINLOG_START_POSITION = 157;
 const HIGHEST_CODE_POINT = "\u{10ffff}";
 
 /**
@@ -54,7 +54,7 @@ export const writeSeed = (process: Process, folder: string, seed: SqlSeed): void
   replaceFile(process, `${folder}/${SEED_FILE}`, `${JSON.stringify(seed)}\n`);
 
 /** Builds the SQL that sets a catalog entry, or deletes it if `value` is undefined. */
-export const setEntry = (key: string, value?: unknown): string =>
+export const setCatalogEntrySql = (key: string, value?: unknown): string =>
   value === undefined
     ? `DELETE FROM catalog WHERE key = ${quoteText(key)}`
     : `REPLACE INTO catalog VALUES (${quoteText(key)}, ${quoteText(JSON.stringify(value))})`;
@@ -106,7 +106,8 @@ export class SqlStore {
 
   private createFromSeed(): void {
     const { catalog, logged = [] } = this.seed;
-    const toStatements = (keys: readonly string[]): string[] => keys.map((key) => setEntry(key, catalog[key]));
+    const toStatements = (keys: readonly string[]): string[] =>
+      keys.map((key) => setCatalogEntrySql(key, catalog[key]));
     this.writer.query(`BEGIN; CREATE TABLE catalog (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
       CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${toStatements(Object.keys(catalog)).join(";")}`);
     if (logged.length > 0) {
@@ -114,7 +115,12 @@ export class SqlStore {
       // variables therefore treat it as the same transaction.
       const events: SqlEvent[] = [{ statements: toStatements(logged), now: 0, seed: "", checksForeignKeys: true }];
       const text = JSON.stringify(events);
-      this.writer.query("INSERT INTO log VALUES (?, ?, ?)", LOG_START, LOG_START + text.length, text);
+      this.writer.query(
+        "INSERT INTO log VALUES (?, ?, ?)",
+        BINLOG_START_POSITION,
+        BINLOG_START_POSITION + text.length,
+        text,
+      );
     }
     this.commit();
   }
@@ -190,7 +196,7 @@ export class SqlStore {
   }
 
   /** Rolls back a session's uncommitted changes, and releases the write lock. */
-  release(session: object): void {
+  rollBackAndUnlock(session: object): void {
     if (!this.isLockedBy(session) || this.isClosed) return;
     this.lockOwner = undefined;
     for (const listener of this.listeners) listener();
@@ -198,11 +204,11 @@ export class SqlStore {
   }
 
   /** The last AUTO_INCREMENT value of a table. */
-  counterOf({ database, name }: SqlTableName): SqlScalar {
+  getAutoIncrement({ database, name }: SqlTableName): SqlScalar {
     return this.writer.query("SELECT seq FROM sqlite_sequence WHERE name = ?", `${database}.${name}`)[0]?.[0] ?? 0;
   }
 
-  setCounter({ database, name }: SqlTableName, value: SqlScalar): void {
+  setAutoIncrement({ database, name }: SqlTableName, value: SqlScalar): void {
     this.writer.query("DELETE FROM sqlite_sequence WHERE name = ?", `${database}.${name}`);
     this.writer.query("INSERT INTO sqlite_sequence VALUES (?, CAST(? AS INT))", `${database}.${name}`, value);
   }

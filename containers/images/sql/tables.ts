@@ -42,14 +42,14 @@ export interface SqlTable extends SqlTableName {
 /** A client's statement, translated into SQLite statements, with what is needed to build the reply. */
 export interface SqlPlan {
   /** PostgreSQL's command tag, without the number of rows. */
-  readonly tag: string;
+  readonly commandTag: string;
   readonly statements: readonly string[];
   /** The columns of the result, if the statement returns rows. */
   readonly columns?: SqlQuery["columns"];
   /** The table that the statement writes to. */
   readonly table?: SqlTable;
   /** The number of rows after VALUES in an INSERT. */
-  readonly records?: number;
+  readonly valuesRowCount?: number;
   readonly autoIncrement?: AutoIncrementTarget;
   readonly notice?: string;
 }
@@ -67,7 +67,7 @@ export const tableKey = ({ database, name }: SqlTableName): string => `table:${d
 export const sqliteName = ({ database, name }: SqlTableName): string => quoteName(`${database}.${name}`);
 
 /** Describes a table as an item of FROM, so that expressions can refer to its columns. */
-export const sourceOf = ({ name, columns, indexes, parents }: SqlTable): SqlSource => ({
+export const tableAsSource = ({ name, columns, indexes, parents }: SqlTable): SqlSource => ({
   alias: name,
   columns: columns.map((column) => {
     // MySQL also indexes foreign keys, but the catalog does not record their columns. If the table has a foreign key,
@@ -85,17 +85,17 @@ export const sourceOf = ({ name, columns, indexes, parents }: SqlTable): SqlSour
 
 /** Reads `table` or `qualifier.table`. The qualifier is a database in MySQL, and a schema in PostgreSQL. */
 export function readTableName({ tokens, database: currentDatabase, isPostgres }: SqlContext): SqlTableName {
-  const { at } = tokens.peek();
-  const followsFrom = tokens.key(-1) === "FROM";
-  const qualifier = tokens.key(1) === "." ? tokens.name() : undefined;
+  const { offset } = tokens.peek();
+  const followsFrom = tokens.peekKeyword(-1) === "FROM";
+  const qualifier = tokens.peekKeyword(1) === "." ? tokens.readIdentifier() : undefined;
   tokens.take(".");
-  const name = tokens.name();
+  const name = tokens.readIdentifier();
 
-  if (followsFrom && tokens.key() === "(") fail("notSimulated", `the function ${name}()`);
+  if (followsFrom && tokens.peekKeyword() === "(") fail("notSimulated", `the function ${name}()`);
   if (isPostgres && qualifier && !BUILT_IN_SCHEMAS.includes(qualifier)) fail("notSimulated", `the schema ${qualifier}`);
   const database = qualifier && !isPostgres ? qualifier : currentDatabase;
   if (database === undefined) fail("noneSelected");
-  return { database, name, at };
+  return { database, name, at: offset };
 }
 
 /** Looks up a table. Throws if it does not exist, or if the user lacks the privilege. */

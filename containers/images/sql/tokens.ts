@@ -18,7 +18,7 @@ export interface SqlToken {
   readonly kind: "comment" | "string" | "name" | "open" | "number" | "word" | "symbol" | "end";
   readonly text: string;
   /** The token's offset in the text. */
-  readonly at: number;
+  readonly offset: number;
 }
 
 /** Returns the pattern for text between two `mark`s, in which a doubled mark stands for itself. */
@@ -58,7 +58,7 @@ const POSTGRES_LEXER = buildLexer({
 export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken> {
   for (const match of text.matchAll(isPostgres ? POSTGRES_LEXER : MYSQL_LEXER)) {
     const kind = KINDS.find((group) => match.groups?.[group] !== undefined) as SqlToken["kind"];
-    yield { kind, text: match[0], at: match.index };
+    yield { kind, text: match[0], offset: match.index };
     if (kind === "open") return;
   }
 }
@@ -98,7 +98,7 @@ export class SqlTokens {
   }
 
   peek(ahead = 0): SqlToken {
-    return this.tokens[this.position + ahead] ?? { kind: "end", text: "", at: this.text.replace(/;$/, "").length };
+    return this.tokens[this.position + ahead] ?? { kind: "end", text: "", offset: this.text.replace(/;$/, "").length };
   }
 
   /**
@@ -106,40 +106,40 @@ export class SqlTokens {
    * selects a later token, or an earlier one if negative. Strings and quoted names keep their quotes, so they never
    * equal a keyword.
    */
-  key(ahead = 0): string {
+  peekKeyword(ahead = 0): string {
     return this.peek(ahead).text.toUpperCase();
   }
 
   next(): SqlToken {
-    if (this.peek().kind === "end") this.unexpected();
+    if (this.peek().kind === "end") this.throwUnexpected();
     return this.tokens[this.position++];
   }
 
   /** Consumes and returns the first phrase that matches the next tokens. */
   take(...phrases: readonly string[]): string | undefined {
-    const key = this.key();
+    const key = this.peekKeyword();
     const found = phrases.find(
-      (phrase) => phrase.startsWith(key) && phrase.split(" ").every((word, i) => word === this.key(i)),
+      (phrase) => phrase.startsWith(key) && phrase.split(" ").every((word, i) => word === this.peekKeyword(i)),
     );
     this.position += found?.split(" ").length ?? 0;
     return found;
   }
 
   expect(...phrases: readonly string[]): string {
-    return this.take(...phrases) ?? this.unexpected();
+    return this.take(...phrases) ?? this.throwUnexpected();
   }
 
   /** Parses an identifier. PostgreSQL folds unquoted identifiers to lower case. */
-  name(): string {
+  readIdentifier(): string {
     const { kind, text } = this.peek();
-    if (kind === "name") return this.string();
-    if (kind !== "word") this.unexpected();
+    if (kind === "name") return this.readString();
+    if (kind !== "word") this.throwUnexpected();
     this.position++;
     return this.dialect.isPostgres ? text.toLowerCase() : text;
   }
 
   /** Consumes a token and returns its text, unquoted. */
-  string(): string {
+  readString(): string {
     const { kind, text } = this.next();
     if (kind !== "string" && kind !== "name") return text;
     // A dollar-quoted string of PostgreSQL, such as `$tag$text$tag$`.
@@ -154,12 +154,12 @@ export class SqlTokens {
     return decodeEscapes(inner, mark, isPostgres ? POSTGRES_ESCAPES : MYSQL_ESCAPES);
   }
 
-  integer(): number {
-    return /^\d+$/.test(this.key()) ? Number(this.next().text) : this.unexpected();
+  readInteger(): number {
+    return /^\d+$/.test(this.peekKeyword()) ? Number(this.next().text) : this.throwUnexpected();
   }
 
   /** Reads one or more comma-separated items. */
-  list<T>(read: () => T): T[] {
+  readList<T>(read: () => T): T[] {
     const items = [read()];
     while (this.take(",")) items.push(read());
     return items;
@@ -174,18 +174,18 @@ export class SqlTokens {
   }
 
   /** Reads a list of identifiers in parentheses. */
-  names(): string[] {
-    return this.parenthesized(() => this.list(() => this.name()));
+  readIdentifierList(): string[] {
+    return this.parenthesized(() => this.readList(() => this.readIdentifier()));
   }
 
   /** The statement's text from a token to the last one that was read. */
-  textSince({ at }: SqlToken): string {
-    return this.text.slice(at, this.peek(-1).at + this.peek(-1).text.length);
+  textSince({ offset }: SqlToken): string {
+    return this.text.slice(offset, this.peek(-1).offset + this.peek(-1).text.length);
   }
 
   /** Throws unless all tokens have been consumed. */
-  end(): void {
-    if (this.peek().kind !== "end") this.unexpected();
+  expectEnd(): void {
+    if (this.peek().kind !== "end") this.throwUnexpected();
   }
 
   /**
@@ -193,17 +193,17 @@ export class SqlTokens {
    * statement is certainly invalid, or if the caller sets `isCertain`. Otherwise, the error says that the syntax is
    * unknown.
    */
-  unexpected(isCertain = false): never {
-    const { kind, text, at } = this.peek();
+  throwUnexpected(isCertain = false): never {
+    const { kind, text, offset } = this.peek();
     const firstWords = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());
-    const hasTrailingComma = this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key());
+    const hasTrailingComma = this.peekKeyword(-1) === "," && /^(?:\)|FROM)$/.test(this.peekKeyword());
     const isIncomplete = kind === "open" || kind === "end" || hasTrailingComma;
     const isInvalidSql = isCertain || isIncomplete || !COMMANDS.test(firstWords.join(" "));
 
     const postgresLocation = kind === "end" && !this.text.endsWith(";") ? "end of input" : `or near "${text || ";"}"`;
-    const near = this.dialect.isPostgres ? postgresLocation : this.text.slice(at, at + 80);
-    const line = this.text.slice(0, at).split("\n").length;
-    return failAt(at, isInvalidSql ? "syntax" : "unknownSyntax", near, this.dialect.product, line);
+    const near = this.dialect.isPostgres ? postgresLocation : this.text.slice(offset, offset + 80);
+    const line = this.text.slice(0, offset).split("\n").length;
+    return failAt(offset, isInvalidSql ? "syntax" : "unknownSyntax", near, this.dialect.product, line);
   }
 }
 

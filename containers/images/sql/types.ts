@@ -114,9 +114,11 @@ export function readType(tokens: SqlTokens, isCast = false): SqlType {
   const word = tokens.expect(...TYPES.flatMap(([spellings]) => spellings.split(",")));
   const [, kind, mysqlName, postgresName, bits] = TYPES.find(([spellings]) => spellings.split(",").includes(word))!;
   const name = (isPostgres ? postgresName : mysqlName) || word.toLowerCase();
-  if (word === "ENUM") return { kind, name, values: tokens.parenthesized(() => tokens.list(() => tokens.string())) };
+  if (word === "ENUM")
+    return { kind, name, values: tokens.parenthesized(() => tokens.readList(() => tokens.readString())) };
 
-  const [size, scale] = tokens.key() === "(" ? tokens.parenthesized(() => tokens.list(() => tokens.integer())) : [];
+  const [size, scale] =
+    tokens.peekKeyword() === "(" ? tokens.parenthesized(() => tokens.readList(() => tokens.readInteger())) : [];
   if (kind === "boolean" && !isPostgres) return { kind: "integer", name: "tinyint", size: 1, bits: 8 };
   const isNational = /^N(?:VAR)?CHAR$/.test(word) || undefined;
   const isUnsigned = !isPostgres && tokens.take("UNSIGNED");
@@ -131,7 +133,7 @@ export function readType(tokens: SqlTokens, isCast = false): SqlType {
 }
 
 /** Serializes a type for the SQLite functions that convert and format values. */
-export const typeText = (type: SqlType): string => quoteText(JSON.stringify(type));
+export const serializeType = (type: SqlType): string => quoteText(JSON.stringify(type));
 
 export const isNumeric = ({ kind }: SqlType): boolean => kind === "integer" || kind === "decimal" || kind === "float";
 

@@ -2,7 +2,7 @@
  * Checks and converts values before they are stored, because SQLite itself accepts any value in any column. Also
  * formats stored values for clients.
  */
-import { parseMoment } from "./dates.js";
+import { normalizeDateTime } from "./dates.js";
 import { formatDecimal, parseDecimal, rescale, roundDecimal } from "./decimal.js";
 import { fail, type SqlErrorKind } from "./errors.js";
 import type { SqlProduct } from "./tokens.js";
@@ -109,7 +109,7 @@ export function convert(value: SqlScalar, type: SqlType, product: SqlProduct, co
 
   if (isTemporal(type)) {
     const error = isPostgres && !/\d/.test(text) ? "badValue" : "badDate";
-    return parseMoment(text, type, product) ?? reject(error, name.replace(" without time zone", ""));
+    return normalizeDateTime(text, type, product) ?? reject(error, name.replace(" without time zone", ""));
   }
   if (kind === "boolean") return toBoolean(text, reject);
   if (!isNumeric(type)) return toText(text, type, isPostgres, reject);

@@ -33,7 +33,7 @@ export interface WebPage {
 export async function fetchPage(
   process: Process,
   url: URL,
-  requestOptions: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
+  requestOptions: Pick<HttpRequest, "tls" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
 ): Promise<WebPage> {
   const lengthHeader = requestOptions.body ? { "Content-Length": String(requestOptions.body.length) } : {};
   const defaultHeaders = Object.entries({
@@ -46,7 +46,7 @@ export async function fetchPage(
     method: requestOptions.body ? "POST" : "GET",
     url,
     body: requestOptions.body,
-    trust: requestOptions.trust,
+    tls: requestOptions.tls,
     headers: [...defaultHeaders, ...(requestOptions.headers ?? [])],
   });
   return { status: reply.status, text: (await readResponseBody(reply)).toString() };

@@ -16,13 +16,13 @@ export interface WebRequest {
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
   /** The headers as the client sent them. */
-  readonly fields: readonly (readonly [name: string, value: string])[];
+  readonly rawHeaders: readonly (readonly [name: string, value: string])[];
   /** The HTTP version, such as `1.1`. */
   readonly version: string;
   /** The client's address: `10.244.1.3`. */
-  readonly client: string;
+  readonly remoteAddress: string;
   /** The client's address and port: `10.244.1.3:41000`. */
-  readonly from: string;
+  readonly remoteEndpoint: string;
   readonly isSecure: boolean;
   readonly peerCertificates?: readonly Buffer[];
   readonly body: Buffer;
@@ -84,13 +84,13 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
     path: decodeIfValid(path),
     query: new URLSearchParams(query),
     headers,
-    get fields() {
+    get rawHeaders() {
       // `rawHeaders` alternates between names and values.
       return message.rawHeaders.flatMap((name, i, all) => (i % 2 === 0 ? [[name, all[i + 1]] as const] : []));
     },
     version: httpVersion,
-    client: remoteAddress,
-    from: `${remoteAddress}:${remotePort}`,
+    remoteAddress,
+    remoteEndpoint: `${remoteAddress}:${remotePort}`,
     isSecure: (message.socket as { encrypted?: boolean }).encrypted === true,
     get peerCertificates() {
       return peerCertificatesOf(message.socket);
@@ -140,7 +140,7 @@ interface WebServerOptions {
   /** The certificate and key. If set, the server uses TLS. */
   readonly identity?: TlsIdentity | undefined;
   /** Also accept plaintext requests on a TLS port. */
-  readonly isMixed?: boolean;
+  readonly allowsPlaintext?: boolean;
 }
 
 /**
@@ -151,12 +151,12 @@ export function serveHttp(
   process: Process,
   port: number | "others",
   handler: WebHandler,
-  { identity, isMixed }: WebServerOptions = {},
+  { identity, allowsPlaintext }: WebServerOptions = {},
 ): () => void {
   const server = createServer((message, response) => respondInChildProcess(process, handler, message, response));
   server.keepAliveTimeout = 0;
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
-  const onPlaintext = isMixed ? acceptPlain : undefined;
+  const onPlaintext = allowsPlaintext ? acceptPlain : undefined;
   const onConnection = identity ? createTlsAcceptor(identity, acceptPlain, onPlaintext) : acceptPlain;
   return acceptConnections(process, port, onConnection);
 }

@@ -58,7 +58,7 @@ export const base64: Program = async (process) => {
   const options = readOptions(process.args, "d,decode i,ignore-garbage w,wrap:");
   const width = Number(options.value("w") ?? DEFAULT_WIDTH);
   let code = 0;
-  const inputExitCode = await eachInput(process, options.rest.slice(0, 1), async (input) => {
+  const inputExitCode = await eachInput(process, options.operands.slice(0, 1), async (input) => {
     if (!options.has("d")) return encode(input, process.stdout, width);
     const { isComplete } = await decode(input, process.stdout, options.has("i"));
     if (isComplete) return;

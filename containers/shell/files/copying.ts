@@ -29,7 +29,7 @@ export function lstatIfExists(files: ProcessFiles, path: string): Stat | undefin
 export interface CopyFileOptions {
   readonly recursive?: boolean;
   /** Copies the targets of links instead of the links. */
-  readonly follow?: boolean;
+  readonly followLinks?: boolean;
   /** Keeps mode, owner and time. */
   readonly preserve?: boolean;
   /** Removes a file first when it cannot be opened for writing. */
@@ -39,7 +39,7 @@ export interface CopyFileOptions {
   /** Does not replace existing files. */
   readonly noClobber?: boolean;
   /** Copies only files that are newer than the existing ones. */
-  readonly newer?: boolean;
+  readonly onlyIfNewer?: boolean;
   /** Reports a folder before its content, and not after. */
   readonly foldersFirst?: boolean;
   /** Called for each copied path. */
@@ -165,7 +165,7 @@ export async function copy(process: Process, from: string, to: string, options: 
   const { files } = process;
   await process.turn();
   const stat = await tryOrReport(process, `can't stat '${from}'`, () =>
-    options.follow ? files.stat(from) : files.lstat(from),
+    options.followLinks ? files.stat(from) : files.lstat(from),
   );
   if (!stat) return 1;
   // The result is wrapped in an object, to tell a missing target from a reported error.
@@ -180,7 +180,7 @@ export async function copy(process: Process, from: string, to: string, options: 
     await printError(process, `'${from}' and '${to}' are the same file`);
     return 1;
   }
-  if (existing && (options.noClobber || (options.newer && existing.modified >= stat.modified))) return 0;
+  if (existing && (options.noClobber || (options.onlyIfNewer && existing.modified >= stat.modified))) return 0;
 
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
@@ -204,16 +204,16 @@ export interface RemoveOptions {
   /** Prints no error for missing files. */
   readonly force?: boolean;
   /** Prompts before each removal. Resolves to false to keep the file. */
-  readonly ask?: (question: string) => Promise<boolean>;
+  readonly confirm?: (question: string) => Promise<boolean>;
   readonly onRemoved?: (path: string, isFolder: boolean) => Promise<void>;
 }
 
 async function removeRecursively(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
   let code = 0;
-  if (options.ask && !(await options.ask(`descend into directory '${path}'? `))) return 0;
+  if (options.confirm && !(await options.confirm(`descend into directory '${path}'? `))) return 0;
   for (const name of files.names(path)) code = Math.max(code, await remove(process, join(path, name), options));
-  if (options.ask && !(await options.ask(`remove directory '${path}'? `))) return code;
+  if (options.confirm && !(await options.confirm(`remove directory '${path}'? `))) return code;
   // If some entries could not be removed, their errors were already printed. Do not also report that the folder is not
   // empty.
   if (code !== 0 && files.names(path).length > 0) return code;
@@ -237,7 +237,7 @@ async function removeOrThrow(process: Process, path: string, options: RemoveOpti
     }
     files.removeFolder(path);
   } else {
-    if (options.ask && !(await options.ask(`remove '${path}'? `))) return 0;
+    if (options.confirm && !(await options.confirm(`remove '${path}'? `))) return 0;
     files.remove(path);
   }
   await options.onRemoved?.(path, isFolder);

@@ -20,12 +20,12 @@ function toCopyOptions({ files, stdout }: Process, options: CommandOptions): Cop
   const recursive = options.has("a") || options.has("r") || options.has("R");
   return {
     recursive,
-    follow: options.has("L") || !(recursive || options.has("d") || options.has("P")),
+    followLinks: options.has("L") || !(recursive || options.has("d") || options.has("P")),
     preserve: options.has("a") || options.has("p"),
     force: options.has("f"),
     foldersFirst: isGnu(files),
     noClobber: options.has("n"),
-    newer: options.has("u"),
+    onlyIfNewer: options.has("u"),
     link: requestedLinkType(options),
     onCopied: options.has("v") ? (from, to) => stdout.write(`'${from}' -> '${to}'\n`) : undefined,
   };

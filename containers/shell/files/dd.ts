@@ -125,7 +125,7 @@ export const dd: Program = async (process) => {
 /** Extends a file with zeros to the given length. */
 export const fallocate: Program = async (process) => {
   const options = readOptions(process.args, "l,length: o,offset:");
-  const [path] = options.rest;
+  const [path] = options.operands;
   if (!options.has("l")) throw new UsageError("you must specify '-l'");
   const end = parseCount(options.value("o") ?? "0") + parseCount(options.value("l") ?? "");
   if (path === undefined) throw new UsageError("missing file operand");
@@ -142,7 +142,7 @@ export const truncate: Program = async (process) => {
   const size = parseSize(digits);
   if (size === undefined)
     throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
-  return forEachOperand(process, options.rest, (path) => {
+  return forEachOperand(process, options.operands, (path) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });
     const oldSize = handle.stat().size;

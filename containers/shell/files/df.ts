@@ -87,10 +87,10 @@ async function selectMounts(process: Process, options: CommandOptions): Promise<
   const mounts = files.mounts();
   const type = options.value("t");
   // File systems without a size, such as /proc, are listed only with `-a` or a matching `-t`.
-  if (options.rest.length === 0)
+  if (options.operands.length === 0)
     return mounts.filter((mount) => (type === undefined ? mount.size > 0 || options.has("a") : mount.type === type));
   const found: (MountInfo | undefined)[] = [];
-  for (const path of options.rest)
+  for (const path of options.operands)
     found.push(await tryOrReport(process, path, () => findMount(mounts, files.real(path))));
   return found;
 }
@@ -101,7 +101,7 @@ export const df: Program = async (process) => {
   const validMounts = mounts
     .filter((mount) => mount !== undefined)
     .map((mount) => ({ ...mount, used: roundUpToBlocks(mount.used) }));
-  if (validMounts.length > 0 || options.rest.length === 0) {
+  if (validMounts.length > 0 || options.operands.length === 0) {
     const formatTable = isGnu(process.files) ? formatGnuTable : formatBusyboxTable;
     await process.stdout.write(formatTable(validMounts, options));
   }

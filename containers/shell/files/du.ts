@@ -55,7 +55,7 @@ export const du: Program = async (process) => {
   const options = readOptions(process.args, "a,all s,summarize h,human-readable c,total d,max-depth: b,bytes kmxl");
   const usage = new DiskUsage(process, options);
   let sum = 0;
-  for (const path of options.rest.length > 0 ? options.rest : ["."]) sum += await usage.measure(path);
+  for (const path of options.operands.length > 0 ? options.operands : ["."]) sum += await usage.measure(path);
   if (options.has("c")) await process.stdout.write(`${usage.formatSize(sum)}\ttotal\n`);
   return usage.exitCode;
 };

@@ -22,7 +22,7 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     followLinks && files.kind(path) ? files.stat(path) : files.lstat(path),
   );
   if (!stat) {
-    walk.code = 1;
+    walk.exitCode = 1;
     return;
   }
 
@@ -39,7 +39,7 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     stat.kind === "directory" && depth < walk.maxDepth && !isPruned && !excluded.has(files.real(path));
   if (shouldDescend) {
     const names = await tryOrReport(process, path, () => files.names(path));
-    if (!names) walk.code = 1;
+    if (!names) walk.exitCode = 1;
     for (const name of names ?? []) {
       if (walk.shouldQuit) return;
       await visit(context, join(path, name), depth + 1);
@@ -64,7 +64,7 @@ export const find: Program = async (process) => {
     isPruned: false,
     shouldQuit: false,
     isOneDevice: false,
-    code: 0,
+    exitCode: 0,
     finalizers: [],
   };
   const predicate = readExpression(process, args.slice(pathCount), walk);
@@ -77,5 +77,5 @@ export const find: Program = async (process) => {
     await visit({ process, walk, predicate, startPath: path, followLinks, excluded: excludedDirs }, path, 0);
   }
   for (const flush of walk.finalizers) await flush();
-  return walk.code;
+  return walk.exitCode;
 };

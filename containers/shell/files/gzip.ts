@@ -73,7 +73,7 @@ const createGzipCommand =
   async (process) => {
     const [name, ...args] = process.args;
     const options = readOptions([name, ...impliedFlags, ...args], OPTIONS);
-    const paths = options.rest.length > 0 ? options.rest : ["-"];
+    const paths = options.operands.length > 0 ? options.operands : ["-"];
     let code = 0;
     for (const path of paths) code = Math.max(code, await convertOrReport(process, path, options));
     return code;

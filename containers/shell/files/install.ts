@@ -38,14 +38,14 @@ export const install: Program = async (process) => {
   const { files } = process;
   const applyAttributes = createAttributeSetter(files, options);
   if (options.has("d"))
-    return forEachOperand(process, options.rest, (path) => {
+    return forEachOperand(process, options.operands, (path) => {
       makeFolders(files, path);
       applyAttributes(path);
     });
 
   const folder = options.value("t");
-  const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
-  const destination = folder ?? options.rest.at(-1);
+  const sources = folder === undefined ? options.operands.slice(0, -1) : options.operands;
+  const destination = folder ?? options.operands.at(-1);
   if (destination === undefined || sources.length === 0) throw new UsageError("missing file operand");
 
   let code = 0;
@@ -53,7 +53,7 @@ export const install: Program = async (process) => {
     const intoFolder = folder !== undefined || sources.length > 1 || files.kind(destination) === "directory";
     const to = intoFolder ? join(destination, baseName(from)) : destination;
     if (options.has("D")) makeParentFolders(files, to);
-    const copyExitCode = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
+    const copyExitCode = await copy(process, from, to, { followLinks: true, force: true, preserve: options.has("p") });
     if (copyExitCode === 0) applyAttributes(to);
     code = Math.max(code, copyExitCode);
   }

@@ -7,11 +7,11 @@ import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
 const requireOperands = (args: readonly string[], count: number): readonly string[] => {
-  const { rest } = readOptions(args, "");
-  if (rest.length < count)
-    throw new UsageError(rest.length === 0 ? "missing operand" : `missing operand after '${rest.at(-1)}'`);
-  if (rest.length > count) throw new UsageError(`extra operand '${rest[count]}'`);
-  return rest;
+  const { operands } = readOptions(args, "");
+  if (operands.length < count)
+    throw new UsageError(operands.length === 0 ? "missing operand" : `missing operand after '${operands.at(-1)}'`);
+  if (operands.length > count) throw new UsageError(`extra operand '${operands[count]}'`);
+  return operands;
 };
 
 export const link: Program = (process) => {

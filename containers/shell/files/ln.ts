@@ -11,11 +11,11 @@ export const ln: Program = async (process) => {
     "s,symbolic f,force n,no-dereference T,no-target-directory v,verbose r,relative",
   );
   const { files } = process;
-  const { rest } = options;
-  if (rest.length === 0) throw new UsageError("missing file operand");
+  const { operands } = options;
+  if (operands.length === 0) throw new UsageError("missing file operand");
   // With only one operand, the link is created in the working directory.
-  const targets = rest.length === 1 ? rest : rest.slice(0, -1);
-  const destination = rest.length === 1 ? "." : rest[rest.length - 1];
+  const targets = operands.length === 1 ? operands : operands.slice(0, -1);
+  const destination = operands.length === 1 ? "." : operands[operands.length - 1];
   const isLink = lstatIfExists(files, destination)?.kind === "link";
   const treatsDestinationAsFile = options.has("T") || (options.has("n") && isLink);
   const intoFolder = files.kind(destination) === "directory" && !treatsDestinationAsFile;

@@ -281,7 +281,7 @@ class Listing {
 export const ls: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS + (isGnu(process.files) ? GNU_OPTIONS : ""));
   const listing = new Listing(process, options);
-  const paths = options.rest.length > 0 ? options.rest : ["."];
+  const paths = options.operands.length > 0 ? options.operands : ["."];
   // An operand that is a symlink is followed by default, but not with a long format, `-d` or `-F`.
   const followLinks =
     options.has("L") || options.has("H") || !["l", "n", "d", "F", "full-time", "g", "o"].some(options.has);

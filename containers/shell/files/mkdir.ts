@@ -24,7 +24,7 @@ export function makeFolders(files: ProcessFiles, path: string, mode?: number): r
 
 export const mkdir: Program = async (process) => {
   const options = readOptions(process.args, "p,parents m,mode: v,verbose");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const { files } = process;
   const modeSpec = options.value("m");
   const mode =
@@ -32,7 +32,7 @@ export const mkdir: Program = async (process) => {
   if (modeSpec !== undefined && mode === undefined) throw new UsageError(`invalid mode '${modeSpec}'`);
   return forEachOperand(
     process,
-    options.rest,
+    options.operands,
     async (path) => {
       let createdPaths: readonly string[] = [path];
       if (options.has("p")) createdPaths = makeFolders(files, path, mode);

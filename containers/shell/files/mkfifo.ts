@@ -6,14 +6,14 @@ import { isGnu } from "../users.js";
 
 export const mkfifo: Program = async (process) => {
   const options = readOptions(process.args, "m,mode:");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const modeSpec = options.value("m");
   const mode = modeSpec === undefined ? undefined : applyModeSpec(modeSpec, 0o666);
   if (modeSpec !== undefined && mode === undefined) throw new UsageError(`invalid mode '${modeSpec}'`);
   const { files } = process;
   return forEachOperand(
     process,
-    options.rest,
+    options.operands,
     (path) => {
       files.makePipe(path);
       if (mode !== undefined) files.setMode(path, mode);

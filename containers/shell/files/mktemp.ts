@@ -13,7 +13,7 @@ const BUSYBOX_MIN_XS = 6;
 
 /** Returns the template with its folder, such as `/tmp/tmp.XXXXXX`. */
 function resolveTemplate({ files, env }: Process, options: CommandOptions): string {
-  const [template] = options.rest;
+  const [template] = options.operands;
   const folder = options.value("p") ?? env.get("TMPDIR") ?? "/tmp";
   if (template === undefined) return join(folder, `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
   return options.has("p") || options.has("t") ? join(folder, template) : template;
@@ -55,7 +55,7 @@ export const mktemp: Program = async (process) => {
   const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
   const withGnu = isGnu(process.files);
   const hasEnoughXs = trailingXs.length >= (withGnu ? GNU_MIN_XS : BUSYBOX_MIN_XS);
-  if (withGnu && !hasEnoughXs) throw new UsageError(`too few X's in template '${options.rest[0]}'`);
+  if (withGnu && !hasEnoughXs) throw new UsageError(`too few X's in template '${options.operands[0]}'`);
 
   const randomPath = (): string => prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
   const error = hasEnoughXs ? await createAndPrint(process, options, randomPath) : new SystemError("EINVAL");

@@ -6,7 +6,7 @@ import { isGnu } from "../users.js";
 
 export const mountpoint: Program = async (process) => {
   const options = readOptions(process.args, "q,quiet");
-  const [path] = options.rest;
+  const [path] = options.operands;
   if (path === undefined) throw new UsageError("missing operand");
   const { files } = process;
   try {

@@ -30,7 +30,7 @@ const EXIT_MOUNT_FAILED = 255;
 
 export const mount: Program = async (process) => {
   const options = readOptions(process.args, "art:o:B,bind");
-  const [device, path] = options.rest;
+  const [device, path] = options.operands;
   const type = options.value("t");
   const mountOptions = options.value("o") ?? "";
   if (device === undefined) {
@@ -48,7 +48,7 @@ export const mount: Program = async (process) => {
       path,
       isBindMount
         ? { from: device }
-        : memoryVolume({ size: parseTmpfsSize(mountOptions), device, now: () => process.now() }),
+        : memoryVolume({ capacityBytes: parseTmpfsSize(mountOptions), device, now: () => process.now() }),
     );
     return 0;
   } catch (error) {
@@ -59,10 +59,10 @@ export const mount: Program = async (process) => {
 };
 
 export const umount: Program = async (process) => {
-  const { rest } = readOptions(process.args, "rlfdt:");
+  const { operands } = readOptions(process.args, "rlfdt:");
   const mayChange = hasCapability(process, "SYS_ADMIN");
   let code = 0;
-  for (const path of rest) {
+  for (const path of operands) {
     try {
       if (!mayChange) throw new SystemError("EPERM");
       process.files.unmount(path);
@@ -72,5 +72,5 @@ export const umount: Program = async (process) => {
       code = 1;
     }
   }
-  return rest.length === 0 ? 1 : code;
+  return operands.length === 0 ? 1 : code;
 };

@@ -1,7 +1,7 @@
 /** Small commands for paths. */
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
-import { locate } from "../../kernel/find.js";
+import { resolveExecutablePath } from "../../kernel/find.js";
 import type { Program } from "../../program.js";
 import { forEachOperand, printError, printingProgram, tryCall } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
@@ -16,21 +16,21 @@ function stripSuffix(name: string, suffix: string | undefined): string {
 
 export const basename = printingProgram((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
-  const [first, suffix, extra] = options.rest;
+  const [first, suffix, extra] = options.operands;
   if (first === undefined) throw new UsageError("missing operand");
 
   const areAllOperandsPaths = options.has("a") || options.has("s");
   if (areAllOperandsPaths)
-    return options.rest.map((path) => `${stripSuffix(baseName(path), options.value("s"))}\n`).join("");
+    return options.operands.map((path) => `${stripSuffix(baseName(path), options.value("s"))}\n`).join("");
 
   if (extra !== undefined) throw new UsageError(`extra operand '${extra}'`);
   return `${stripSuffix(baseName(first), suffix)}\n`;
 });
 
 export const dirname = printingProgram((process) => {
-  const { rest } = readOptions(process.args, "");
-  if (rest.length === 0) throw new UsageError("missing operand");
-  return rest.map((path) => `${parentOf(path)}\n`).join("");
+  const { operands } = readOptions(process.args, "");
+  if (operands.length === 0) throw new UsageError("missing operand");
+  return operands.map((path) => `${parentOf(path)}\n`).join("");
 });
 
 type MissingNames = "none" | "last" | "any";
@@ -75,8 +75,8 @@ export const realpath: Program = async (process) => {
   const { files } = process;
   const relativeTo = options.value("relative-to");
   const terminator = options.has("z") ? "\0" : "\n";
-  if (options.rest.length === 0) throw new UsageError("missing operand");
-  return forEachOperand(process, options.rest, async (path) => {
+  if (options.operands.length === 0) throw new UsageError("missing operand");
+  return forEachOperand(process, options.operands, async (path) => {
     const absolutePath = realPath(files, path, allowedMissingNames(options));
     const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo), absolutePath);
     await process.stdout.write(shownPath + terminator);
@@ -88,12 +88,12 @@ export const readlink: Program = async (process) => {
     process.args,
     "f,canonicalize n,no-newline v,verbose e,canonicalize-existing m,canonicalize-missing",
   );
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const { files } = process;
   const canonicalizes = ["f", "e", "m"].some(options.has);
 
   let code = 0;
-  for (const path of options.rest) {
+  for (const path of options.operands) {
     try {
       const text = canonicalizes ? realPath(files, path, allowedMissingNames(options)) : files.readLink(path);
       await process.stdout.write(text + (options.has("n") ? "" : "\n"));
@@ -108,9 +108,9 @@ export const readlink: Program = async (process) => {
 
 export const which: Program = async (process) => {
   const options = readOptions(process.args, "a");
-  let code = options.rest.length > 0 ? 0 : 1;
-  for (const name of options.rest) {
-    const path = tryCall(() => locate(process.files, name, process.env.get("PATH")));
+  let code = options.operands.length > 0 ? 0 : 1;
+  for (const name of options.operands) {
+    const path = tryCall(() => resolveExecutablePath(process.files, name, process.env.get("PATH")));
     if (path === undefined) code = 1;
     else await process.stdout.write(`${path.replace(/\/\/+/g, "/")}\n`);
   }

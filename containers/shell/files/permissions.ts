@@ -38,7 +38,7 @@ export const chmod: Program = async (process) => {
   const { files } = process;
   const referencePath = options.value("reference");
   const [modeSpec, ...paths] =
-    referencePath === undefined ? options.rest : [files.stat(referencePath).mode.toString(8), ...options.rest];
+    referencePath === undefined ? options.operands : [files.stat(referencePath).mode.toString(8), ...options.operands];
   if (modeSpec === undefined || paths.length === 0) throw missingOperandError(process, modeSpec);
   if (applyModeSpec(modeSpec, 0) === undefined) throw new CommandError(`invalid mode '${modeSpec}'`);
 
@@ -105,7 +105,7 @@ async function changeOwner(
 
 export const chown: Program = async (process) => {
   const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
-  const [text, ...paths] = options.rest;
+  const [text, ...paths] = options.operands;
   if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
   const [owner, group] = text.split(/[:.](.*)/s);
   return changeOwner(process, options, owner, group, paths);
@@ -113,7 +113,7 @@ export const chown: Program = async (process) => {
 
 export const chgrp: Program = async (process) => {
   const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
-  const [group, ...paths] = options.rest;
+  const [group, ...paths] = options.operands;
   if (group === undefined || paths.length === 0) throw missingOperandError(process, group);
   return changeOwner(process, options, undefined, group, paths);
 };

@@ -12,13 +12,13 @@ function formatRemoval(path: string, isFolder: boolean, withGnu: boolean): strin
 
 export const rm: Program = async (process) => {
   const options = readOptions(process.args, "r,recursive f,force i,interactive v,verbose d,dir --no-preserve-root RI");
-  if (options.rest.length === 0 && !options.has("f")) throw new UsageError("missing operand");
+  if (options.operands.length === 0 && !options.has("f")) throw new UsageError("missing operand");
   const withGnu = isGnu(process.files);
   const removeOptions: RemoveOptions = {
     recursive: options.has("r") || options.has("R"),
     force: options.has("f"),
     emptyFolders: options.has("d"),
-    ...(options.has("i") && !options.has("f") ? { ask: (question) => confirm(process, question) } : {}),
+    ...(options.has("i") && !options.has("f") ? { confirm: (question) => confirm(process, question) } : {}),
     ...(options.has("v")
       ? { onRemoved: (path, isFolder) => process.stdout.write(formatRemoval(path, isFolder, withGnu)) }
       : {}),
@@ -26,7 +26,7 @@ export const rm: Program = async (process) => {
   const preservesRoot = withGnu && removeOptions.recursive && !options.has("no-preserve-root");
 
   let code = 0;
-  for (const path of options.rest) {
+  for (const path of options.operands) {
     if (/^\.{1,2}$/.test(baseName(path))) {
       await printError(
         process,

@@ -9,10 +9,10 @@ const removeLastComponent = (path: string): string => path.replace(/\/+[^/]*$/, 
 
 export const rmdir: Program = async (process) => {
   const options = readOptions(process.args, "p,parents i,ignore-fail-on-non-empty");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   return forEachOperand(
     process,
-    options.rest,
+    options.operands,
     (path) => {
       let current = trimTrailingSlashes(path);
       try {

@@ -110,7 +110,7 @@ function formatFileSystem(process: Process, path: string, format: string | undef
 
 export const stat: Program = async (process) => {
   const options = readOptions(process.args, "c,format: L,dereference f,file-system t,terse --printf:");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const { files } = process;
   const format =
     options.value("printf") ??
@@ -118,7 +118,7 @@ export const stat: Program = async (process) => {
     (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
   return forEachOperand(
     process,
-    options.rest,
+    options.operands,
     async (path) => {
       if (options.has("f")) return process.stdout.write(`${formatFileSystem(process, path, format)}\n`);
       const found = options.has("L") ? files.stat(path) : files.lstat(path);
@@ -158,6 +158,6 @@ export const file: Program = async (process) => {
   };
   const printType = (path: string): Promise<void> =>
     process.stdout.write(`${options.has("b") ? "" : `${path}: `}${describeFile(path)}\n`);
-  await forEachOperand(process, options.rest, printType, (path, text) => `cannot open '${path}' (${text})`);
+  await forEachOperand(process, options.operands, printType, (path, text) => `cannot open '${path}' (${text})`);
   return 0;
 };

@@ -61,12 +61,12 @@ const createChecksumCommand =
   (algorithm: string): Program =>
   async (process) => {
     const options = readOptions(process.args, "c,check s,status b,binary t,text w");
-    const [listPath = "-"] = options.rest;
+    const [listPath = "-"] = options.operands;
     if (options.has("c")) {
       const verify = (): Promise<number> => verifyChecksums(process, listPath, algorithm, options.has("s"));
       return (await tryOrReport(process, `can't open '${listPath}'`, verify)) ?? 1;
     }
-    return eachInput(process, options.rest, async (input, path) => {
+    return eachInput(process, options.operands, async (input, path) => {
       await process.stdout.write(`${await computeChecksum(input, algorithm)}  ${path}\n`);
     });
   };

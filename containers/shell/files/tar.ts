@@ -6,10 +6,10 @@ import { formatMode } from "../modes.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { inputFromChunks, openInput, openOutputFile, readChunks, readTextLines } from "../streams.js";
 import { isGnu } from "../users.js";
-import { wildcard } from "../wildcard.js";
+import { compileWildcard } from "../wildcard.js";
 import { createArchive } from "./archive/create.js";
 import { createExtractor } from "./archive/extract.js";
-import type { Member } from "./archive/member.js";
+import type { TarMember } from "./archive/member.js";
 import { ArchiveError, readArchive } from "./archive/reader.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
 
@@ -34,14 +34,14 @@ function expandOldStyleOptions(args: readonly string[]): readonly string[] {
 const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
 
 /** Formats an archive member as a line of a listing. The kind `join` is a hard link. */
-function formatMember(member: Member, isLong: boolean, formatTime: (ms: number) => string): string {
+function formatMember(member: TarMember, isLong: boolean, formatTime: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
   let target = "";
-  if (member.kind === "link") target = ` -> ${member.target}`;
-  if (member.kind === "join") target = ` link to ${member.target}`;
+  if (member.kind === "link") target = ` -> ${member.linkTarget}`;
+  if (member.kind === "join") target = ` link to ${member.linkTarget}`;
   const owner = `${member.user || member.uid}/${member.group || member.gid}`;
-  return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${formatTime(member.modified)} ${member.name}${target}\n`;
+  return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${formatTime(member.mtimeMs)} ${member.name}${target}\n`;
 }
 
 /** Returns the non-empty lines of all files passed to the option `letter` (`-T` or `-X`). */
@@ -66,7 +66,7 @@ function matchesConsecutiveNames(names: readonly string[], test: (path: string) 
 
 /** Returns a predicate for excluded paths. A pattern can match any consecutive components: `b/c` excludes `a/b/c/d`. */
 function createExcludeFilter(patterns: readonly string[]): (path: string) => boolean {
-  const tests = patterns.map((pattern) => wildcard(trimTrailingSlashes(pattern)));
+  const tests = patterns.map((pattern) => compileWildcard(trimTrailingSlashes(pattern)));
   return (path) => {
     const names = path.split("/").filter((name) => name !== "");
     return tests.some((test) => test(path) || matchesConsecutiveNames(names, test));
@@ -78,7 +78,7 @@ interface TarTask {
   readonly options: CommandOptions;
   readonly isExcluded: (path: string) => boolean;
   /** Prints a member in verbose mode. */
-  readonly onMember: (member: Member) => Promise<void>;
+  readonly onMember: (member: TarMember) => Promise<void>;
 }
 
 async function writeArchive(
@@ -86,7 +86,7 @@ async function writeArchive(
   archive: ProgramOutput,
   isZipped: boolean,
 ): Promise<number> {
-  const paths = [...options.rest, ...(await readListFiles(process, options, "T"))];
+  const paths = [...options.operands, ...(await readListFiles(process, options, "T"))];
   if (paths.length === 0) throw new UsageError("empty archive");
   let code = 0;
   const archiveOptions = {
@@ -118,14 +118,14 @@ async function extractOrList(
   { process, options, isExcluded, onMember }: TarTask,
   archive: ProgramInput,
 ): Promise<number> {
-  const requestedNames = [...options.rest, ...(await readListFiles(process, options, "T"))].map((name) =>
+  const requestedNames = [...options.operands, ...(await readListFiles(process, options, "T"))].map((name) =>
     trimTrailingSlashes(name),
   );
   const foundNames = new Set<string>();
-  const strip = Number(options.value("strip-components") ?? 0);
+  const stripComponents = Number(options.value("strip-components") ?? 0);
   const isRoot = process.files.user.uid === 0;
   const extract = createExtractor(process, {
-    strip,
+    stripComponents,
     keepTime: !options.has("m"),
     keepOwner: !options.has("o"),
     keepMode: options.has("p") || (isRoot && !options.has("no-same-permissions")),

@@ -14,8 +14,8 @@ export interface Targets {
 /** Splits the operands of `cp` or `mv` into sources and a target. Throws UsageError. */
 export function sourcesAndTarget({ files }: Process, options: CommandOptions): Targets {
   const folder = options.value("t");
-  const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
-  const destination = folder ?? options.rest.at(-1);
+  const sources = folder === undefined ? options.operands.slice(0, -1) : options.operands;
+  const destination = folder ?? options.operands.at(-1);
   if (destination === undefined || sources.length === 0)
     throw new UsageError(
       destination !== undefined && isGnu(files)

@@ -10,7 +10,7 @@ const yearLast = (dateText: string): string => dateText.replace(/^((?:\d\d)?\d\d
 export const touch: Program = async (process) => {
   const options = readOptions(process.args, "c,no-create h,no-dereference d,date: r,reference: amt:");
   const { files } = process;
-  if (options.rest.length === 0) throw new UsageError("missing file operand");
+  if (options.operands.length === 0) throw new UsageError("missing file operand");
 
   const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
   const dateText = date ?? (stamp === undefined ? undefined : yearLast(stamp));
@@ -20,7 +20,7 @@ export const touch: Program = async (process) => {
   else time = parseDate(dateText, process.now(), parseTimeZone(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
 
-  return forEachOperand(process, options.rest, (path) => {
+  return forEachOperand(process, options.operands, (path) => {
     if (!files.kind(path)) {
       if (options.has("c")) return;
       files.open(path, { write: true, create: true }).close();

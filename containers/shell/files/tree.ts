@@ -50,7 +50,7 @@ export const tree: Program = async (process) => {
     isFoldersOnly: options.has("d"),
     maxDepth: Number(options.value("L") ?? Number.POSITIVE_INFINITY),
   };
-  for (const path of options.rest.length > 0 ? options.rest : ["."]) {
+  for (const path of options.operands.length > 0 ? options.operands : ["."]) {
     const isFolder = process.files.kind(path) === "directory" && process.files.may(path, "read");
     await process.stdout.write(`${path}${isFolder ? "" : "  [error opening dir]"}\n`);
     if (isFolder) await draw(drawing, path, "", 0);

@@ -16,13 +16,13 @@ export class ShellSyntaxError extends Error {
     readonly line: number,
     readonly isUnfinished = false,
     /** The text of the line with the error, which bash prints. */
-    readonly place?: string,
+    readonly sourceLine?: string,
   ) {
     super(forDialect(messages, "ash"));
   }
 }
 
-/** A runtime error that ends the script. In bash it aborts only the current line, unless its status is `FATAL`. */
+/** A runtime error that ends the script. In bash it aborts only the current line, unless its status is `FATAL_STATUS`. */
 export class ShellError extends Error {
   /** The built-in command that has failed. */
   command: string | undefined;
@@ -37,10 +37,10 @@ export class ShellError extends Error {
 }
 
 /** Bash's exit status for an unbound variable. */
-export const FATAL = 127;
+export const FATAL_STATUS = 127;
 
 /** Creates a fatal error, so that a script does not continue as if an unsimulated feature had worked. */
-export const unsimulatedError = (what: string): ShellError => new ShellError(notSimulatedMessage(what), FATAL);
+export const unsimulatedError = (what: string): ShellError => new ShellError(notSimulatedMessage(what), FATAL_STATUS);
 
 /** Thrown by `exit`. */
 export class ShellExit extends Error {

@@ -2,7 +2,7 @@
 import { readUsers } from "../users.js";
 import { type ArithmeticContext, evaluateArithmetic } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
-import { type FieldCollector, FieldJoiner, FieldSplitter, unquoted } from "./fields.js";
+import { type FieldCollector, FieldJoiner, FieldSplitter, unescapeGlob } from "./fields.js";
 import { expandGlob, isGlob } from "./glob.js";
 import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
 import type { Shell } from "./shell.js";
@@ -17,8 +17,8 @@ const DEFAULT_SEPARATORS = " \t\n";
 function expandGlobField(shell: Shell, text: string): readonly string[] {
   const paths = expandGlob(shell, text);
   if (paths.length > 0) return paths;
-  if (shell.extras.has("failglob")) throw new ShellError(`no match: ${unquoted(text)}`);
-  return shell.extras.has("nullglob") ? [] : [unquoted(text)];
+  if (shell.shoptOptions.has("failglob")) throw new ShellError(`no match: ${unescapeGlob(text)}`);
+  return shell.shoptOptions.has("nullglob") ? [] : [unescapeGlob(text)];
 }
 
 /** Fully expands words, including field splitting and globbing. */
@@ -34,7 +34,7 @@ export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<s
     fields.endField();
     for (const text of fields.fields) {
       if (!isGlob(shell, text)) {
-        result.push(unquoted(text));
+        result.push(unescapeGlob(text));
         continue;
       }
       for (const path of expandGlobField(shell, text)) result.push(path);
@@ -72,7 +72,7 @@ export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
     const variable = shell.variables.find(name);
     const value =
       index && variable?.items
-        ? variable.items.get(variable.hasKeys ? index.text : String(index.number()))
+        ? variable.items.get(variable.isAssociative ? index.text : String(index.number()))
         : shell.get(name);
     if (value === undefined) shell.process.trace?.onVariableMissing(name);
     if (value === undefined && shell.options.has("nounset")) throw unsetVariableError(name);
@@ -80,14 +80,18 @@ export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
   },
   set(name, value, index) {
     if (index)
-      shell.variables.setItem(name, shell.variables.find(name)?.hasKeys ? index.text : String(index.number()), value);
+      shell.variables.setItem(
+        name,
+        shell.variables.find(name)?.isAssociative ? index.text : String(index.number()),
+        value,
+      );
     else shell.variables.set(name, value);
   },
 });
 
 /** Resolves an unparsed subscript, as in `unset 'a[i]'`, to an array key. */
 export function resolveSubscript(shell: Shell, name: string, index: string): string {
-  if (shell.variables.find(name)?.hasKeys) return index.replace(/^(["'])(.*)\1$/s, "$2");
+  if (shell.variables.find(name)?.isAssociative) return index.replace(/^(["'])(.*)\1$/s, "$2");
   const number = evaluateArithmetic(index, arithmeticContext(shell));
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
@@ -95,7 +99,7 @@ export function resolveSubscript(shell: Shell, name: string, index: string): str
 /** Adds the result of an expansion. Unless it is quoted, it is split into fields. */
 function addExpanded(collector: FieldCollector, text: string, isQuoted: boolean): void {
   if (isQuoted) collector.add(text, true);
-  else collector.split(text);
+  else collector.addWithSplitting(text);
 }
 
 /**

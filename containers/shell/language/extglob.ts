@@ -4,7 +4,7 @@
  */
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
-import { compileGlob, type GlobPattern, matches, type PatternCharacter, parsePatternCharacter } from "./pattern.js";
+import { compileGlob, type GlobPattern, matchesGlob, type PatternCharacter, parsePatternCharacter } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
 type PatternNode =
@@ -130,18 +130,22 @@ class GroupSearch {
 const compileExtglob = memoize((text): GlobPattern => {
   const nodes = parseAlternatives(text, 0, false)?.choices[0];
   if (!nodes) return compileGlob(text);
-  return { segments: [], ends: (searched, from) => new GroupSearch(searched).matchSequence(nodes, new Set([from])) };
+  return {
+    segments: [],
+    findMatchEnds: (searched, from) => new GroupSearch(searched).matchSequence(nodes, new Set([from])),
+  };
 });
 
 /** Compiles a pattern according to the shell's options. Set `isTest` within `[[ ]]`, where extglob is always on. */
-export const compileShellPattern = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
-  (isTest || extras.has("extglob")) && hasGroup(text) ? compileExtglob(text) : compileGlob(text);
+export const compileShellPattern = ({ shoptOptions }: Shell, text: string, isTest = false): GlobPattern =>
+  (isTest || shoptOptions.has("extglob")) && hasGroup(text) ? compileExtglob(text) : compileGlob(text);
 
 /** Whether extglob is enabled and the pattern contains a group such as `@(a|b)`. */
-export const isGrouped = ({ extras }: Shell, text: string): boolean => extras.has("extglob") && hasGroup(text);
+export const isExtglobPattern = ({ shoptOptions }: Shell, text: string): boolean =>
+  shoptOptions.has("extglob") && hasGroup(text);
 
 /** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */
 export function matchesPattern(shell: Shell, pattern: string, text: string, isTest = false): boolean {
-  if (!shell.extras.has("nocasematch")) return matches(compileShellPattern(shell, pattern, isTest), text);
-  return matches(compileShellPattern(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
+  if (!shell.shoptOptions.has("nocasematch")) return matchesGlob(compileShellPattern(shell, pattern, isTest), text);
+  return matchesGlob(compileShellPattern(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
 }

@@ -4,13 +4,13 @@
  */
 
 import { OutOfMemory } from "../../errors.js";
-import { escapeGlob, unquoted } from "./pattern.js";
+import { escapeGlob, unescapeGlob } from "./pattern.js";
 
 export interface FieldCollector {
   /** Adds literal or quoted text, which is not split. */
   add(text: string, isQuoted: boolean): void;
   /** Adds the result of an unquoted expansion, which is split at IFS. */
-  split(text: string): void;
+  addWithSplitting(text: string): void;
   /** Starts a new field, between the values of `"$@"`. */
   endField(): void;
 }
@@ -41,7 +41,7 @@ export class FieldSplitter implements FieldCollector {
     if (isQuoted) this.hasField = true;
   }
 
-  split(text: string): void {
+  addWithSplitting(text: string): void {
     if (text === "") return;
     let from = 0;
     for (let index = 0; index < text.length; index++) {
@@ -98,7 +98,7 @@ export class FieldJoiner implements FieldCollector {
     if (this.text.length > MAX_TEXT) throw new OutOfMemory();
   }
 
-  split(text: string): void {
+  addWithSplitting(text: string): void {
     this.add(text, false);
   }
 
@@ -111,4 +111,4 @@ export class FieldJoiner implements FieldCollector {
   }
 }
 
-export { unquoted };
+export { unescapeGlob };

@@ -1,14 +1,14 @@
 import { OutOfMemory } from "../../errors.js";
 import { tryCall } from "../complain.js";
-import { compileShellPattern, isGrouped } from "./extglob.js";
-import { isPattern, matches, unquoted } from "./pattern.js";
+import { compileShellPattern, isExtglobPattern } from "./extglob.js";
+import { hasGlobCharacters, matchesGlob, unescapeGlob } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
 const MAX_MATCHES = 1_000_000;
 
 /** Whether a word needs pathname expansion. */
 export const isGlob = (shell: Shell, text: string): boolean =>
-  !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
+  !shell.options.has("noglob") && (hasGlobCharacters(text) || isExtglobPattern(shell, text));
 
 /** Returns the sorted paths that match a pattern. */
 export function expandGlob(shell: Shell, pattern: string): string[] {
@@ -29,12 +29,12 @@ export function expandGlob(shell: Shell, pattern: string): string[] {
  * working directory.
  */
 function expandComponent(shell: Shell, folders: readonly string[], component: string, isLast: boolean): string[] {
-  if (component === "**" && shell.extras.has("globstar")) {
+  if (component === "**" && shell.shoptOptions.has("globstar")) {
     const paths = folders.flatMap((folder) => [folder, ...expandGlobstar(shell, folder, isLast)]);
     return isLast ? paths.filter((path) => path !== "") : paths;
   }
   const separator = isLast ? "" : "/";
-  if (!isGlob(shell, component)) return folders.map((folder) => folder + unquoted(component) + separator);
+  if (!isGlob(shell, component)) return folders.map((folder) => folder + unescapeGlob(component) + separator);
   return folders.flatMap((folder) =>
     matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + separator),
   );
@@ -42,14 +42,14 @@ function expandComponent(shell: Shell, folders: readonly string[], component: st
 
 /** Returns the names in `folder` that match a path component. Unless the component is the last, only folders match. */
 function matchNames(shell: Shell, folder: string, component: string, isLast: boolean): string[] {
-  const { extras, process } = shell;
+  const { shoptOptions, process } = shell;
   const { files } = process;
-  const ignoresCase = extras.has("nocaseglob");
+  const ignoresCase = shoptOptions.has("nocaseglob");
   const pattern = compileShellPattern(shell, ignoresCase ? component.toLowerCase() : component);
   const wantsHidden = component.startsWith(".") || component.startsWith("\\.");
   const isSelected = (name: string): boolean =>
-    (name.startsWith(".") === wantsHidden || extras.has("dotglob")) &&
-    matches(pattern, ignoresCase ? name.toLowerCase() : name);
+    (name.startsWith(".") === wantsHidden || shoptOptions.has("dotglob")) &&
+    matchesGlob(pattern, ignoresCase ? name.toLowerCase() : name);
   const names = (tryCall(() => files.names(folder)) ?? []).filter(isSelected);
   return isLast ? names : names.filter((name) => files.kind(`${folder}/${name}`) === "directory");
 }

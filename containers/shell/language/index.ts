@@ -16,11 +16,11 @@ const errorPrinter =
 const testProgram: Program = async (process) => {
   const result = test(process, process.args, "ash");
   if (typeof result === "number") return result;
-  await errorPrinter(process)(result.words);
+  await errorPrinter(process)(result.messages);
   return 2;
 };
 
-export const LANGUAGE: Readonly<Record<string, Program>> = {
+export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
   "[": testProgram,
   ash: createShellProgram("ash"),
   bash: createShellProgram("bash"),

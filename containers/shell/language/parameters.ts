@@ -3,10 +3,10 @@
  * (invalid syntax). If an error lists three messages or exit codes, they are for dash, ash and bash, in that order.
  */
 import { forDialect } from "./dialect.js";
-import { FATAL, ShellError, unsimulatedError } from "./errors.js";
+import { FATAL_STATUS, ShellError, unsimulatedError } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
 import { compileShellPattern } from "./extglob.js";
-import { type GlobPattern, matches, prefixEnd, suffixStart } from "./pattern.js";
+import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "./pattern.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { Parameter, ShellWord } from "./tree.js";
@@ -26,7 +26,7 @@ export const unsetVariableError = (name: string): ShellError =>
       `${name}: parameter not set`,
       `${/^\d/.test(name) ? "$" : ""}${name}: unbound variable`,
     ],
-    [2, 2, FATAL],
+    [2, 2, FATAL_STATUS],
   );
 
 /** Whether the parameter is a whole list: `$@`, `$*`, `${a[@]}` or `${a[*]}`. */
@@ -38,7 +38,7 @@ export const isStar = ({ name, index }: Parameter): boolean => name === "*" || i
 function arrayValues(shell: Shell, name: string): readonly string[] {
   if (name === "PIPESTATUS") return shell.pipeStatus.map(String);
   const variable = shell.variables.find(name);
-  if (name === "FUNCNAME") return shell.calls;
+  if (name === "FUNCNAME") return shell.callStack;
   if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
   return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
 }
@@ -52,7 +52,7 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
 
   if (name === "PIPESTATUS") return String(shell.pipeStatus[Number(index.plain)] ?? "");
   const variable = shell.variables.find(name);
-  if (name === "FUNCNAME") return shell.calls[Number(yield* expandToNumber(shell, index))];
+  if (name === "FUNCNAME") return shell.callStack[Number(yield* expandToNumber(shell, index))];
   const key = yield* expandSubscript(shell, name, index);
   if (variable?.items) return variable.items.get(key);
   return key === "0" ? shell.get(name) : undefined;
@@ -61,7 +61,7 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
 /** Expands a subscript to a key, for an associative or indexed array. */
 export function* expandSubscript(shell: Shell, name: string, index: ShellWord): Steps<string> {
   const variable = shell.variables.find(name);
-  if (variable?.hasKeys) return yield* expandToString(shell, index);
+  if (variable?.isAssociative) return yield* expandToString(shell, index);
   const number = yield* expandToNumber(shell, index);
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
@@ -150,7 +150,7 @@ function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: P
   const change = CASE_CHANGES[operator[0]];
   const pattern =
     word && word.plain !== "" ? compileShellPattern(shell, yield* expandToPattern(shell, word)) : undefined;
-  const convertChar = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
+  const convertChar = (char: string): string => (!pattern || matchesGlob(pattern, char) ? change(char) : char);
   return mapValue(value, (text) =>
     operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
   );
@@ -210,7 +210,7 @@ function* applyConditionalOperator(shell: Shell, parameter: Parameter, value: Pa
       operator === ":?"
         ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
         : "parameter not set";
-    throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL]);
+    throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL_STATUS]);
   }
 
   if (!/^[A-Za-z_]/.test(name))

@@ -8,9 +8,9 @@ import { createWord } from "./scanner.js";
 import { parseTestExpression, type TestWords } from "./test-words.js";
 import { ShellLexer, type ShellToken } from "./tokens.js";
 import type {
+  AndOrList,
   Assignment,
-  Branch,
-  Chain,
+  CaseBranch,
   CommandList,
   Pipeline,
   Redirection,
@@ -41,7 +41,7 @@ export class ShellParser extends ShellLexer {
     while (this.isSign("newline")) this.advanceToken();
     if (this.isSign("end")) return undefined;
     const list = this.parseList("line");
-    if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
+    if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpectedTokenError();
     // Do not look ahead, because the current line must run before the next is read.
     this.consumeToken();
     return list;
@@ -49,7 +49,7 @@ export class ShellParser extends ShellLexer {
 
   /** Parses the rest of the script. */
   parseAll(): CommandList {
-    const lists: Chain[] = [];
+    const lists: AndOrList[] = [];
     for (let list = this.next(); list; list = this.next()) lists.push(...list);
     return lists;
   }
@@ -67,24 +67,26 @@ export class ShellParser extends ShellLexer {
 
   override parseHereDocBody(text: string): ShellWord {
     const inner = new ShellParser(text, this.language, this.line);
-    return createWord([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
+    return createWord([
+      { kind: "quotes", parts: inner.readWordParts({ closingDelimiter: undefined, isQuoted: true }) },
+    ]);
   }
 
   /** Parses chains up to the end of the enclosing block, or only up to the end of the line. */
   private parseList(extent: "block" | "line" = "block"): CommandList {
     const isOneLine = extent === "line";
-    const chains: Chain[] = [];
+    const chains: AndOrList[] = [];
     if (!isOneLine) this.skipNewlines();
     while (!this.isAtListEnd()) {
-      const { from } = this.peek();
+      const { offset } = this.peek();
       const chain = this.parseChain();
       const isBackground = this.isSign("&");
-      const text = this.text.slice(from, this.peek().from).trim();
+      const text = this.text.slice(offset, this.peek().offset).trim();
       chains.push({ ...chain, isBackground, text });
       if (isBackground || this.isSign(";")) this.consumeToken();
       else if (!this.isSign("newline") || isOneLine) break;
       if (!isOneLine) this.skipNewlines();
-      if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpected();
+      if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpectedTokenError();
     }
     return chains;
   }
@@ -96,7 +98,7 @@ export class ShellParser extends ShellLexer {
     return CLOSERS.has(this.peekReservedWord() ?? "");
   }
 
-  private parseChain(): Pick<Chain, "first" | "rest"> {
+  private parseChain(): Pick<AndOrList, "first" | "rest"> {
     const first = this.parsePipeline();
     const rest: { isAnd: boolean; pipeline: Pipeline }[] = [];
     while (this.isSign("&&") || this.isSign("||")) {
@@ -113,7 +115,7 @@ export class ShellParser extends ShellLexer {
     const isTimed = this.accept("time");
     while (this.accept("!")) {
       isNegated = !isNegated;
-      if (!this.isBash && this.peekReservedWord() === "!") throw this.unexpected();
+      if (!this.isBash && this.peekReservedWord() === "!") throw this.unexpectedTokenError();
     }
     const commands = [this.parseCommand()];
     while (this.isSign("|") || this.isSign("|&")) {
@@ -122,7 +124,7 @@ export class ShellParser extends ShellLexer {
         const last = commands[commands.length - 1];
         const stderrToStdout: Redirection = {
           operator: ">&",
-          number: 2,
+          fd: 2,
           target: createWord([{ kind: "text", text: "1", isQuoted: false }]),
         };
         commands[commands.length - 1] = { ...last, redirections: [...last.redirections, stderrToStdout] };
@@ -135,7 +137,7 @@ export class ShellParser extends ShellLexer {
   }
 
   private parseCommand(): ShellCommand {
-    return this.nested(() => {
+    return this.withNestingLimit(() => {
       const { line } = this;
       const compound = this.parseCompoundCommand(line);
       if (!compound) return this.parseSimpleCommand(line);
@@ -161,7 +163,7 @@ export class ShellParser extends ShellLexer {
     if (word === "[[") {
       return { kind: "test", test: this.parseTest(), ...common };
     }
-    if (CLOSERS.has(word)) throw this.unexpected();
+    if (CLOSERS.has(word)) throw this.unexpectedTokenError();
     if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
 
     this.consumeToken();
@@ -181,15 +183,15 @@ export class ShellParser extends ShellLexer {
 
   /** Tries to parse bash's `((…))`. If that fails, backtracks so that the text can be parsed as nested subshells. */
   private tryParseArithmetic(): ShellWord | undefined {
-    const { from } = this.peek();
-    if (!this.isBash || this.text[from + 1] !== "(") return undefined;
+    const { offset } = this.peek();
+    if (!this.isBash || this.text[offset + 1] !== "(") return undefined;
     const startLine = this.line;
-    this.position = from + "((".length;
+    this.position = offset + "((".length;
     this.consumeToken();
-    const expression = this.expression("))");
+    const expression = this.readArithmeticWord("))");
     if (expression) return expression;
 
-    this.position = from + "(".length;
+    this.position = offset + "(".length;
     this.line = startLine;
     return undefined;
   }
@@ -197,9 +199,9 @@ export class ShellParser extends ShellLexer {
   /** Parses `[[ … ]]`. */
   private parseTest(): ReturnType<typeof parseTestExpression> {
     this.consumeToken();
-    this.isTesting = this.isBash;
+    this.isInDoubleBrackets = this.isBash;
     const test = parseTestExpression(this.createTestReader());
-    this.isTesting = false;
+    this.isInDoubleBrackets = false;
     return test;
   }
 
@@ -216,13 +218,13 @@ export class ShellParser extends ShellLexer {
   }
 
   private expectClosingParenthesis(): void {
-    if (!this.isSign(")")) throw this.unexpected(")");
+    if (!this.isSign(")")) throw this.unexpectedTokenError(")");
     this.consumeToken();
   }
 
   private expectWord(): ShellWord {
     const token = this.peek();
-    if (token.kind !== "word") throw this.unexpected();
+    if (token.kind !== "word") throw this.unexpectedTokenError();
     this.consumeToken();
     return token.word;
   }
@@ -230,7 +232,7 @@ export class ShellParser extends ShellLexer {
   /** Parses a non-empty list and its closing keyword. */
   private parseListUntil(end: string): CommandList {
     const list = this.parseList();
-    if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
+    if (list.length === 0) throw this.unexpectedTokenError(this.isSign("end") ? end : undefined);
     this.expect(end);
     return list;
   }
@@ -243,7 +245,7 @@ export class ShellParser extends ShellLexer {
   private parseIf() {
     const branches = [{ test: this.parseListUntil("then"), body: this.parseList() }];
     while (this.accept("elif")) branches.push({ test: this.parseListUntil("then"), body: this.parseList() });
-    if (branches.some(({ body }) => body.length === 0)) throw this.unexpected();
+    if (branches.some(({ body }) => body.length === 0)) throw this.unexpectedTokenError();
     const otherwise = this.accept("else") ? this.parseListUntil("fi") : undefined;
     if (!otherwise) this.expect("fi");
     return { branches, otherwise };
@@ -251,12 +253,12 @@ export class ShellParser extends ShellLexer {
 
   /** Parses `for name in …` or bash's `for ((start; test; step))`. The second form becomes a node of kind `count`. */
   private parseFor() {
-    if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
-      this.position = this.peek().from + 2;
+    if (this.isBash && this.isSign("(") && this.text[this.peek().offset + 1] === "(") {
+      this.position = this.peek().offset + 2;
       this.consumeToken();
-      const start = this.expression(";");
-      const test = this.expression(";");
-      const step = this.expression("))");
+      const start = this.readArithmeticWord(";");
+      const test = this.readArithmeticWord(";");
+      const step = this.readArithmeticWord("))");
       if (!start || !test || !step) throw this.syntaxError("Bad for loop");
       return { kind: "count", expressions: [start, test, step], body: this.parseLoopBody() } as const;
     }
@@ -270,13 +272,13 @@ export class ShellParser extends ShellLexer {
     let text: string | undefined;
     if (this.accept("in")) {
       words = [];
-      const { from } = this.peek();
+      const { offset } = this.peek();
       for (let token = this.peek(); token.kind === "word"; token = this.peek()) {
         words.push(...this.applyBraceExpansion(token.word));
         this.consumeToken();
       }
-      text = this.text.slice(from, this.peek().from).trim();
-      if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpected();
+      text = this.text.slice(offset, this.peek().offset).trim();
+      if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpectedTokenError();
     }
     return { kind: "for", name, words, text, body: this.parseLoopBody() } as const;
   }
@@ -291,12 +293,12 @@ export class ShellParser extends ShellLexer {
 
   private parseCase() {
     const token = this.advanceToken();
-    if (token.kind !== "word") throw this.unexpected();
-    const text = this.text.slice(token.from, this.position);
+    if (token.kind !== "word") throw this.unexpectedTokenError();
+    const text = this.text.slice(token.offset, this.position);
     this.skipNewlines();
     this.expect("in");
     this.skipNewlines();
-    const branches: Branch[] = [];
+    const branches: CaseBranch[] = [];
     while (!this.accept("esac")) {
       branches.push(this.parseCaseBranch());
       this.skipNewlines();
@@ -305,7 +307,7 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses `pattern | pattern) commands ;;`. The last branch may omit the `;;`. */
-  private parseCaseBranch(): Branch {
+  private parseCaseBranch(): CaseBranch {
     if (this.isSign("(")) this.consumeToken();
     const patterns = [this.expectWord()];
     while (this.isSign("|")) {
@@ -317,15 +319,15 @@ export class ShellParser extends ShellLexer {
     const body = this.parseList();
     const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
     if (end !== undefined) this.consumeToken();
-    else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
-    return { patterns, body, end: end ?? ";;" };
+    else if (this.peekReservedWord() !== "esac") throw this.unexpectedTokenError(";;");
+    return { patterns, body, terminator: end ?? ";;" };
   }
 
   private parseFunctionBody(name: string, line: number): ShellCommand {
     this.skipNewlines();
-    const { from } = this.peek();
+    const { offset } = this.peek();
     const body = this.parseCommand();
-    const text = this.text.slice(from, this.peek().from).trim();
+    const text = this.text.slice(offset, this.peek().offset).trim();
     return { kind: "function", name, body, text, line, redirections: [] };
   }
 
@@ -343,7 +345,7 @@ export class ShellParser extends ShellLexer {
     }
 
     const partCount = assignments.length + words.length + redirections.length;
-    if (partCount === 0) throw this.unexpected();
+    if (partCount === 0) throw this.unexpectedTokenError();
     const isSingleWord = partCount === 1 && words.length === 1;
     if (isSingleWord && this.isSign("(")) return this.parseFunctionDefinition(words[0], line);
     return { kind: "simple", assignments, words, redirections, line };
@@ -376,11 +378,11 @@ export class ShellParser extends ShellLexer {
     const aliasName = aliases?.size ? this.literalText(token) : undefined;
     const text = aliasName === undefined ? undefined : aliases?.get(aliasName);
     // Expand an alias only once at each position, so that `alias ls='ls -l'` does not recurse.
-    const expansionKey = `${token.from} ${aliasName}`;
+    const expansionKey = `${token.offset} ${aliasName}`;
     if (text === undefined || this.expandedAliases.has(expansionKey)) return false;
     this.expandedAliases.add(expansionKey);
-    this.text = this.text.slice(0, token.from) + text + this.text.slice(this.position);
-    this.position = token.from;
+    this.text = this.text.slice(0, token.offset) + text + this.text.slice(this.position);
+    this.position = token.offset;
     this.consumeToken();
     return true;
   }
@@ -403,7 +405,7 @@ export class ShellParser extends ShellLexer {
     const parts: WordPart[] = valueText === "" ? rest : [{ ...first, text: valueText }, ...rest];
     const items =
       this.isBash && parts.length === 0 && this.text[this.position] === "(" ? this.parseArrayItems() : undefined;
-    return { name, isAdded: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
+    return { name, isAppend: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
   }
 
   /** Parses `name[index]=value`. The word's parts belong to the index up to the first unquoted `]=` or `]+=`. */
@@ -426,7 +428,7 @@ export class ShellParser extends ShellLexer {
       return {
         name,
         index: createWord([...index, ...textParts(endOfIndex, { isQuoted: true })]),
-        isAdded: plus === "+",
+        isAppend: plus === "+",
         value: createWord([...textParts(startOfValue, { isQuoted: false }), ...parts.slice(i + 1)]),
       };
     }
@@ -445,22 +447,22 @@ export class ShellParser extends ShellLexer {
       if (token.kind !== "word") {
         // Put the token back, so that the error names it.
         this.token = token;
-        throw this.unexpected(")");
+        throw this.unexpectedTokenError(")");
       }
       items.push(...this.applyBraceExpansion(token.word));
     }
   }
 
   private parseRedirection(): Redirection {
-    const { operator, number: fileDescriptor, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
+    const { operator, fd: fileDescriptor, fdVariable } = this.advanceToken() as ShellToken & { kind: "redirection" };
     const redirection: Redirection = {
       operator: operator === "<<-" ? "<<" : operator,
-      number: fileDescriptor,
-      variable,
+      fd: fileDescriptor,
+      fdVariable,
       target: this.expectWord(),
     };
     if (operator === "<<" || operator === "<<-")
-      this.pendingHereDocs.push({ redirection, isIndented: operator === "<<-" });
+      this.pendingHereDocs.push({ redirection, stripsTabs: operator === "<<-" });
     return redirection;
   }
 
@@ -473,15 +475,15 @@ export class ShellParser extends ShellLexer {
         if (token.kind === "word") return token.word;
         if (token.kind === "redirection" && (token.operator === "<" || token.operator === ">")) return token.operator;
         if (token.kind === "sign" && token.sign !== "end") return token.sign;
-        throw this.unexpected("]]");
+        throw this.unexpectedTokenError("]]");
       },
       take: () => void this.advanceToken(),
       readRegex: () => {
         this.consumeToken();
         this.skipBlanks();
-        return this.word(true);
+        return this.readWord(true);
       },
-      syntaxError: () => this.unexpected(),
+      syntaxError: () => this.unexpectedTokenError(),
     };
   }
 }

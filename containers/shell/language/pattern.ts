@@ -17,7 +17,7 @@ export interface GlobPattern {
   /** The parts between the stars. */
   readonly segments: readonly Segment[];
   /** For extglob patterns: the end positions of all matches that start at `from`. */
-  readonly ends?: (text: string, from: number) => ReadonlySet<number>;
+  readonly findMatchEnds?: (text: string, from: number) => ReadonlySet<number>;
 }
 
 const CLASSES: Readonly<Record<string, RegExp>> = {
@@ -162,9 +162,14 @@ function findSegment(
  * Returns the end of the longest or shortest match that starts at `from`. Returns -1 if there is none, and -2 if no
  * later start can match either.
  */
-export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: number, isLongest: boolean): number {
-  if (ends) {
-    const matchEnds = [...ends(text, from)];
+export function prefixEnd(
+  { segments, findMatchEnds }: GlobPattern,
+  text: string,
+  from: number,
+  isLongest: boolean,
+): number {
+  if (findMatchEnds) {
+    const matchEnds = [...findMatchEnds(text, from)];
     if (matchEnds.length === 0) return -1;
     return isLongest ? Math.max(...matchEnds) : Math.min(...matchEnds);
   }
@@ -179,10 +184,10 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
 }
 
 /** Finds the start of a matching suffix, or returns -1. */
-export function suffixStart({ segments, ends }: GlobPattern, text: string, isLongest: boolean): number {
-  if (ends) {
+export function suffixStart({ segments, findMatchEnds }: GlobPattern, text: string, isLongest: boolean): number {
+  if (findMatchEnds) {
     const starts = Array.from({ length: text.length + 1 }, (_, i) => (isLongest ? i : text.length - i));
-    return starts.find((start) => ends(text, start).has(text.length)) ?? -1;
+    return starts.find((start) => findMatchEnds(text, start).has(text.length)) ?? -1;
   }
 
   const lastSegment = segments[segments.length - 1];
@@ -214,9 +219,9 @@ function matchAtEnd(segment: Segment, text: string): number {
   return matchSegment(segment, text, start) === text.length ? start : -1;
 }
 
-export function matches(pattern: GlobPattern, text: string): boolean {
-  const { segments, ends } = pattern;
-  if (ends) return ends(text, 0).has(text.length);
+export function matchesGlob(pattern: GlobPattern, text: string): boolean {
+  const { segments, findMatchEnds } = pattern;
+  if (findMatchEnds) return findMatchEnds(text, 0).has(text.length);
   if (segments.length === 1) return matchSegment(segments[0], text, 0) === text.length;
   // Match the last segment at the end of the text, and the other segments from its start. The two matches must not
   // overlap.
@@ -227,7 +232,7 @@ export function matches(pattern: GlobPattern, text: string): boolean {
 }
 
 /** Whether a string has unescaped glob metacharacters. */
-export function isPattern(text: string): boolean {
+export function hasGlobCharacters(text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     const char = text[index];
     if (char === "\\") index++;
@@ -242,4 +247,4 @@ export function isPattern(text: string): boolean {
 export const escapeGlob = (text: string): string =>
   /[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text;
 /** Removes the backslash escapes from a pattern. */
-export const unquoted = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);
+export const unescapeGlob = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);

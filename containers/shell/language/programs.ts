@@ -1,5 +1,5 @@
 import { SystemError } from "../../errors.js";
-import { type Executable, findExecutableOrStub, locate } from "../../kernel/find.js";
+import { type Executable, findExecutableOrStub, resolveExecutablePath } from "../../kernel/find.js";
 import type { Shell } from "./shell.js";
 
 const NOT_EXECUTABLE_CODE = 126;
@@ -23,7 +23,7 @@ export async function findProgram(
     if (!(error instanceof SystemError)) throw error;
     // Run a text file that has no `#!` line as a shell script.
     if (error.code === "ENOEXEC") {
-      const path = locate(files, name, env.get("PATH"));
+      const path = resolveExecutablePath(files, name, env.get("PATH"));
       const isBinary = files.read(path, SNIFF_BYTES).includes(0);
       if (!isBinary) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
@@ -41,7 +41,7 @@ function describeLookupError(shell: Shell, name: string, error: SystemError): st
 
   const { files } = shell.process;
   if (!isMissing) return files.kind(name) === "directory" ? "Is a directory" : error.message;
-  if (!name.includes("/")) return shell.command === "exec" ? "not found" : "command not found";
+  if (!name.includes("/")) return shell.currentBuiltin === "exec" ? "not found" : "command not found";
   // If the file itself exists, the missing file is its interpreter.
   return files.kind(name) === undefined ? "No such file or directory" : "cannot execute: required file not found";
 }

@@ -82,7 +82,7 @@ function resolveDuplication(shell: Shell, targetFd: number, text: string): reado
 
 function* resolveRedirection(
   shell: Shell,
-  { operator, number, target }: Redirection,
+  { operator, fd: number, target }: Redirection,
 ): Steps<readonly DescriptorChange[]> {
   const targetFd = number ?? (operator.startsWith("<") ? 0 : 1);
   const text = yield* expandToString(shell, target);
@@ -139,9 +139,9 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
   try {
     for (const redirection of redirections) {
       const changes = yield* resolveRedirection(shell, redirection);
-      if (redirection.variable !== undefined) {
+      if (redirection.fdVariable !== undefined) {
         const [, stream] = changes[0];
-        assignNamedDescriptor(shell, redirection.variable, stream);
+        assignNamedDescriptor(shell, redirection.fdVariable, stream);
         continue;
       }
       for (const [number, stream] of changes) {

@@ -15,10 +15,10 @@ import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
 import { runSimple } from "./simple.js";
 import { type Steps, wait } from "./steps.js";
-import { abandon, afterCommand, type Loop, LoopWatch, supervisorOf } from "./supervised.js";
+import { abandonSimulation, afterCommand, type Loop, PollingLoopDetector, supervisorOf } from "./supervised.js";
 import { evaluateTest } from "./tests.js";
-import { trace } from "./trace.js";
-import type { Chain, CommandList, Pipeline, ShellCommand, ShellWord } from "./tree.js";
+import { printTrace } from "./trace.js";
+import type { AndOrList, CommandList, Pipeline, ShellCommand, ShellWord } from "./tree.js";
 
 type ShellCommandOfKind<Kind extends ShellCommand["kind"]> = ShellCommand & { readonly kind: Kind };
 
@@ -35,7 +35,7 @@ export function* runList(shell: Shell, list: CommandList, isLast = false): Steps
   return shell.status;
 }
 
-function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">, isLast: boolean): Steps<void> {
+function* runChain(shell: Shell, { first, rest }: Pick<AndOrList, "first" | "rest">, isLast: boolean): Steps<void> {
   yield* runCondition(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.pendingJump) return;
@@ -61,7 +61,7 @@ function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
 }
 
 /** Starts a chain in the background (`&`). */
-function* startJob(shell: Shell, chain: Chain): Steps<void> {
+function* startJob(shell: Shell, chain: AndOrList): Steps<void> {
   const { process, isInteractive } = shell;
   if (process.trace) process.trace.supervisor.hasBackgroundJobs = true;
   const prepareBackground = (subshell: Shell): void => {
@@ -88,7 +88,7 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
     : [shell.fork(runWholeChain, jobDescriptors, isInteractive || undefined)];
   const job = shell.jobs.add(children, chain.text, gated?.gate);
   shell.status = 0;
-  if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.lastPid}\n`));
+  if (isInteractive && shell.isBash) yield* wait(shell.printStderr(`[${job.number}] ${shell.jobs.lastPid}\n`));
 }
 
 /**
@@ -166,7 +166,9 @@ export function* reportFatalSignal(shell: Shell, { endedBy, pid }: Child): Steps
   if (text === undefined) return;
   const isShort = !shell.isBash || endedBy === "TERM" || shell.isInteractive;
   yield* wait(
-    isShort ? shell.print(`${text}\n`) : shell.printError(`${pid} ${text.padEnd(23)} ${shell.currentCommandText}`),
+    isShort
+      ? shell.printStderr(`${text}\n`)
+      : shell.printError(`${pid} ${text.padEnd(23)} ${shell.currentCommandText}`),
   );
 }
 
@@ -184,7 +186,7 @@ function* runPipeline(shell: Shell, pipeline: Pipeline, isLast: boolean): Steps<
   const startedAt = shell.process.now();
   const run = (): Steps<number> => {
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
-    return shell.extras.has("lastpipe") && !shell.isInteractive
+    return shell.shoptOptions.has("lastpipe") && !shell.isInteractive
       ? runWithLastpipe(shell, commands)
       : waitForPipeline(shell, startPipeline(shell, commands));
   };
@@ -194,13 +196,13 @@ function* runPipeline(shell: Shell, pipeline: Pipeline, isLast: boolean): Steps<
   const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
   if (commands.length === 1) shell.pipeStatus = [status];
-  if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - startedAt, shell.isBash)));
+  if (isTimed) yield* wait(shell.printStderr(formatElapsed(shell.process.now() - startedAt, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.throwIfInterrupted();
 
   if (status === 0 || !treatsFailureAsError(shell, pipeline)) return;
   const trap = shell.traps.get("ERR");
-  if (trap) yield* wait(shell.evaluate(trap));
+  if (trap) yield* wait(shell.runPreservingStatus(trap));
   if (shell.options.has("errexit")) throw new ShellExit(status);
 }
 
@@ -212,7 +214,8 @@ function formatElapsed(ms: number, isBash: boolean): string {
 }
 
 export function* runTraps(shell: Shell): Steps<void> {
-  for (let text = shell.traps.next(); text !== undefined; text = shell.traps.next()) yield* wait(shell.evaluate(text));
+  for (let text = shell.traps.takePendingAction(); text !== undefined; text = shell.traps.takePendingAction())
+    yield* wait(shell.runPreservingStatus(text));
 }
 
 export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean): Steps<number> {
@@ -289,7 +292,7 @@ function* runIfCondition(shell: Shell, test: CommandList): Steps<number> {
   const status = yield* runCondition(shell, () => runList(shell, test));
   // If the condition skipped an unsimulated program, its result is unknown. Stop simulating, because running the
   // wrong branch could do harm.
-  if (supervisor?.counts.skippedPrograms !== skippedBefore) abandon(shell);
+  if (supervisor?.counts.skippedPrograms !== skippedBefore) abandonSimulation(shell);
   supervisor?.recordBranch();
   return status;
 }
@@ -309,7 +312,7 @@ function forAdvancer(shell: Shell, command: ShellCommandOfKind<"for">, words: re
   return () => {
     if (wordIndex === words.length) return false;
     if (shell.isBash && shell.options.has("xtrace"))
-      shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
+      shell.process.background(printTrace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
     shell.variables.set(command.name, words[wordIndex++]);
     return true;
   };
@@ -339,7 +342,7 @@ function applyPendingJump(shell: Shell): "break" | "continue" {
 
 function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<number> {
   const supervisor = supervisorOf(shell);
-  const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
+  const watch = supervisor?.isActive ? new PollingLoopDetector(shell, supervisor, command) : undefined;
   let status = 0;
   shell.loopDepth++;
   try {
@@ -381,17 +384,17 @@ function* runCase(
 ): Steps<number> {
   const text = yield* expandToString(shell, word);
   supervisorOf(shell)?.recordBranch();
-  if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${sourceText} in`));
+  if (shell.isBash && shell.options.has("xtrace")) yield* wait(printTrace(shell, `case ${sourceText} in`));
 
   let status = 0;
   let fallsThrough = false;
-  for (const { patterns, body, end } of branches) {
+  for (const { patterns, body, terminator } of branches) {
     const shouldRun = fallsThrough || (yield* matchesAnyPattern(shell, patterns, text));
     if (!shouldRun) continue;
-    status = yield* runList(shell, body, isLast && end === ";;");
-    if (end === ";;" || shell.pendingJump) return status;
+    status = yield* runList(shell, body, isLast && terminator === ";;");
+    if (terminator === ";;" || shell.pendingJump) return status;
     // `;&` falls through to the next body, and `;;&` goes on to test the next patterns.
-    fallsThrough = end === ";&";
+    fallsThrough = terminator === ";&";
   }
   return status;
 }

@@ -23,7 +23,7 @@ const MAX_DEPTH = 200;
 /** Where a sequence of parts ends, and which characters are special in it. */
 interface QuoteContext {
   /** The closing delimiter. Undefined for a here-document, which runs to the end of the input. */
-  readonly end: string | undefined;
+  readonly closingDelimiter: string | undefined;
   /** Parse as within double quotes, where single quotes and most backslashes are literal. */
   readonly isQuoted: boolean;
 }
@@ -40,10 +40,10 @@ function nestingChange(char: string, opener: string, closer: string): number {
 }
 
 /** Even in a quoted context, `${…}` can contain double quotes, and a subscript can contain both kinds. */
-function mayStartQuotation(char: string, { end, isQuoted }: QuoteContext): boolean {
+function mayStartQuotation(char: string, { closingDelimiter, isQuoted }: QuoteContext): boolean {
   if (!isQuoted) return true;
-  if (end === "}") return char === '"';
-  return end === "]" && (char === '"' || char === "'");
+  if (closingDelimiter === "}") return char === '"';
+  return closingDelimiter === "]" && (char === '"' || char === "'");
 }
 
 /** Collects the parts of a word, merging adjacent characters into quoted or unquoted text. */
@@ -117,7 +117,7 @@ export abstract class ShellScanner {
   }
 
   /** Calls `read` under a nesting limit, so that a script cannot overflow the JavaScript stack. */
-  protected nested<T>(read: () => T): T {
+  protected withNestingLimit<T>(read: () => T): T {
     if (++this.depth > MAX_DEPTH) throw this.syntaxError("Nested too deeply");
     const result = read();
     this.depth--;
@@ -144,7 +144,7 @@ export abstract class ShellScanner {
   }
 
   /** Reads one word. With `isRegex`, it is a regular expression after `=~`, and may contain parentheses and `|`. */
-  protected word(isRegex = false): ShellWord {
+  protected readWord(isRegex = false): ShellWord {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
     let nesting = 0;
@@ -163,7 +163,11 @@ export abstract class ShellScanner {
         this.position++;
       } else if (!this.isDash && (char === "<" || char === ">") && isBeforeParenthesis) {
         this.position += 2;
-        parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.parseSubshellBody()) });
+        parts.add({
+          kind: "stream",
+          isRead: char === "<",
+          body: this.withNestingLimit(() => this.parseSubshellBody()),
+        });
       } else break;
     }
     return createWord(parts.finish());
@@ -192,7 +196,12 @@ export abstract class ShellScanner {
     if (char === "'") return [{ kind: "text", text: this.readSingleQuoted(this.position + 1), isQuoted: true }];
     if (char === '"') {
       this.position++;
-      return [{ kind: "quotes", parts: this.nested(() => this.parts({ end: '"', isQuoted: true })) }];
+      return [
+        {
+          kind: "quotes",
+          parts: this.withNestingLimit(() => this.readWordParts({ closingDelimiter: '"', isQuoted: true })),
+        },
+      ];
     }
     if (char === "$" && this.text[this.position + 1] === "'" && !this.isDash)
       return [{ kind: "text", text: this.readAnsiCQuoted(), isQuoted: true }];
@@ -230,20 +239,23 @@ export abstract class ShellScanner {
   }
 
   /** Reads word parts up to and including the closing delimiter. */
-  protected parts(context: QuoteContext): WordPart[] {
-    const { end, isQuoted } = context;
+  protected readWordParts(context: QuoteContext): WordPart[] {
+    const { closingDelimiter, isQuoted } = context;
     const parts = new PartCollector(isQuoted);
     while (this.position < this.text.length) {
       const char = this.text[this.position];
-      if (char === end) {
+      if (char === closingDelimiter) {
         this.position++;
         return parts.finish();
       }
-      if (isQuoted && char === "\\") this.readQuotedBackslash(end, parts);
+      if (isQuoted && char === "\\") this.readQuotedBackslash(closingDelimiter, parts);
       else this.readInContext(char, context, parts);
     }
-    if (end === undefined) return parts.finish();
-    throw this.unterminatedError(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
+    if (closingDelimiter === undefined) return parts.finish();
+    throw this.unterminatedError(
+      closingDelimiter === '"' ? "Unterminated quoted string" : "Missing '}'",
+      closingDelimiter,
+    );
   }
 
   /** In a quoted context, a backslash escapes only a few characters, and is literal before all others. */
@@ -277,8 +289,8 @@ export abstract class ShellScanner {
       if (arithmeticPart) return [arithmeticPart];
     }
     if (this.isBash && this.lookingAt("$[")) return [this.readLegacyArithmetic()];
-    if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.parseSubshellBody()) }];
-    if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
+    if (this.skip("$(")) return [{ kind: "output", body: this.withNestingLimit(() => this.parseSubshellBody()) }];
+    if (this.skip("${")) return [this.withNestingLimit(() => this.readBracedParameter(isQuoted))];
 
     this.position++;
     const name = this.match(NAME) ?? this.match(SPECIAL_PARAMETER);
@@ -299,14 +311,14 @@ export abstract class ShellScanner {
       text += this.text[end];
     }
     this.advance(end + 1);
-    return this.nested(() => this.parse(text));
+    return this.withNestingLimit(() => this.parse(text));
   }
 
   /** Reads `$((…))`. Returns undefined if it turns out to be a subshell inside `$( … )`. */
   private readArithmetic(): WordPart | undefined {
     const { position, line } = this;
     this.position += 3;
-    const expression = this.expression("))");
+    const expression = this.readArithmeticWord("))");
     if (expression) return { kind: "number", expression };
     this.position = position;
     this.line = line;
@@ -316,13 +328,13 @@ export abstract class ShellScanner {
   /** Reads `$[…]`, bash's legacy syntax for arithmetic expansion. */
   private readLegacyArithmetic(): WordPart {
     this.position += 2;
-    const expression = this.expression("]");
+    const expression = this.readArithmeticWord("]");
     if (!expression) throw this.unterminatedError("Missing ']'", "]");
     return { kind: "number", expression };
   }
 
   /** Reads an arithmetic expression up to the delimiter `end`. Returns undefined if its parentheses are unbalanced. */
-  protected expression(end: string): ShellWord | undefined {
+  protected readArithmeticWord(end: string): ShellWord | undefined {
     const [opener, closer] = end === "]" ? ["[", "]"] : ["(", ")"];
     let nesting = 0;
     const parts = new PartCollector(true);
@@ -357,7 +369,10 @@ export abstract class ShellScanner {
     const operator = prefix === "#" ? "length" : prefix;
     const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL_PARAMETER);
     if (name === undefined) return this.badSubstitution(from, isQuoted);
-    const index = this.isBash && this.skip("[") ? createWord(this.parts({ end: "]", isQuoted: true })) : undefined;
+    const index =
+      this.isBash && this.skip("[")
+        ? createWord(this.readWordParts({ closingDelimiter: "]", isQuoted: true }))
+        : undefined;
     // `${!prefix*}` expands to the names of all variables that start with the prefix.
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
@@ -371,7 +386,7 @@ export abstract class ShellScanner {
 
   /** Reads the one or two words after the operator in `${…}`, and the closing brace. */
   private readParameterOperands(operator: string, isQuoted: boolean): Pick<Parameter, "word" | "second"> {
-    const readLastWord = (): ShellWord => createWord(this.parts({ end: "}", isQuoted }));
+    const readLastWord = (): ShellWord => createWord(this.readWordParts({ closingDelimiter: "}", isQuoted }));
     if (/^[#%]/.test(operator)) return { word: this.readPattern() };
     if (operator.startsWith("/")) {
       // The pattern may be empty only after `/#` and `/%`: `${x/#/y}` adds a prefix, but `${x///y}` starts its pattern
@@ -391,7 +406,7 @@ export abstract class ShellScanner {
 
   /** Handles an invalid `${…}`. Busybox reports it while parsing, and other shells when it is expanded. */
   private badSubstitution(from: number, isQuoted: boolean): Parameter {
-    this.parts({ end: "}", isQuoted });
+    this.readWordParts({ closingDelimiter: "}", isQuoted });
     if (this.dialect === "ash") throw this.syntaxError("Bad substitution");
     return { kind: "parameter", name: this.text.slice(from, this.position - 1), operator: "wrong" };
   }

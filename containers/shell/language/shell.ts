@@ -6,7 +6,7 @@ import type { Descriptor } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, ProcessStart } from "../../program.js";
 import { Allocation } from "../memory.js";
-import { takeNext } from "../streams.js";
+import { readNextChunk } from "../streams.js";
 import type { CompletionRule } from "./builtins/complete.js";
 import { decode } from "./bytes.js";
 import { type Dialect, forDialect, type PerDialect } from "./dialect.js";
@@ -14,14 +14,14 @@ import { ExecRequest, ShellError, ShellExit, ShellSyntaxError } from "./errors.j
 import type { CommandHistory } from "./interactive/history.js";
 import { Jobs } from "./jobs.js";
 import { runList } from "./run.js";
-import { runText } from "./source.js";
+import { runScriptText } from "./source.js";
 import { specialParameter } from "./special.js";
-import { drive, type Steps } from "./steps.js";
+import { runCoroutine, type Steps } from "./steps.js";
 import { Traps } from "./traps.js";
 import type { CommandList, ShellCommand, ShellFunction, WordPart } from "./tree.js";
 import { ShellVariables } from "./variables.js";
 
-export type Option =
+export type ShellOption =
   | "allexport"
   | "errexit"
   | "ignoreeof"
@@ -56,7 +56,7 @@ const runAsSubshellBody = (shell: Shell, body: CommandList): Steps<number> => ru
 
 async function driveSubshell(shell: Shell, run: (shell: Shell) => Steps<number>): Promise<number> {
   try {
-    return await drive(run(shell));
+    return await runCoroutine(run(shell));
   } catch (error) {
     // In bash, a subshell exits with 1 after an error, regardless of the error's usual status.
     if (!(error instanceof ShellError) || !shell.isBash) throw error;
@@ -95,27 +95,27 @@ export class Shell {
   readonly variables: ShellVariables;
   readonly functions: Map<string, ShellFunction>;
   readonly aliases: Map<string, string>;
-  readonly options: Set<Option>;
+  readonly options: Set<ShellOption>;
   /** The options of bash's `shopt`. */
-  readonly extras: Set<string>;
+  readonly shoptOptions: Set<string>;
   readonly jobs = new Jobs();
   readonly traps: Traps;
   positional: readonly string[] = [];
   /** The script or shell name (`$0`). */
   name: string;
   /** Whether the shell runs a script file or was given a name. If so, errors include the line number. */
-  isNamed = false;
+  hasScriptName = false;
   isInteractive = false;
   /** Set in an interactive shell and its subshells, whose errors have no line number. */
-  isTyped = false;
+  isInInteractiveSession = false;
   /** The text of the running command line. */
   currentCommandText = "";
   /** What bash's syntax errors call the running code if it does not come from a file: `-c` or `eval`. */
-  textName: string | undefined;
+  inlineSourceName: string | undefined;
   /** The file that is being sourced with `.`. Bash includes it in error messages. */
-  fileName: string | undefined;
+  sourcedFileName: string | undefined;
   /** Whether a sourced file is running. */
-  isInFile = false;
+  isSourcing = false;
   /** The exit status of the last command (`$?`). */
   status = 0;
   /** The exit status of the last `$(…)`. A command with only assignments, such as `a=$(false)`, returns this status. */
@@ -128,7 +128,7 @@ export class Shell {
   loopDepth = 0;
   functionDepth = 0;
   /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
-  calls: readonly string[] = [];
+  callStack: readonly string[] = [];
   /** Descriptors of process substitutions, closed after the current command. */
   substitutionFds: number[] = [];
   /** The exit codes of the last pipeline. */
@@ -138,11 +138,11 @@ export class Shell {
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
   conditionDepth = 0;
   /** The name of the running builtin, which prefixes error messages. */
-  command: string | undefined;
+  currentBuiltin: string | undefined;
   /** The current nesting depth of functions, sourced files and `eval`. */
   depth = 0;
   /** Set while a DEBUG or RETURN trap is running. */
-  isInHook = false;
+  isInDebugOrReturnTrap = false;
   /** The command history of an interactive shell. */
   history: CommandHistory | undefined;
   /** The tab completion rules, by command name. */
@@ -157,11 +157,11 @@ export class Shell {
     parent?: Shell,
   ) {
     this.variables = parent ? parent.variables.fork() : new ShellVariables(process.env);
-    this.variables.allocate = (bytes) => this.process.allocate(bytes);
+    this.variables.onMemoryChange = (bytes) => this.process.allocate(bytes);
     this.functions = new Map(parent?.functions);
     this.aliases = new Map(parent?.aliases);
     this.options = new Set(parent?.options);
-    this.extras = new Set(parent?.extras);
+    this.shoptOptions = new Set(parent?.shoptOptions);
     this.completions = new Map(parent?.completions);
     this.traps = new Traps(process, parent?.traps);
     this.name = process.args[0];
@@ -171,12 +171,12 @@ export class Shell {
 
     this.positional = parent.positional;
     this.name = parent.name;
-    this.isNamed = parent.isNamed;
-    this.textName = parent.textName;
-    this.fileName = parent.fileName;
-    this.isInFile = parent.isInFile;
-    this.calls = parent.calls;
-    this.command = parent.command;
+    this.hasScriptName = parent.hasScriptName;
+    this.inlineSourceName = parent.inlineSourceName;
+    this.sourcedFileName = parent.sourcedFileName;
+    this.isSourcing = parent.isSourcing;
+    this.callStack = parent.callStack;
+    this.currentBuiltin = parent.currentBuiltin;
     this.status = parent.status;
     this.pid = parent.pid;
     this.line = parent.line;
@@ -186,7 +186,7 @@ export class Shell {
     this.directoryStack = parent.directoryStack;
     this.jobs.lastPid = parent.jobs.lastPid;
     this.history = parent.history;
-    this.isTyped = parent.isTyped;
+    this.isInInteractiveSession = parent.isInInteractiveSession;
   }
 
   get isBash(): boolean {
@@ -206,33 +206,35 @@ export class Shell {
   }
 
   /** Prints an error with the script name and line. */
-  async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
+  async printError(message: PerDialect<string>, line = this.line, name = this.currentBuiltin): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
-    const linePrefix = this.isTyped ? "" : `line ${line}: `;
+    const linePrefix = this.isInInteractiveSession ? "" : `line ${line}: `;
     const dashPrefix = `${line}: ${command}`;
-    const ashPrefix = this.isNamed || command ? `${command}${linePrefix}` : "";
+    const ashPrefix = this.hasScriptName || command ? `${command}${linePrefix}` : "";
     const bashPrefix = `${linePrefix}${command}`;
     const prefixes = [dashPrefix, ashPrefix, bashPrefix] as const;
-    const scriptName = this.isTyped ? this.name : (this.fileName ?? this.name);
-    await this.print(`${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`);
+    const scriptName = this.isInInteractiveSession ? this.name : (this.sourcedFileName ?? this.name);
+    await this.printStderr(
+      `${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`,
+    );
   }
 
   private async printSyntaxError({
     messages,
     line,
-    place,
+    sourceLine,
     file,
-    command = this.command,
+    command = this.currentBuiltin,
   }: ShellSyntaxError): Promise<void> {
     if (!this.isBash) return this.printError(messages, line, command);
-    const isTypedAtPrompt = this.isTyped && file === undefined;
-    const isSourcedAtPrompt = this.isTyped && file !== undefined;
-    const name = isSourcedAtPrompt ? `${this.name}: ${file}` : (this.fileName ?? this.name);
-    const sourcePrefix = this.textName === undefined ? "" : `${this.textName}: `;
+    const isTypedAtPrompt = this.isInInteractiveSession && file === undefined;
+    const isSourcedAtPrompt = this.isInInteractiveSession && file !== undefined;
+    const name = isSourcedAtPrompt ? `${this.name}: ${file}` : (this.sourcedFileName ?? this.name);
+    const sourcePrefix = this.inlineSourceName === undefined ? "" : `${this.inlineSourceName}: `;
     const linePrefix = isTypedAtPrompt ? "" : `line ${line}: `;
     const location = `${name}: ${sourcePrefix}${linePrefix}`;
-    const quotedSource = place === undefined || isTypedAtPrompt ? "" : `${location}\`${place}'\n`;
-    await this.print(`${location}${forDialect(messages, "bash")}\n${quotedSource}`);
+    const quotedSource = sourceLine === undefined || isTypedAtPrompt ? "" : `${location}\`${sourceLine}'\n`;
+    await this.printStderr(`${location}${forDialect(messages, "bash")}\n${quotedSource}`);
   }
 
   /** Prints an error, and returns the status. */
@@ -241,19 +243,19 @@ export class Shell {
       await this.printSyntaxError(error);
       return 2;
     }
-    await this.printError(error.messages, this.line, error.command ?? this.command);
+    await this.printError(error.messages, this.line, error.command ?? this.currentBuiltin);
     return forDialect(error.status, this.dialect);
   }
 
   /** Prints an error of a builtin that busybox implements as an applet. In ash, such an error has no line number. */
   async printAppletError(message: PerDialect<string>): Promise<void> {
     if (this.dialect === "ash")
-      await this.print(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(message, "ash")}\n`);
+      await this.printStderr(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(message, "ash")}\n`);
     else await this.printError(message);
   }
 
   /** Writes to standard error, if it is open. */
-  async print(text: string): Promise<void> {
+  async printStderr(text: string): Promise<void> {
     try {
       await this.process.stderr.write(text);
     } catch (error) {
@@ -262,12 +264,12 @@ export class Shell {
   }
 
   /** Runs the shell's main body, and returns the process's exit code. */
-  async main(run: () => Promise<number>): Promise<number> {
+  async runMain(run: () => Promise<number>): Promise<number> {
     try {
       await this.runUntilExit(run);
       this.reset();
       const exitTrap = this.traps.take("EXIT");
-      if (exitTrap !== undefined) await this.runUntilExit(() => this.evaluate(exitTrap));
+      if (exitTrap !== undefined) await this.runUntilExit(() => this.runPreservingStatus(exitTrap));
       return this.status;
     } catch (error) {
       if (error instanceof ExecRequest) return this.process.become(error.args, error.env);
@@ -296,10 +298,10 @@ export class Shell {
   }
 
   /** Runs a trap's code in this shell, preserving `$?`. */
-  async evaluate(text: string): Promise<number> {
+  async runPreservingStatus(text: string): Promise<number> {
     const { status } = this;
     this.process.trace?.supervisor.recordBranch();
-    await runText(this, text, false, this.line);
+    await runScriptText(this, text, false, this.line);
     this.status = status;
     return status;
   }
@@ -307,7 +309,7 @@ export class Shell {
   /** Prepares an interactive shell to continue after an error. */
   reset(): void {
     this.pendingJump = undefined;
-    this.command = undefined;
+    this.currentBuiltin = undefined;
     this.substitutionFds = [];
   }
 
@@ -315,7 +317,7 @@ export class Shell {
    * Runs a function, a sourced file or `eval` under a depth limit. Every `STACK_UNWIND_INTERVAL` levels, it continues
    * in a microtask, so that the JavaScript stack does not overflow.
    */
-  *nested<T>(run: () => Steps<T>): Steps<T> {
+  *withNestingLimit<T>(run: () => Steps<T>): Steps<T> {
     this.depth++;
     if (this.depth > MAX_DEPTH) {
       this.depth = 0;
@@ -326,7 +328,7 @@ export class Shell {
     const turn = this.process.turn();
     if (turn) yield turn;
     try {
-      if (this.depth % STACK_UNWIND_INTERVAL === 0) return yield Promise.resolve().then(() => drive(run()));
+      if (this.depth % STACK_UNWIND_INTERVAL === 0) return yield Promise.resolve().then(() => runCoroutine(run()));
       return yield* run();
     } finally {
       this.depth--;
@@ -346,7 +348,7 @@ export class Shell {
       program: (process) => {
         shell.process = process;
         shell.traps.process = process;
-        return shell.main(() => driveSubshell(shell, run));
+        return shell.runMain(() => driveSubshell(shell, run));
       },
       env: this.process.env,
       ...(descriptors ? { descriptors } : {}),
@@ -374,7 +376,7 @@ export class Shell {
     const memory = new Allocation(this.process);
     try {
       const run = (shell: Shell): Steps<number> => {
-        if (!shell.isDash && !shell.extras.has("inherit_errexit")) shell.options.delete("errexit");
+        if (!shell.isDash && !shell.shoptOptions.has("inherit_errexit")) shell.options.delete("errexit");
         return runAsSubshellBody(shell, body);
       };
       const child = this.fork(run, new Map([...this.process.descriptors, [1, writer]]));
@@ -396,7 +398,7 @@ export class Shell {
   /** Reads the next bytes of a stream; undefined at its end. */
   async readChunk({ source }: Descriptor): Promise<Uint8Array | undefined> {
     if (!source) throw new SystemError("EBADF");
-    return takeNext(this.process, source);
+    return readNextChunk(this.process, source);
   }
 
   /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */

@@ -3,7 +3,7 @@ import { SystemError } from "../../errors.js";
 import type { Child } from "../../program.js";
 import { findBuiltin, type ShellBuiltin } from "./builtins/index.js";
 import { forDialect } from "./dialect.js";
-import { ExecRequest, FATAL, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { expandToNumber, expandToString, expandWords } from "./expansion.js";
 import { createTerminalGate, waitInForeground } from "./interactive/foreground.js";
 import type { TerminalGate } from "./interactive/gate.js";
@@ -14,7 +14,7 @@ import { reportFatalSignal, runCommand } from "./run.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import { beforeCommand } from "./supervised.js";
-import { quoteForTrace, trace } from "./trace.js";
+import { printTrace, quoteForTrace } from "./trace.js";
 import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 
 type SimpleCommand = ShellCommand & { readonly kind: "simple" };
@@ -88,12 +88,12 @@ function* assignArrayArgument(shell: Shell, array: Assignment, wasReadOnly: bool
 /** Runs the DEBUG or RETURN trap, unless one is already running. */
 function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
   const text = shell.traps.get(event);
-  if (!text || shell.isInHook) return;
-  shell.isInHook = true;
+  if (!text || shell.isInDebugOrReturnTrap) return;
+  shell.isInDebugOrReturnTrap = true;
   try {
-    yield* wait(shell.evaluate(text));
+    yield* wait(shell.runPreservingStatus(text));
   } finally {
-    shell.isInHook = false;
+    shell.isInDebugOrReturnTrap = false;
   }
 }
 
@@ -112,28 +112,28 @@ function* expandArguments(shell: Shell, words: readonly ShellWord[]): Steps<stri
     else if (assignment.items) args.push(assignment.name);
     else {
       const value = yield* expandToString(shell, assignment.value, true);
-      args.push(`${assignment.name}${assignment.isAdded ? "+" : ""}=${value}`);
+      args.push(`${assignment.name}${assignment.isAppend ? "+" : ""}=${value}`);
     }
   }
   return args;
 }
 
-function* expandAssignedValue(shell: Shell, { name, value, isAdded }: Assignment): Steps<string> {
+function* expandAssignedValue(shell: Shell, { name, value, isAppend }: Assignment): Steps<string> {
   const text = yield* expandToString(shell, value, true);
   const old = shell.variables.find(name);
-  if (old?.isNumber)
-    return String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${old.value ?? 0}+(${text})` : text }));
-  return isAdded ? (shell.get(name) ?? "") + text : text;
+  if (old?.isInteger)
+    return String(yield* expandToNumber(shell, { parts: [], plain: isAppend ? `${old.value ?? 0}+(${text})` : text }));
+  return isAppend ? (shell.get(name) ?? "") + text : text;
 }
 
 /**
- * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAdded` means `+=`. A variable with `hasKeys`
+ * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAppend` means `+=`. A variable with `isAssociative`
  * is an associative array. Throws ShellError.
  */
 function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items } = assignment;
   const { variables } = shell;
-  if (items && variables.find(name)?.hasKeys && !startsWithKey(items[0]))
+  if (items && variables.find(name)?.isAssociative && !startsWithKey(items[0]))
     return yield* assignKeyValuePairs(shell, assignment, items);
 
   if (items) yield* assignArray(shell, assignment, items);
@@ -143,8 +143,8 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
 }
 
 /** Returns the elements that an array assignment keeps: with `+=`, all. An existing scalar becomes element 0. */
-function keptElements(shell: Shell, { name, isAdded }: Assignment): Map<string, string> {
-  const old = isAdded ? shell.variables.find(name) : undefined;
+function keptElements(shell: Shell, { name, isAppend }: Assignment): Map<string, string> {
+  const old = isAppend ? shell.variables.find(name) : undefined;
   if (old?.items) return new Map(old.items);
   return new Map(old?.value === undefined ? [] : [["0", old.value]]);
 }
@@ -162,16 +162,16 @@ const KEYED_ITEM = /^\[([^\]]*)\]=(.*)$/s;
 const withoutQuotes = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
 
 function* assignArray(shell: Shell, assignment: Assignment, items: readonly ShellWord[]): Steps<void> {
-  const { name, isAdded } = assignment;
+  const { name, isAppend } = assignment;
   const old = shell.variables.find(name);
   const elements = keptElements(shell, assignment);
   // Items without an explicit `[key]=` continue after the highest existing index.
-  let nextIndex = isAdded ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
+  let nextIndex = isAppend ? Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
   for (const word of items) {
     const keyedItem = startsWithKey(word) ? KEYED_ITEM.exec(yield* expandToString(shell, word)) : null;
     if (keyedItem) {
       const [, key, text] = keyedItem;
-      elements.set(old?.hasKeys ? withoutQuotes(key) : key, text);
+      elements.set(old?.isAssociative ? withoutQuotes(key) : key, text);
       nextIndex = Number(key) + 1;
     } else {
       for (const field of yield* expandWords(shell, [word])) elements.set(String(nextIndex++), field);
@@ -180,18 +180,18 @@ function* assignArray(shell: Shell, assignment: Assignment, items: readonly Shel
   shell.variables.setItems(name, elements);
 }
 
-function* assignElement(shell: Shell, { name, value, isAdded }: Assignment, index: ShellWord): Steps<void> {
+function* assignElement(shell: Shell, { name, value, isAppend }: Assignment, index: ShellWord): Steps<void> {
   const { variables } = shell;
   const key = yield* expandSubscript(shell, name, index);
   const text = yield* expandToString(shell, value, true);
   const old = variables.find(name);
   const oldElement = old?.items?.get(key);
-  if (old?.isNumber) {
-    const expression = isAdded ? `${oldElement ?? 0}+(${text})` : text;
+  if (old?.isInteger) {
+    const expression = isAppend ? `${oldElement ?? 0}+(${text})` : text;
     const number = yield* expandToNumber(shell, { parts: [], plain: expression });
     variables.setItem(name, key, String(number));
   } else {
-    variables.setItem(name, key, isAdded ? (oldElement ?? "") + text : text);
+    variables.setItem(name, key, isAppend ? (oldElement ?? "") + text : text);
   }
 }
 
@@ -207,7 +207,7 @@ function* runAssignments(shell: Shell, { assignments, redirections }: SimpleComm
     yield* assign(shell, assignment);
     if (!shell.options.has("xtrace")) continue;
     const value = assignment.items ? "(...)" : quoteForTrace(shell.get(assignment.name) ?? "", shell.dialect);
-    yield* wait(trace(shell, `${assignment.name}=${value}`));
+    yield* wait(printTrace(shell, `${assignment.name}=${value}`));
   }
   if (redirections.length === 0) return shell.substitutionStatus;
   try {
@@ -226,14 +226,14 @@ function* reportFailure(shell: Shell, error: unknown): Steps<number> {
 }
 
 function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readonly string[]): Steps<number> {
-  const { positional, loopDepth, calls } = shell;
-  shell.calls = [name, ...(calls.length === 0 && shell.isNamed ? ["main"] : calls)];
+  const { positional, loopDepth, callStack } = shell;
+  shell.callStack = [name, ...(callStack.length === 0 && shell.hasScriptName ? ["main"] : callStack)];
   shell.positional = args;
   shell.loopDepth = 0;
   shell.functionDepth++;
   shell.variables.pushScope();
   try {
-    const status = yield* shell.nested(() => runCommand(shell, body, false));
+    const status = yield* shell.withNestingLimit(() => runCommand(shell, body, false));
     if (!shell.traps.isEmpty) yield* runHook(shell, "RETURN");
     if (shell.pendingJump?.kind !== "return") return status;
     shell.pendingJump = undefined;
@@ -242,7 +242,7 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
     shell.variables.popScope();
     shell.functionDepth--;
     shell.loopDepth = loopDepth;
-    shell.calls = calls;
+    shell.callStack = callStack;
     shell.positional = positional;
   }
 }
@@ -269,19 +269,19 @@ const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
 const COMMAND_RUNNING_BUILTINS = new Set([".", "builtin", "command", "eval", "source"]);
 
 function isFatalBuiltinError(shell: Shell, name: string, error: ShellError | ShellSyntaxError): boolean {
-  if (shell.isBash) return error instanceof ShellError && forDialect(error.status, "bash") === FATAL;
+  if (shell.isBash) return error instanceof ShellError && forDialect(error.status, "bash") === FATAL_STATUS;
   return COMMAND_RUNNING_BUILTINS.has(name) || FATAL_BUILTINS.has(name);
 }
 
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
-  const outerCommand = shell.command;
-  shell.command = args[0];
+  const outerCommand = shell.currentBuiltin;
+  shell.currentBuiltin = args[0];
   try {
     const status = builtin(shell, args);
     return typeof status === "number" ? status : yield status;
   } catch (error) {
     if (error instanceof ShellError || error instanceof ShellSyntaxError) {
-      error.command ??= shell.command;
+      error.command ??= shell.currentBuiltin;
       if (isFatalBuiltinError(shell, args[0], error)) throw error;
       return yield* wait(shell.reportError(error));
     }
@@ -290,7 +290,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
     yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
     return 1;
   } finally {
-    shell.command = outerCommand;
+    shell.currentBuiltin = outerCommand;
   }
 }
 
@@ -311,10 +311,10 @@ function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[])
   if (rest.length === 0) return 0;
 
   const env = yield* buildEnvironment(shell, command);
-  const outerCommand = shell.command;
-  shell.command = "exec";
+  const outerCommand = shell.currentBuiltin;
+  shell.currentBuiltin = "exec";
   const programOrStatus = yield* wait(findProgram(shell, rest, env));
-  shell.command = outerCommand;
+  shell.currentBuiltin = outerCommand;
   if (typeof programOrStatus !== "number") throw new ExecRequest(programOrStatus.args, env);
   if (shell.isInteractive) return programOrStatus;
   throw new ShellExit(programOrStatus);
@@ -368,9 +368,9 @@ function* traceCommand(shell: Shell, { assignments }: SimpleCommand, args: reado
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   if (shell.isBash) {
     // Bash prints each assignment on its own line.
-    for (const text of texts) yield* wait(trace(shell, text));
-    yield* wait(trace(shell, words.join(" ")));
+    for (const text of texts) yield* wait(printTrace(shell, text));
+    yield* wait(printTrace(shell, words.join(" ")));
   } else {
-    yield* wait(trace(shell, [...texts, ...words].join(" ")));
+    yield* wait(printTrace(shell, [...texts, ...words].join(" ")));
   }
 }

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import { type Descriptor, refCounted } from "../../kernel/descriptor.js";
 import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
-import { dialHost, NameError, Unreachable } from "../system/connection.js";
+import { dialHost, HostUnreachableError, NameResolutionError } from "../system/connection.js";
 import { connectUdp } from "../system/datagrams.js";
 import { resolveAddresses } from "../system/dns/resolver.js";
 import { ShellError } from "./errors.js";
@@ -27,18 +27,18 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
     };
     return { source: toByteSource(stream), sink: toByteSink(stream), ...refCounted(close) };
   } catch (error) {
-    if (error instanceof NameError) {
+    if (error instanceof NameResolutionError) {
       await shell.printError(`${host}: Name or service not known`);
       throw new ShellError(`${path}: Invalid argument`, 1);
     }
-    if (!(error instanceof Unreachable || error instanceof SystemError)) throw error;
-    await shell.print(`${shell.name}: connect: ${error.message}\n`);
+    if (!(error instanceof HostUnreachableError || error instanceof SystemError)) throw error;
+    await shell.printStderr(`${shell.name}: connect: ${error.message}\n`);
     throw new ShellError(`${path}: ${error.message}`, 1);
   }
 }
 
 async function openUdpSocket({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof connectUdp>> {
   const [address] = await resolveAddresses(process, host);
-  if (address === undefined) throw new NameError(host);
+  if (address === undefined) throw new NameResolutionError(host);
   return connectUdp(process, address, port);
 }

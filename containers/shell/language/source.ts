@@ -3,17 +3,17 @@ import type { Process, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
 import { readLine } from "../streams.js";
 import { decode, encode } from "./bytes.js";
-import { FATAL, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { ShellParser } from "./parser.js";
 import { runList } from "./run.js";
 import type { Shell } from "./shell.js";
-import { drive } from "./steps.js";
+import { runCoroutine } from "./steps.js";
 import type { CommandList } from "./tree.js";
 
 const NEWLINE = 10;
 
 const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
-  new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
+  new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, shoptOptions: shell.shoptOptions }, line);
 
 /**
  * Runs one line. An error ends a non-interactive shell, except that bash continues with the next line after most
@@ -21,18 +21,18 @@ const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
  */
 async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promise<number> {
   try {
-    return await drive(runList(shell, list, isLast));
+    return await runCoroutine(runList(shell, list, isLast));
   } catch (error) {
     if (!(error instanceof ShellError) || shell.isInteractive) throw error;
     const status = await shell.reportError(error);
-    if (!shell.isBash || status === FATAL) throw new ShellExit(status);
+    if (!shell.isBash || status === FATAL_STATUS) throw new ShellExit(status);
     shell.status = status;
     return status;
   }
 }
 
 /** Parses and runs a script. `isLast` means that the shell exits afterwards. */
-export async function runText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
+export async function runScriptText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
   const parser = createParser(shell, text, line);
   let status = 0;
   try {
@@ -42,8 +42,8 @@ export async function runText(shell: Shell, text: string, isLast = false, line =
     }
   } catch (error) {
     if (error instanceof ShellSyntaxError) {
-      error.command ??= shell.command;
-      error.file ??= shell.fileName;
+      error.command ??= shell.currentBuiltin;
+      error.file ??= shell.sourcedFileName;
     }
     throw error;
   }
@@ -54,7 +54,7 @@ export async function runText(shell: Shell, text: string, isLast = false, line =
 export async function importFunctions(shell: Shell): Promise<void> {
   for (const [variable, text] of shell.process.env) {
     const [, name] = /^BASH_FUNC_(.+)%%$/.exec(variable) ?? [];
-    if (name !== undefined && text.startsWith("() ")) await runText(shell, `${name} ${text}`);
+    if (name !== undefined && text.startsWith("() ")) await runScriptText(shell, `${name} ${text}`);
   }
 }
 
@@ -98,7 +98,7 @@ class ScriptBuffer {
   /** Parses and removes the next command list. After a syntax error, the buffer is unchanged. */
   takeCommands(): CommandList | undefined {
     const parser = createParser(this.shell, this.text, this.line);
-    parser.mayGrow = !this.isAtEof;
+    parser.mayHaveMoreInput = !this.isAtEof;
     const list = parser.next();
     const { rest } = parser;
     this.line = parser.currentLine;
@@ -118,7 +118,7 @@ class ScriptBuffer {
  * Runs commands from stdin. Bash reads only to the end of each command, leaving the rest as its input. The other shells
  * read ahead.
  */
-export async function runInput(shell: Shell): Promise<number> {
+export async function runFromStdin(shell: Shell): Promise<number> {
   const readMore = shell.isBash ? readOneLine : readAvailableLines;
   const { stdin } = shell.process;
   const buffer = new ScriptBuffer(shell, stdin);

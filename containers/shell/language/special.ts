@@ -1,5 +1,5 @@
 /** The parameters that the shell itself sets. */
-import { LETTERS } from "./builtins/settings.js";
+import { OPTIONS_BY_LETTER } from "./builtins/settings.js";
 import type { Dialect } from "./dialect.js";
 import type { Shell } from "./shell.js";
 
@@ -12,7 +12,7 @@ const COMMON: SpecialParameters = {
   "!": ({ jobs }) => jobs.lastPid,
   // `$-` lists the letters of the enabled options.
   "-": ({ options, isInteractive }) =>
-    [..."aefuvx"].filter((letter) => options.has(LETTERS[letter])).join("") + (isInteractive ? "i" : ""),
+    [..."aefuvx"].filter((letter) => options.has(OPTIONS_BY_LETTER[letter])).join("") + (isInteractive ? "i" : ""),
   LINENO: ({ line }) => line,
   PPID: ({ process }) => process.parent,
 };
@@ -26,12 +26,12 @@ const BASH_PARAMETERS: SpecialParameters = {
   ...ASH_PARAMETERS,
   BASH: () => "/bin/bash",
   BASHPID: ({ process }) => process.pid,
-  BASH_SOURCE: ({ fileName, isNamed, name }) => fileName ?? (isNamed ? name : undefined),
+  BASH_SOURCE: ({ sourcedFileName, hasScriptName, name }) => sourcedFileName ?? (hasScriptName ? name : undefined),
   BASH_VERSINFO: () => 5,
   BASH_VERSION: () => "5.2.15(1)-release",
   EPOCHREALTIME: ({ process }) => (process.now() / 1000).toFixed(6),
   EUID: ({ process }) => process.files.user.uid,
-  FUNCNAME: ({ calls }) => calls[0],
+  FUNCNAME: ({ callStack }) => callStack[0],
   HOSTTYPE: () => "x86_64",
   OSTYPE: () => "linux-gnu",
   SECONDS: ({ process, startedAt }) => Math.floor((process.now() - startedAt) / 1000),

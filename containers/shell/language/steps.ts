@@ -11,7 +11,7 @@ export function* wait<T>(value: T | Promise<T>): Steps<T> {
 }
 
 /** Runs a coroutine to completion. Returns its result directly if it never had to wait, and a promise otherwise. */
-export function drive<T>(steps: Steps<T>): T | Promise<T> {
+export function runCoroutine<T>(steps: Steps<T>): T | Promise<T> {
   const { done, value } = steps.next();
   return done ? value : resume(steps, value);
 }

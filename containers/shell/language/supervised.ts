@@ -28,7 +28,7 @@ const MAX_BUSY_ITERATIONS = 100;
 const CONSTANT_CONDITION = /^(?:true|false|:|sleep \S+|\[ \w+ \])$/;
 
 /** Counts the active calls of functions that were already running. */
-const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
+const recursionDepth = ({ callStack }: Shell): number => callStack.length - new Set(callStack).size;
 
 export function beforeCommand(shell: Shell, name: string, words: readonly ShellWord[]): void {
   const supervisor = supervisorOf(shell);
@@ -36,7 +36,7 @@ export function beforeCommand(shell: Shell, name: string, words: readonly ShellW
 
   // A function that sleeps and calls itself is a polling loop.
   const sleepsAfterUncertainFailure = name === "sleep" && supervisor.hasBranched && supervisor.isFailureUncertain;
-  if (sleepsAfterUncertainFailure && recursionDepth(shell) >= MAX_RETRIES) abandon(shell);
+  if (sleepsAfterUncertainFailure && recursionDepth(shell) >= MAX_RETRIES) abandonSimulation(shell);
 
   if (!FAILURE_REPORTING_COMMANDS.has(name)) supervisor.clearFailure();
   const exitsWithError = name === "exit" && Number(words[1]?.plain) > 0;
@@ -55,7 +55,7 @@ export function afterCommand({ process }: Shell, command: ShellCommand, status: 
 }
 
 /** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */
-export function abandon(shell: Shell): void {
+export function abandonSimulation(shell: Shell): void {
   supervisorOf(shell)?.abandon();
   // `turn` throws if the process has ended.
   void shell.process.turn();
@@ -78,7 +78,7 @@ function canLeave({ functions }: Shell, body: CommandList): boolean {
 export type Loop = ShellCommand & { readonly kind: "while" | "for" | "count" };
 
 /** Abandons a loop that polls for something that cannot happen in a simulation. */
-export class LoopWatch {
+export class PollingLoopDetector {
   private countsAtIterationStart: Supervisor["counts"];
   private countsBeforeCondition: Supervisor["counts"];
   private iterationStartedAt: number;
@@ -108,14 +108,14 @@ export class LoopWatch {
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
     // The loop's condition skipped a program, so it is unknown whether the loop would continue.
-    if (counts.skippedPrograms > this.countsBeforeCondition.skippedPrograms) abandon(shell);
+    if (counts.skippedPrograms > this.countsBeforeCondition.skippedPrograms) abandonSimulation(shell);
 
     const mayDifferFromReality = counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState;
     const hadCertainFailure = counts.certainFailures !== countsAtIterationStart.certainFailures;
     const isResultUnknown = mayDifferFromReality && !hadCertainFailure;
     if (isResultUnknown && this.dependsOnResult()) this.unknownIterations++;
     else this.unknownIterations = 0;
-    if (this.isStuck()) abandon(shell);
+    if (this.isStuck()) abandonSimulation(shell);
 
     this.countsAtIterationStart = { ...counts };
     this.iterationStartedAt = shell.process.now();

@@ -24,7 +24,7 @@ const hasBit =
     ((statOf(process, path)?.mode ?? 0) & bit) !== 0;
 
 /** Unary tests of a string or file. */
-export const TESTS: Readonly<Record<string, (process: Process, text: string) => boolean>> = {
+export const UNARY_TESTS: Readonly<Record<string, (process: Process, text: string) => boolean>> = {
   "-n": (_, text) => text !== "",
   "-z": (_, text) => text === "",
   "-a": exists,
@@ -84,7 +84,7 @@ function lookUpOperator<T>(tests: Readonly<Record<string, T>>, operator: string)
 }
 
 /** `-v`: whether a variable, or an element of an array, has a value. */
-export function isSet(shell: Shell, text: string): boolean {
+export function variableHasValue(shell: Shell, text: string): boolean {
   const [, name, key] = /^(\w+)\[(.*)\]$/.exec(text) ?? [];
   if (name === undefined) return shell.get(text) !== undefined;
   const variable = shell.variables.find(name);
@@ -102,9 +102,9 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
       return (yield* evaluateTest(shell, test.left)) || (yield* evaluateTest(shell, test.right));
     case "unary": {
       const text = yield* expandToString(shell, test.word);
-      if (test.operator === "-v") return isSet(shell, text);
+      if (test.operator === "-v") return variableHasValue(shell, text);
       if (test.operator === "-o") return shell.options.has(text as never);
-      return lookUpOperator(TESTS, test.operator)(shell.process, text);
+      return lookUpOperator(UNARY_TESTS, test.operator)(shell.process, text);
     }
     case "binary":
       return yield* evaluateComparison(shell, test.operator, test.left, test.right);
@@ -137,7 +137,7 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
   try {
-    const compile = shell.extras.has("nocasematch") ? compileCaselessRegex : compileRegex;
+    const compile = shell.shoptOptions.has("nocasematch") ? compileCaselessRegex : compileRegex;
     const match = compile(source).find(fromBytes(encode(text)));
     const groups = Array.from(match?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
     shell.variables.setItems("BASH_REMATCH", new Map(groups));

@@ -8,17 +8,17 @@ import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
 /** `from` is the token's offset in the script. */
 export type ShellToken =
-  | { readonly kind: "word"; readonly word: ShellWord; readonly from: number }
+  | { readonly kind: "word"; readonly word: ShellWord; readonly offset: number }
   /** A "sign" is a control operator such as `&&`, a line break (`newline`), or the end of the input (`end`). */
-  | { readonly kind: "sign"; readonly sign: string; readonly from: number }
+  | { readonly kind: "sign"; readonly sign: string; readonly offset: number }
   | {
       readonly kind: "redirection";
       readonly operator: string;
       /** The file descriptor before the operator, as in `2>`. */
-      readonly number?: number;
+      readonly fd?: number;
       /** The name in `{name}>`. */
-      readonly variable?: string;
-      readonly from: number;
+      readonly fdVariable?: string;
+      readonly offset: number;
     };
 
 const RESERVED: ReadonlySet<string> = new Set([
@@ -60,18 +60,18 @@ interface ShellLanguage {
   readonly dialect: Dialect;
   readonly aliases?: ReadonlyMap<string, string>;
   /** The options of `shopt` that are set. */
-  readonly extras?: ReadonlySet<string>;
+  readonly shoptOptions?: ReadonlySet<string>;
 }
 
 export abstract class ShellLexer extends ShellScanner {
   /** The token that `peek` has read ahead, until it is consumed. */
   protected token: ShellToken | undefined;
   /** Here-documents whose text begins on the next line. */
-  protected pendingHereDocs: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
+  protected pendingHereDocs: { readonly redirection: Redirection; readonly stripsTabs: boolean }[] = [];
   /** Set while parsing the inside of `[[ ]]`. */
-  protected isTesting = false;
+  protected isInDoubleBrackets = false;
   /** More text may follow, so the end of the text is not the end of the script. */
-  mayGrow = false;
+  mayHaveMoreInput = false;
 
   constructor(
     text: string,
@@ -83,7 +83,7 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   protected override get hasGroups(): boolean {
-    return this.isTesting || this.language.extras?.has("extglob") === true;
+    return this.isInDoubleBrackets || this.language.shoptOptions?.has("extglob") === true;
   }
 
   /** The text that is not read yet. */
@@ -125,24 +125,24 @@ export abstract class ShellLexer extends ShellScanner {
 
   protected read(): ShellToken {
     this.skipBlanks();
-    const from = this.position;
-    if (from >= this.text.length) {
+    const offset = this.position;
+    if (offset >= this.text.length) {
       this.readHereDocs();
-      return { kind: "sign", sign: "end", from };
+      return { kind: "sign", sign: "end", offset };
     }
-    if (this.text[from] === "\n") {
+    if (this.text[offset] === "\n") {
       this.position++;
       this.line++;
       this.readHereDocs();
-      return { kind: "sign", sign: "newline", from };
+      return { kind: "sign", sign: "newline", offset };
     }
 
     const { isBash, isDash } = this;
     const redirection = REDIRECTIONS[this.language.dialect];
-    redirection.lastIndex = from;
+    redirection.lastIndex = offset;
     const match = redirection.exec(this.text);
     // `<(` and `>(` start a process substitution, which is a word.
-    const isProcessSubstitution = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
+    const isProcessSubstitution = !isDash && match?.[0].length === 1 && this.text[offset + 1] === "(";
     if (match && !isProcessSubstitution) {
       this.position += match[0].length;
       const [, fileDescriptor] = match;
@@ -150,15 +150,15 @@ export abstract class ShellLexer extends ShellScanner {
       return {
         kind: "redirection",
         operator,
-        variable,
-        from,
-        ...(fileDescriptor === undefined ? {} : { number: Number(fileDescriptor) }),
+        fdVariable: variable,
+        offset,
+        ...(fileDescriptor === undefined ? {} : { fd: Number(fileDescriptor) }),
       };
     }
 
     const sign = isProcessSubstitution ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
-    if (sign) return { kind: "sign", sign, from };
-    return { kind: "word", word: this.word(), from };
+    if (sign) return { kind: "sign", sign, offset };
+    return { kind: "word", word: this.readWord(), offset };
   }
 
   /** Returns a token's text if it is an unquoted literal word. */
@@ -189,7 +189,7 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   protected expect(word: string): void {
-    if (!this.accept(word)) throw this.unexpected(word);
+    if (!this.accept(word)) throw this.unexpectedTokenError(word);
   }
 
   /** Names the current token as the syntax errors of dash and ash do. */
@@ -203,13 +203,13 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   /** Builds the syntax error for the current token, with one message each for dash, ash and bash. */
-  protected unexpected(expected?: string): ShellSyntaxError {
+  protected unexpectedTokenError(expected?: string): ShellSyntaxError {
     const token = this.peek();
     const isEnd = token.kind === "sign" && token.sign === "end";
     const name = this.describeToken();
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
-    const sourceText = this.text.slice(token.from, this.position).trim() || "newline";
+    const sourceText = this.text.slice(token.offset, this.position).trim() || "newline";
     const bashMessage = isEnd
       ? "syntax error: unexpected end of file"
       : `syntax error near unexpected token \`${sourceText}'`;
@@ -221,7 +221,7 @@ export abstract class ShellLexer extends ShellScanner {
 
     // Bash reports an unexpected EOF on the line after the last.
     if (isEnd) return new ShellSyntaxError(messages, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
-    const start = this.text.lastIndexOf("\n", token.from - 1) + 1;
+    const start = this.text.lastIndexOf("\n", token.offset - 1) + 1;
     return new ShellSyntaxError(messages, line, false, this.text.slice(start).split("\n", 1)[0]);
   }
 
@@ -231,7 +231,7 @@ export abstract class ShellLexer extends ShellScanner {
 
   /** Reads the bodies of here-documents, which begin after the current line. */
   protected readHereDocs(): void {
-    for (const { redirection, isIndented } of this.pendingHereDocs.splice(0)) {
+    for (const { redirection, stripsTabs } of this.pendingHereDocs.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
       const delimiter = redirection.target.parts
         .map((part) => {
@@ -239,14 +239,14 @@ export abstract class ShellLexer extends ShellScanner {
           return part.kind === "quotes" ? joinLiteralParts(part.parts) : "";
         })
         .join("");
-      const text = this.readHereDocText(delimiter, isIndented);
+      const text = this.readHereDocText(delimiter, stripsTabs);
       redirection.target = isQuoted
         ? createWord([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])
         : this.parseHereDocBody(text);
     }
   }
 
-  /** Reads lines up to the delimiter. `isIndented` stands for `<<-`, which removes leading tabs. */
+  /** Reads lines up to the delimiter. `stripsTabs` stands for `<<-`, which removes leading tabs. */
   private readHereDocText(delimiter: string, isIndented: boolean): string {
     let text = "";
     while (this.position < this.text.length) {
@@ -259,7 +259,7 @@ export abstract class ShellLexer extends ShellScanner {
       text += newlineIndex < 0 ? line : `${line}\n`;
     }
     // If no more text can follow, the end of the script also ends the here-document, as in real shells.
-    if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
+    if (this.mayHaveMoreInput) throw this.syntaxError("end of file unexpected", true);
     return text;
   }
 

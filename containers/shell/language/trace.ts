@@ -16,6 +16,6 @@ export function quoteForTrace(text: string, dialect: Dialect): string {
 }
 
 /** Prints a trace line, prefixed with PS4. */
-export async function trace(shell: Shell, line: string): Promise<void> {
-  await shell.print(`${shell.get("PS4") ?? "+ "}${line}\n`);
+export async function printTrace(shell: Shell, line: string): Promise<void> {
+  await shell.printStderr(`${shell.get("PS4") ?? "+ "}${line}\n`);
 }

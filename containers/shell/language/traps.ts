@@ -12,7 +12,7 @@ export class Traps {
    * The exit status to report for a command that a trapped signal interrupts: 128 plus the number of the last such
    * signal.
    */
-  status = 0;
+  interruptStatus = 0;
   /** Ends the current wait in `interruptible`. */
   private wake: (() => void) | undefined;
   private catchesInterrupts = false;
@@ -72,7 +72,7 @@ export class Traps {
     const action = this.actions.get(signal);
     if (action === undefined) return;
     this.pendingActions.push(action);
-    this.status = 128 + SIGNALS[signal];
+    this.interruptStatus = 128 + SIGNALS[signal];
     this.wake?.();
   }
 
@@ -88,7 +88,7 @@ export class Traps {
   }
 
   /** Removes and returns the action of the oldest signal that has not been handled yet. */
-  next(): string | undefined {
+  takePendingAction(): string | undefined {
     return this.pendingActions.shift();
   }
 

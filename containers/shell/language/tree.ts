@@ -39,7 +39,7 @@ export interface Assignment {
   readonly name: string;
   readonly index?: ShellWord;
   /** Whether the operator is `+=`. */
-  readonly isAdded: boolean;
+  readonly isAppend: boolean;
   readonly value: ShellWord;
   /** The elements of an array assignment, `name=(…)`. */
   readonly items?: readonly ShellWord[];
@@ -48,9 +48,9 @@ export interface Assignment {
 export interface Redirection {
   readonly operator: string;
   /** The file descriptor to redirect. The default depends on the operator. */
-  readonly number?: number;
+  readonly fd?: number;
   /** For `{name}>file`, the variable that receives the file descriptor that the shell chooses. */
-  readonly variable?: string;
+  readonly fdVariable?: string;
   /** A file, a descriptor, or the text of a here-document. */
   target: ShellWord;
 }
@@ -83,7 +83,12 @@ export type ShellCommand = CommandBase &
         readonly body: CommandList;
       }
     | { readonly kind: "count"; readonly expressions: readonly ShellWord[]; readonly body: CommandList }
-    | { readonly kind: "case"; readonly word: ShellWord; readonly text: string; readonly branches: readonly Branch[] }
+    | {
+        readonly kind: "case";
+        readonly word: ShellWord;
+        readonly text: string;
+        readonly branches: readonly CaseBranch[];
+      }
     | ({ readonly kind: "function"; readonly name: string } & ShellFunction)
     | { readonly kind: "number"; readonly expression: ShellWord }
     | { readonly kind: "test"; readonly test: TestExpression }
@@ -96,11 +101,11 @@ export interface ShellFunction {
 }
 
 /** A branch of a `case` command. */
-export interface Branch {
+export interface CaseBranch {
   readonly patterns: readonly ShellWord[];
   readonly body: CommandList;
   /** The branch's terminator: `;;`, `;&` or `;;&`. */
-  readonly end: string;
+  readonly terminator: string;
 }
 
 /** The content of `[[ ]]`. */
@@ -117,7 +122,7 @@ export interface Pipeline {
 }
 
 /** Pipelines joined by `&&` and `||`. */
-export interface Chain {
+export interface AndOrList {
   readonly first: Pipeline;
   readonly rest: readonly { readonly isAnd: boolean; readonly pipeline: Pipeline }[];
   readonly isBackground: boolean;
@@ -125,4 +130,4 @@ export interface Chain {
   readonly text: string;
 }
 
-export type CommandList = readonly Chain[];
+export type CommandList = readonly AndOrList[];

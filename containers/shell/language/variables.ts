@@ -6,13 +6,13 @@ export interface Variable {
   /** The elements of an array. An indexed array uses numbers as keys. */
   items?: Map<string, string>;
   /** Whether the array is associative (`declare -A`). */
-  hasKeys?: boolean;
+  isAssociative?: boolean;
   isExported?: boolean;
   isReadOnly?: boolean;
   /** Whether assigned values are evaluated as arithmetic expressions (`declare -i`). */
-  isNumber?: boolean;
+  isInteger?: boolean;
   /** The case to which assigned values are converted (`declare -l` or `declare -u`). */
-  recase?: "lower" | "upper";
+  caseConversion?: "lower" | "upper";
   /** The variable that this one refers to (`declare -n`). */
   refersTo?: string;
 }
@@ -26,11 +26,11 @@ function sizeOf({ value = "", items }: Variable): number {
   return size;
 }
 
-export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
+export const isVariableName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
 
-const applyCase = ({ recase }: Variable, text: string): string => {
-  if (recase === undefined) return text;
-  return recase === "lower" ? text.toLowerCase() : text.toUpperCase();
+const applyCase = ({ caseConversion }: Variable, text: string): string => {
+  if (caseConversion === undefined) return text;
+  return caseConversion === "lower" ? text.toLowerCase() : text.toUpperCase();
 };
 
 /** Builds the error, with one message for each of the three shell dialects. */
@@ -42,8 +42,8 @@ export class ShellVariables {
   /** Variables shadowed by the locals of running functions, innermost last. */
   private readonly scopes: Map<string, Variable | undefined>[] = [];
   /** Reports a change in the variables' memory use to the shell's process. */
-  allocate = (_bytes: number): void => {};
-  private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () =>
+  onMemoryChange = (_bytes: number): void => {};
+  private readonly memory = new VariableMemory({ allocate: (bytes) => this.onMemoryChange(bytes) }, () =>
     this.measureMemory(),
   );
   private cachedEnvironment: ReadonlyMap<string, string> | undefined;
@@ -188,7 +188,7 @@ export class ShellVariables {
 }
 
 /** Returns an array's keys in order. */
-export function keysOf({ items, hasKeys }: Variable): string[] {
+export function keysOf({ items, isAssociative }: Variable): string[] {
   const keys = [...(items?.keys() ?? [])];
-  return hasKeys ? keys : keys.sort((a, b) => Number(a) - Number(b));
+  return isAssociative ? keys : keys.sort((a, b) => Number(a) - Number(b));
 }

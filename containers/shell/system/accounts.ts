@@ -33,28 +33,28 @@ function assertNameUnused(list: AccountList, kind: string, name: string): void {
 interface IdRequest {
   readonly kind: "uid" | "gid";
   /** The ID from the command line, if there is one. */
-  readonly wanted: string | undefined;
+  readonly requestedId: string | undefined;
   readonly isSystem: boolean;
   /** Gives a system account the highest free ID instead of the lowest, as Debian does. */
-  readonly isLast?: boolean;
+  readonly prefersHighestId?: boolean;
 }
 
 /** Returns the requested ID, or the first free one. */
 export function allocateId(
   lists: readonly AccountList[],
-  { kind, wanted, isSystem, isLast = false }: IdRequest,
+  { kind, requestedId, isSystem, prefersHighestId = false }: IdRequest,
 ): number {
   const isTaken = (id: number): boolean => lists.some((list) => list.some((account) => account.id === id));
-  if (wanted !== undefined) {
-    const id = Number(wanted);
-    if (!/^\d+$/.test(wanted)) throw new CommandError(`invalid number '${wanted}'`);
-    if (id > MAX_ID) throw new CommandError(`number ${wanted} is not in 0..${MAX_ID} range`);
-    if (isTaken(id)) throw new CommandError(`${kind} '${wanted}' in use`);
+  if (requestedId !== undefined) {
+    const id = Number(requestedId);
+    if (!/^\d+$/.test(requestedId)) throw new CommandError(`invalid number '${requestedId}'`);
+    if (id > MAX_ID) throw new CommandError(`number ${requestedId} is not in 0..${MAX_ID} range`);
+    if (isTaken(id)) throw new CommandError(`${kind} '${requestedId}' in use`);
     return id;
   }
   const [first, last] = isSystem ? SYSTEM_ID_RANGE : [SYSTEM_ID_RANGE[1] + 1, MAX_ID];
   for (let i = 0; i <= last - first; i++) {
-    const id = isLast && isSystem ? last - i : first + i;
+    const id = prefersHighestId && isSystem ? last - i : first + i;
     if (!isTaken(id)) return id;
   }
   throw new CommandError(`no ${kind}s left`);
@@ -128,7 +128,7 @@ export const adduser: Program = (process) => {
     "h,home: g,gecos: s,shell: G,ingroup: D,disabled-password,empty-password S,system H,no-create-home u,uid: k,skel: --disabled-login",
   );
   assertRoot(process);
-  const [name, group] = options.rest;
+  const [name, group] = options.operands;
   if (name === undefined) throw new UsageError("missing operand");
   if (group !== undefined) {
     addToGroup(process, name, group);
@@ -137,7 +137,11 @@ export const adduser: Program = (process) => {
 
   const isSystem = options.has("S");
   const groupName = options.value("G") ?? (isSystem ? "nogroup" : undefined);
-  const { uid, gid } = allocateUserIds(process, name, groupName, { kind: "uid", wanted: options.value("u"), isSystem });
+  const { uid, gid } = allocateUserIds(process, name, groupName, {
+    kind: "uid",
+    requestedId: options.value("u"),
+    isSystem,
+  });
   const user = {
     name,
     uid,
@@ -157,13 +161,13 @@ export const adduser: Program = (process) => {
 export const addgroup: Program = (process) => {
   const options = readOptions(process.args, "g,gid: S,system");
   assertRoot(process);
-  const [name, group] = options.rest;
+  const [name, group] = options.operands;
   if (name === undefined) throw new UsageError("missing operand");
   if (group !== undefined) addToGroup(process, name, group);
   else {
     const groups = readGroups(process.files);
     assertNameUnused(groups, "group", name);
-    const gid = allocateId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") });
+    const gid = allocateId([groups], { kind: "gid", requestedId: options.value("g"), isSystem: options.has("S") });
     addGroup(process, name, gid);
   }
   return 0;
@@ -195,7 +199,7 @@ function removeGroup(process: Process, name: string): void {
 }
 
 export const delgroup: Program = (process) => {
-  const [name, group] = readOptions(process.args, "").rest;
+  const [name, group] = readOptions(process.args, "").operands;
   assertRoot(process);
   if (name === undefined) throw new UsageError("missing operand");
   if (group === undefined) removeGroup(process, name);
@@ -206,7 +210,7 @@ export const delgroup: Program = (process) => {
 export const deluser: Program = async (process) => {
   const options = readOptions(process.args, "--remove-home");
   assertRoot(process);
-  const [name] = options.rest;
+  const [name] = options.operands;
   if (name === undefined) throw new UsageError("missing operand");
   const { files } = process;
   const user = readUsers(files).find((account) => account.name === name);

@@ -16,9 +16,9 @@ export interface ClientConnection {
 }
 
 /** Thrown if a host name does not resolve to any IP address. */
-export class NameError extends Error {}
+export class NameResolutionError extends Error {}
 /** No address of the host accepts the connection. */
-export class Unreachable extends Error {
+export class HostUnreachableError extends Error {
   constructor(
     readonly address: string,
     cause: SystemError,
@@ -92,16 +92,16 @@ export async function dialHost(
 ): Promise<DialResult> {
   const hostWithoutBrackets = host.replace(/^\[(.*)\]$/, "$1");
   const addresses = await resolveAddresses(process, hostWithoutBrackets);
-  if (addresses.length === 0) throw new NameError(host);
+  if (addresses.length === 0) throw new NameResolutionError(host);
 
-  let lastError: Unreachable | undefined;
+  let lastError: HostUnreachableError | undefined;
   for (const address of addresses) {
     try {
       await onAttempt(address);
       return { stream: await dial(process, address, port), address };
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      lastError = new Unreachable(address, error);
+      lastError = new HostUnreachableError(address, error);
     }
   }
   throw lastError;

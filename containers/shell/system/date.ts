@@ -37,7 +37,7 @@ export const date = printingProgram((process) => {
   const zone = options.has("u") ? UTC : parseTimeZone(env.get("TZ"));
   const text = options.value("d");
   const reference = options.value("r");
-  const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
+  const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.operands;
 
   const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
   if (newDate !== undefined) {

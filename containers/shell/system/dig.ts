@@ -7,13 +7,13 @@ import {
   DnsError,
   type DnsRecord,
   type LookupAnswer,
+  RECORD_TYPES,
   type RecordType,
   rcodeName,
   reverseName,
-  TYPES,
 } from "./dns/message.js";
-import { readRequest, recordText, serverFor } from "./dns/request.js";
-import { query, resolverConfig, searchCandidates } from "./dns/resolver.js";
+import { parseNslookupArgs, recordText, resolveNameServer } from "./dns/request.js";
+import { resolverConfig, searchCandidates, sendDnsQuery } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const NO_REPLY_EXIT_CODE = 9;
@@ -41,7 +41,7 @@ const formatRecordData = ({ type, fields }: DnsRecord): string =>
 const formatRecord = (record: DnsRecord): string =>
   `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${formatRecordData(record)}\n`;
 
-const isRecordType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
+const isRecordType = (word: string): word is RecordType => Object.hasOwn(RECORD_TYPES, word.toUpperCase());
 
 /**
  * Queries the name with each search domain, and returns the first response that has records. If none has any, returns
@@ -55,7 +55,7 @@ async function queryWithSearch(
 ): Promise<{ readonly name: string; readonly answer: LookupAnswer } | undefined> {
   let first: { readonly name: string; readonly answer: LookupAnswer } | undefined;
   for (const candidate of searchCandidates(name, resolverConfig(process.files))) {
-    const answer = await query(process, candidate, type, server);
+    const answer = await sendDnsQuery(process, candidate, type, server);
     if (!answer) return first;
     if (answer.answers.length > 0) return { name: candidate, answer };
     first ??= { name: candidate, answer };
@@ -130,10 +130,11 @@ function formatDigOutput(process: Process, [name, type]: DigQuery, answer: Looku
 export const dig: Program = async (process) => {
   const { queries, server, flags, ignored } = parseDigArguments(process.args);
   await warnOfIgnored(process, ignored);
-  const address = await serverFor(process, server);
+  const address = await resolveNameServer(process, server);
   for (const [name, type] of queries) {
     const found = flags.has("search") ? await queryWithSearch(process, name, type, address) : undefined;
-    const answer = found?.answer ?? (address === undefined ? undefined : await query(process, name, type, address));
+    const answer =
+      found?.answer ?? (address === undefined ? undefined : await sendDnsQuery(process, name, type, address));
     if (!answer || address === undefined) {
       await process.stdout.write(NO_ANSWER);
       return NO_REPLY_EXIT_CODE;
@@ -205,8 +206,8 @@ function formatNslookupResult(name: string, records: string, { isAuthoritative, 
 
 /** BIND's `nslookup`, as found in Debian and in DNS debugging images. It uses the search list of /etc/resolv.conf. */
 export async function bindNslookup(process: Process): Promise<number> {
-  const { name, server, types } = readRequest(process.args);
-  const address = await serverFor(process, server);
+  const { name, server, types } = parseNslookupArgs(process.args);
+  const address = await resolveNameServer(process, server);
   const ptrName = reverseName(name);
   let text = "";
   let lastAnswer: LookupAnswer | undefined;

@@ -4,7 +4,7 @@ import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 
 /** Replaces this process with another command. If that fails, prints the error and returns exit code 126 or 127. */
-export async function runInstead(
+export async function execProgram(
   process: Process,
   args: readonly string[],
   env?: ReadonlyMap<string, string>,
@@ -21,7 +21,7 @@ export async function runInstead(
 export const env: Program = async (process) => {
   const options = readOptions(process.args, "+ i,ignore-environment u,unset: 0,null C,chdir: S,split-string: v");
   const splitWords = (options.value("S") ?? "").split(/\s+/).filter((word) => word !== "");
-  const words = [...splitWords, ...options.rest];
+  const words = [...splitWords, ...options.operands];
   const folder = options.value("C");
   if (folder !== undefined) process.files.enter(folder);
 
@@ -39,7 +39,7 @@ export const env: Program = async (process) => {
     words.shift();
   }
 
-  if (words.length > 0) return runInstead(process, words, variables);
+  if (words.length > 0) return execProgram(process, words, variables);
   const end = options.has("0") ? "\0" : "\n";
   await process.stdout.write([...variables].map(([name, value]) => `${name}=${value}${end}`).join(""));
   return 0;

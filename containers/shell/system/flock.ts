@@ -67,7 +67,7 @@ export const flock: Program = async (process) => {
     ? " w,wait,timeout: E,conflict-exit-code: o,close F,no-fork --verbose"
     : "";
   const options = readOptions(process.args, `+ s,shared x,exclusive n,nonblock u,unlock e${gnuOptionSpec}`);
-  const [target, ...commandWords] = options.rest;
+  const [target, ...commandWords] = options.operands;
   if (target === undefined) throw new UsageError("missing operand");
   const args = parseCommand(process, commandWords);
 

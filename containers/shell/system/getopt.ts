@@ -20,7 +20,7 @@ interface GetoptResult {
 }
 
 /** Separates options from operands. `quote` quotes each word so that a shell can parse it again. */
-class GetoptParser {
+class GetoptCommandParser {
   /**
    * The prefix of the short options. `+` stops parsing at the first operand, and `-` leaves operands among the options.
    */
@@ -73,7 +73,7 @@ class GetoptParser {
     }
 
     const [name] = matches;
-    const takes = longOptions.get(name)?.takes;
+    const takes = longOptions.get(name)?.valueSpec;
     if (takes === "") {
       if (value === undefined) options.push(`--${name}`);
       else errors.push(`option '--${name}' doesn't allow an argument`);
@@ -89,7 +89,7 @@ class GetoptParser {
     const { options, errors } = this;
     for (let i = 1; i < word.length; i++) {
       const letter = word[i];
-      const takes = this.shortOptions.get(letter)?.takes;
+      const takes = this.shortOptions.get(letter)?.valueSpec;
       if (takes === undefined) errors.push(`invalid option -- '${letter}'`);
       else if (takes === "") options.push(`-${letter}`);
       else {
@@ -118,12 +118,12 @@ export const getopt: Program = async (process) => {
   // Exit code 4 tells scripts that this is the enhanced getopt.
   if (getoptOptions.has("T")) return 4;
 
-  const words = isTraditional ? process.args.slice(1) : [...getoptOptions.rest];
+  const words = isTraditional ? process.args.slice(1) : [...getoptOptions.operands];
   const shortOptionSpec = getoptOptions.value("o") ?? words.shift();
   if (shortOptionSpec === undefined) throw new UsageError("missing optstring argument");
   const isUnquoted = isTraditional || getoptOptions.has("u");
   const quote = isUnquoted ? (text: string): string => text : quoted;
-  const parser = new GetoptParser(words, shortOptionSpec, longNames(getoptOptions.values("l")), quote);
+  const parser = new GetoptCommandParser(words, shortOptionSpec, longNames(getoptOptions.values("l")), quote);
   const { options, rest, errors } = parser.parse();
 
   if (!getoptOptions.has("q")) {

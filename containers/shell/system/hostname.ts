@@ -5,7 +5,7 @@ import { readHostsFile } from "./dns/resolver.js";
 export const hostname = printingProgram((process) => {
   const options = readOptions(process.args, "i,ip-address f,fqdn,long s,short d,domain I,all-ip-addresses F:");
   const { hostname: name, network } = process.machine;
-  if (options.rest.length > 0 || options.has("F")) throw new CommandError("sethostname: Operation not permitted");
+  if (options.operands.length > 0 || options.has("F")) throw new CommandError("sethostname: Operation not permitted");
 
   const ownHostsEntry = readHostsFile(process.files).find(([address]) => address === network.address);
   const [_address, fqdn = name] = ownHostsEntry ?? [];

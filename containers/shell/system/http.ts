@@ -17,7 +17,7 @@ export interface HttpRequest {
   /** The HTTP version; 1.1 when absent. */
   readonly version?: string;
   /** The TLS settings for an `https:` URL. */
-  readonly trust?: TlsTrust;
+  readonly tls?: TlsTrust;
 }
 
 export interface HttpResponse {
@@ -141,11 +141,11 @@ export async function sendRequest(
   onAttempt?: (address: string) => Promise<void>,
   onConnect?: () => void,
 ): Promise<HttpResponse> {
-  const { method, url, trust } = request;
+  const { method, url, tls } = request;
   const { stream, address } = await dialHost(process, url.hostname, portOf(url), onAttempt);
   onConnect?.();
   const hostWithoutBrackets = url.hostname.replace(/^\[(.*)\]$/, "$1");
-  const wire = url.protocol === "https:" ? await process.until(connectTls(stream, hostWithoutBrackets, trust)) : stream;
+  const wire = url.protocol === "https:" ? await process.until(connectTls(stream, hostWithoutBrackets, tls)) : stream;
   const { input, output, end } = wrapConnection(process, wire, address);
   await output.write(encodeRequest(request));
 

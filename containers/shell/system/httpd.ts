@@ -116,11 +116,11 @@ function findScriptName({ files }: Process, home: string, path: string): string 
 }
 
 function cgiEnvironment(process: Process, request: WebRequest, home: string, scriptName: string): Map<string, string> {
-  const [address, port] = request.from.split(/:(?=\d+$)/);
+  const [address, port] = request.remoteEndpoint.split(/:(?=\d+$)/);
   const [, queryString = ""] = request.target.split(/\?(.*)/s);
   return new Map([
     ...process.env,
-    ...request.fields.map(([field, value]) => [`HTTP_${field.toUpperCase().replaceAll("-", "_")}`, value] as const),
+    ...request.rawHeaders.map(([field, value]) => [`HTTP_${field.toUpperCase().replaceAll("-", "_")}`, value] as const),
     ...Object.entries({
       PATH_INFO: request.path.slice(scriptName.length),
       REQUEST_METHOD: request.method,
@@ -215,7 +215,7 @@ export const httpd: Program = async (process) => {
   const verbosity = options.values("v").length;
   const handleRequest: WebHandler = async (request, child) => {
     // The client as an IPv4-mapped IPv6 address: `[::ffff:10.244.1.3]:41000`.
-    const peer = `[::ffff:${request.from.replace(/:(\d+)$/, "]:$1")}`;
+    const peer = `[::ffff:${request.remoteEndpoint.replace(/:(\d+)$/, "]:$1")}`;
     if (verbosity > 1) await child.stderr.write(`${peer}: url:${request.path}\n`);
     const response = await respond(child, settings, request);
     if (verbosity > 0) await child.stderr.write(`${peer}: response:${response.status ?? 200}\n`);

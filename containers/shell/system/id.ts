@@ -42,7 +42,7 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   const users = readUsers(files);
   const groups = readGroups(files);
 
-  const [userName] = options.rest;
+  const [userName] = options.operands;
   const isCurrentUser = userName === undefined;
   const identity = isCurrentUser ? currentIdentity(process) : lookUpIdentity(process, users, userName);
   const [primaryGid] = identity.groups;

@@ -4,16 +4,16 @@ import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 import { isGnu, readGroups, readUsers } from "../users.js";
-import { lookUp, readHostsFile, reverseLookUp } from "./dns/resolver.js";
+import { lookUpHost, readHostsFile, reverseLookUp } from "./dns/resolver.js";
 
 export interface InterfaceInfo {
   readonly address: string;
   readonly gateway: string;
   /** The network address of the pod's subnet. */
-  readonly net: string;
+  readonly networkAddress: string;
   readonly broadcast: string;
   /** The MAC address. */
-  readonly hardware: string;
+  readonly macAddress: string;
 }
 
 /**
@@ -24,15 +24,21 @@ export function interfaceOf({ machine }: Process): InterfaceInfo {
   const { address } = machine.network;
   const octets = address.split(".").map(Number);
   const withLastOctet = (last: number): string => [...octets.slice(0, 3), last].join(".");
-  const hardware = ["0a", "58", ...octets.map((number) => number.toString(16).padStart(2, "0"))].join(":");
-  return { address, gateway: withLastOctet(1), net: withLastOctet(0), broadcast: withLastOctet(255), hardware };
+  const macAddress = ["0a", "58", ...octets.map((number) => number.toString(16).padStart(2, "0"))].join(":");
+  return {
+    address,
+    gateway: withLastOctet(1),
+    networkAddress: withLastOctet(0),
+    broadcast: withLastOctet(255),
+    macAddress,
+  };
 }
 
 export const ifconfig = printingProgram((process) => {
-  const { address, broadcast, hardware } = interfaceOf(process);
+  const { address, broadcast, macAddress } = interfaceOf(process);
   const linesByInterface: Readonly<Record<string, readonly string[]>> = {
     eth0: [
-      `eth0      Link encap:Ethernet  HWaddr ${hardware.toUpperCase()}  `,
+      `eth0      Link encap:Ethernet  HWaddr ${macAddress.toUpperCase()}  `,
       `          inet addr:${address}  Bcast:${broadcast}  Mask:255.255.255.0`,
       "          UP BROADCAST RUNNING MULTICAST  MTU:1500  Metric:1",
       "",
@@ -54,25 +60,25 @@ export const ifconfig = printingProgram((process) => {
 });
 
 export const route = printingProgram((process) => {
-  if (readOptions(process.args, "n,numeric e4").rest.length > 0)
+  if (readOptions(process.args, "n,numeric e4").operands.length > 0)
     throw new CommandError(notSimulatedMessage("changing routes"));
-  const { gateway, net } = interfaceOf(process);
+  const { gateway, networkAddress } = interfaceOf(process);
   const row = (to: string, via: string, mask: string, flags: string): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;
   const head =
     "Kernel IP routing table\nDestination     Gateway         Genmask         Flags Metric Ref    Use Iface\n";
-  return head + row("0.0.0.0", gateway, "0.0.0.0", "UG") + row(net, "0.0.0.0", "255.255.255.0", "U");
+  return head + row("0.0.0.0", gateway, "0.0.0.0", "UG") + row(networkAddress, "0.0.0.0", "255.255.255.0", "U");
 });
 
 /** The simulated network needs no ARP, so the table is empty. */
-export const arp: Program = ({ args }) => (readOptions(args, "anev").rest.length > 0 ? 1 : 0);
+export const arp: Program = ({ args }) => (readOptions(args, "anev").operands.length > 0 ? 1 : 0);
 
 /**
  * Looks up a host, and returns the lines that `getent hosts` or `getent ahosts` prints for it. Source: glibc's
  * nss/getent.c hosts_keys and ahosts_keys_int.
  */
 async function hostLines(process: Process, database: string, key: string): Promise<string[]> {
-  const { name, addresses } = await lookUp(process, key);
+  const { name, addresses } = await lookUpHost(process, key);
   if (database === "hosts") {
     const displayName = addresses[0] === key ? await reverseLookUp(process, key) : name;
     return displayName === undefined ? [] : addresses.map((address) => `${address.padEnd(15)} ${displayName}`);

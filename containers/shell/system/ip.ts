@@ -19,7 +19,7 @@ interface NetworkDevice {
   readonly inet?: string;
 }
 
-const listDevices = ({ address, broadcast, hardware }: InterfaceInfo): readonly NetworkDevice[] => [
+const listDevices = ({ address, broadcast, macAddress }: InterfaceInfo): readonly NetworkDevice[] => [
   {
     name: "lo",
     index: 1,
@@ -31,7 +31,7 @@ const listDevices = ({ address, broadcast, hardware }: InterfaceInfo): readonly 
     name: "eth0",
     index: 2,
     title: "eth0@if3: <BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN> mtu 1500 qdisc noqueue state UP qlen 1000",
-    link: `link/ether ${hardware} brd ff:ff:ff:ff:ff:ff`,
+    link: `link/ether ${macAddress} brd ff:ff:ff:ff:ff:ff`,
     inet: `${address}/24 brd ${broadcast} scope global eth0`,
   },
 ];
@@ -99,13 +99,16 @@ function selectDevices(process: Process, words: readonly string[]): readonly Net
   );
 }
 
-function formatRoutes({ address, gateway, net }: InterfaceInfo, [command, ...words]: readonly string[]): string {
+function formatRoutes(
+  { address, gateway, networkAddress }: InterfaceInfo,
+  [command, ...words]: readonly string[],
+): string {
   if (command !== "get") {
     const showsOnlyDefault = words.includes("default") || words.includes("0/0");
-    return `default via ${gateway} dev eth0\n${showsOnlyDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
+    return `default via ${gateway} dev eth0\n${showsOnlyDefault ? "" : `${networkAddress}/24 dev eth0 scope link  src ${address}\n`}`;
   }
   const [target = ""] = words;
-  const isInSubnet = target.startsWith(net.replace(/\d+$/, ""));
+  const isInSubnet = target.startsWith(networkAddress.replace(/\d+$/, ""));
   return `${target}${isInSubnet ? "" : ` via ${gateway}`} dev eth0  src ${address}\n`;
 }
 

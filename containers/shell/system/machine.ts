@@ -9,7 +9,7 @@ import { lookUpName, readUsers } from "../users.js";
 import { commandOf } from "./ps.js";
 
 const ARCH = "x86_64";
-export const PROCESSORS = 4;
+export const CPU_COUNT = 4;
 /** The machine's total memory in bytes. */
 const MEMORY = 8 * 1024 ** 3;
 const USED_MEMORY = MEMORY / 4;
@@ -43,7 +43,7 @@ export const arch = printingProgram(({ args }) => {
 
 export const nproc = printingProgram(({ args }) => {
   const ignored = Number(readOptions(args, "--all --ignore:").value("ignore")) || 0;
-  return `${Math.max(1, PROCESSORS - ignored)}\n`;
+  return `${Math.max(1, CPU_COUNT - ignored)}\n`;
 });
 
 /** Returns the machine's simulated boot time, which is the start time of the container's oldest process. */
@@ -118,7 +118,7 @@ export const top: Program = async (process) => {
 /** Discards the message, because containers have no system log. With `-s`, prints it to stderr. */
 export const logger: Program = async (process) => {
   const options = readOptions(process.args, "s,stderr t,tag: p,priority:");
-  if (options.has("s")) await process.stderr.write(`${options.value("t") ?? "root"}: ${options.rest.join(" ")}\n`);
+  if (options.has("s")) await process.stderr.write(`${options.value("t") ?? "root"}: ${options.operands.join(" ")}\n`);
   return 0;
 };
 

@@ -10,9 +10,9 @@ import { readChunks } from "../streams.js";
 import {
   type ClientConnection,
   connect,
-  NameError,
+  HostUnreachableError,
+  NameResolutionError,
   OperationTimeoutError,
-  Unreachable,
   withTimeout,
   wrapConnection,
 } from "./connection.js";
@@ -144,8 +144,8 @@ export async function listen(
 
 /** Returns the message for a network error. Rethrows any other error. */
 function describeNetworkError(error: unknown, host: string, port: number): string {
-  if (error instanceof NameError) return `bad address '${host}'`;
-  if (error instanceof Unreachable) return `${host} (${error.address}:${port}): ${error.message}`;
+  if (error instanceof NameResolutionError) return `bad address '${host}'`;
+  if (error instanceof HostUnreachableError) return `${host} (${error.address}:${port}): ${error.message}`;
   if (error instanceof OperationTimeoutError) return "timed out";
   if (error instanceof SystemError) return error.message;
   throw error;
@@ -182,7 +182,7 @@ export const nc: Program = async (process) => {
   const execIndex = process.args.indexOf("-e");
   const command = execIndex < 0 ? [] : process.args.slice(execIndex + 1);
   const options = readOptions(execIndex < 0 ? process.args : process.args.slice(0, execIndex), "lp:w:vzknuNi:s:q:4");
-  const [host, ...ports] = options.rest;
+  const [host, ...ports] = options.operands;
   if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");
   const tryPort = options.has("u") ? relayUdp : relayTcp;
@@ -206,8 +206,8 @@ export const telnet: Program = async (process) => {
     await process.stdout.write("Connection closed by foreign host\n");
     return 1;
   } catch (error) {
-    if (error instanceof NameError) await printError(process, `bad address '${host}'`);
-    else if (error instanceof Unreachable)
+    if (error instanceof NameResolutionError) await printError(process, `bad address '${host}'`);
+    else if (error instanceof HostUnreachableError)
       await printError(process, `can't connect to remote host (${error.address}): ${error.message}`);
     else throw error;
     return 1;

@@ -3,7 +3,7 @@ import type { Program } from "../../program.js";
 import { withErrorReporting } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { readChunks } from "../streams.js";
-import { type ClientConnection, connect, NameError, Unreachable } from "./connection.js";
+import { type ClientConnection, connect, HostUnreachableError, NameResolutionError } from "./connection.js";
 import { listen, parsePort, relayStdio } from "./nc.js";
 
 const DEFAULT_PORT = "31337";
@@ -22,20 +22,20 @@ export const ncat: Program = withErrorReporting(async (process) => {
   );
   const { stdout, stderr } = process;
   if (options.has("l")) {
-    const port = parsePort(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);
+    const port = parsePort(options.value("p") ?? options.operands.at(-1) ?? DEFAULT_PORT);
     return listen(process, options, port, connectionCommand(options), `Ncat: Listening on 0.0.0.0:${port}`);
   }
 
-  const [host = "", port = DEFAULT_PORT] = options.rest;
+  const [host = "", port = DEFAULT_PORT] = options.operands;
   let connection: ClientConnection;
   try {
     connection = await connect(process, host, parsePort(port));
   } catch (error) {
-    if (error instanceof NameError) {
+    if (error instanceof NameResolutionError) {
       await stderr.write(`Ncat: Could not resolve hostname "${host}": Name or service not known. QUITTING.\n`);
       return 2;
     }
-    if (error instanceof Unreachable) {
+    if (error instanceof HostUnreachableError) {
       await stderr.write(`Ncat: ${error.message}.\n`);
       return 1;
     }

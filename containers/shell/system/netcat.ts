@@ -121,9 +121,9 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   return false;
 }
 
-export const openNetcat: Program = withErrorReporting(async (process) => {
+export const openBsdNetcat: Program = withErrorReporting(async (process) => {
   const options = readOptions(process.args, "46bCDdFhI:i:klM:m:NnO:P:p:q:rSs:T:tuV:vW:w:Zz");
-  const [host, ...ports] = options.rest;
+  const [host, ...ports] = options.operands;
   if (options.has("l")) {
     const port = parsePort(options.value("p") ?? ports[0] ?? host);
     return listen(process, options, port, [], `Listening on 0.0.0.0 ${port}`);

@@ -2,8 +2,8 @@
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
-import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
-import { isAddress, query, resolveAddresses, resolverConfig, reverseLookUp } from "./dns/resolver.js";
+import { type LookupRequest, parseNslookupArgs, recordText, resolveNameServer } from "./dns/request.js";
+import { isAddress, resolveAddresses, resolverConfig, reverseLookUp, sendDnsQuery } from "./dns/resolver.js";
 
 interface NslookupQuery {
   readonly name: string;
@@ -32,13 +32,13 @@ function answerText(name: string, answer: LookupAnswer): string {
 }
 
 export const nslookup: Program = async (process) => {
-  const request = readRequest(process.args);
-  const address = await serverFor(process, request.server);
+  const request = parseNslookupArgs(process.args);
+  const address = await resolveNameServer(process, request.server);
   const replies: { name: string; answer: LookupAnswer }[] = [];
   try {
     const queries = address === undefined ? [] : listQueries(process, request);
     for (const { name, type } of queries) {
-      const answer = await query(process, name, type, address);
+      const answer = await sendDnsQuery(process, name, type, address);
       if (answer) replies.push({ name, answer });
     }
   } catch (error) {
@@ -60,8 +60,8 @@ export const nslookup: Program = async (process) => {
 
 /** The nslookup of busybox 1.28 and earlier. It uses the normal resolver, and looks up each address in reverse. */
 export const nslookup128: Program = async (process) => {
-  const { name, server } = readRequest(process.args);
-  const address = await serverFor(process, server);
+  const { name, server } = parseNslookupArgs(process.args);
+  const address = await resolveNameServer(process, server);
   const formatAddress = async (ip: string, i: number): Promise<string> =>
     `Address ${i + 1}: ${[ip, await reverseLookUp(process, ip)].filter(Boolean).join(" ")}\n`;
   if (address === undefined) {

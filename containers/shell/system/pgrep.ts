@@ -10,13 +10,13 @@ import { commandOf, shortName } from "./ps.js";
 const OPTIONS = "f,full l,list-name a,list-full x,exact v,inverse n,newest o,oldest c,count u,uid: P,parent: s,signal:";
 
 function findProcesses(process: Process, options: CommandOptions): readonly ProcessInfo[] {
-  const [pattern] = options.rest;
+  const [pattern] = options.operands;
   if (pattern === undefined && !options.has("u") && !options.has("P"))
     throw new UsageError("no matching criteria specified");
 
   const regex = new Regex(toBinaryString(pattern ?? ""), {
     extended: true,
-    whole: options.has("x") ? "text" : undefined,
+    matchWhole: options.has("x") ? "text" : undefined,
   });
   const user = options.value("u");
   const uid = user === undefined ? undefined : lookUpId(readUsers(process.files), user);

@@ -100,7 +100,7 @@ class PingSession {
 
 export const ping: Program = async (process) => {
   const options = readOptions(process.args, "c:w:W:i:s:qn4t:I:A");
-  const [host] = options.rest;
+  const [host] = options.operands;
   if (host === undefined) throw new UsageError("usage: ping [OPTIONS] HOST");
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new CommandError(`bad address '${host}'`);

@@ -46,7 +46,12 @@ function chooseUid({ files }: Process, options: CommandOptions, createsUserGroup
   if (requestedUid === undefined) {
     // The user's own group gets the same ID, so no group may have it either.
     const accounts = createsUserGroup ? [users, readGroups(files)] : [users];
-    return allocateId(accounts, { kind: "uid", wanted: undefined, isSystem: options.has("r"), isLast: true });
+    return allocateId(accounts, {
+      kind: "uid",
+      requestedId: undefined,
+      isSystem: options.has("r"),
+      prefersHighestId: true,
+    });
   }
   if (users.some(({ id }) => String(id) === requestedUid) && !options.has("o"))
     throw new CommandError(`UID ${requestedUid} is not unique`);
@@ -59,7 +64,7 @@ export const useradd: Program = (process) => {
     "c,comment: d,home-dir: s,shell: g,gid: G,groups: u,uid: p,password: k,skel: K,key: e,expiredate: f,inactive: r,system m,create-home M,no-create-home \
 N,no-user-group U,user-group o,non-unique l,no-log-init",
   );
-  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const name = checkNameAndPrivilege(process, options.operands[0], ETC.passwd);
   const users = readUsers(process.files);
   const groups = readGroups(process.files);
   if (users.some((account) => account.name === name)) throw new CommandError(`user '${name}' already exists`);
@@ -83,7 +88,7 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
 
 export const groupadd: Program = (process) => {
   const options = readOptions(process.args, "g,gid: K,key: p,password: r,system f,force o,non-unique");
-  const name = checkNameAndPrivilege(process, options.rest[0], ETC.group);
+  const name = checkNameAndPrivilege(process, options.operands[0], ETC.group);
   const groups = readGroups(process.files);
   if (groups.some((account) => account.name === name)) {
     if (options.has("f")) return 0;
@@ -95,7 +100,12 @@ export const groupadd: Program = (process) => {
     throw new CommandError(`GID '${requestedGid}' already exists`);
   const gid =
     requestedGid === undefined
-      ? allocateId([groups], { kind: "gid", wanted: undefined, isSystem: options.has("r"), isLast: true })
+      ? allocateId([groups], {
+          kind: "gid",
+          requestedId: undefined,
+          isSystem: options.has("r"),
+          prefersHighestId: true,
+        })
       : Number(requestedGid);
   addGroup(process, name, gid);
   return 0;
@@ -103,7 +113,7 @@ export const groupadd: Program = (process) => {
 
 export const usermod: Program = (process) => {
   const options = readOptions(process.args, "a,append G,groups: u,uid: g,gid: c,comment: d,home: s,shell:");
-  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const name = checkNameAndPrivilege(process, options.operands[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
   const requestedGroups = readExtraGroups(process, options);
@@ -124,7 +134,7 @@ export const usermod: Program = (process) => {
 
 export const userdel: Program = async (process) => {
   const options = readOptions(process.args, "r,remove f,force");
-  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const name = checkNameAndPrivilege(process, options.operands[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
   if (options.has("r"))
@@ -141,7 +151,7 @@ export const userdel: Program = async (process) => {
 
 export const groupdel: Program = (process) => {
   const options = readOptions(process.args, "f,force");
-  const name = checkNameAndPrivilege(process, options.rest[0], ETC.group);
+  const name = checkNameAndPrivilege(process, options.operands[0], ETC.group);
   const id = requireGroupId(process, name);
   const user = readUsers(process.files).find(({ fields }) => Number(fields[PASSWD_FIELD.gid]) === id);
   if (user) throw new CommandError(`cannot remove the primary group of user '${user.name}'`);

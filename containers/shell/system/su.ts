@@ -43,7 +43,7 @@ export const su: Program = async (process) => {
   if (process.files.user.uid !== 0)
     throw new CommandError(isGnu(process.files) ? "Authentication failure" : "must be suid to work properly");
 
-  const [name = "root", ...rest] = options.rest;
+  const [name = "root", ...rest] = options.operands;
   const account = findAccount(process, name);
   if (!account)
     throw new CommandError(

@@ -29,8 +29,8 @@ const parseSettingsFile = (text: string): string[] =>
 /** Returns what to do: each item is a `name` to read or a `name=value` to write. */
 function listRequests(process: Process, options: CommandOptions): readonly string[] {
   if (options.has("a")) return listParameters(process, PARAMETERS_FOLDER);
-  if (!options.has("p")) return options.rest;
-  const paths = options.rest.length > 0 ? options.rest : [DEFAULT_SETTINGS_FILE];
+  if (!options.has("p")) return options.operands;
+  const paths = options.operands.length > 0 ? options.operands : [DEFAULT_SETTINGS_FILE];
   return paths.flatMap((path) => parseSettingsFile(readFileText(process, path)));
 }
 

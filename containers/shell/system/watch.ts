@@ -57,7 +57,7 @@ class WatchScreen implements FullScreen {
         this.highlightsChanges && this.previousLines
           ? (column: number): boolean => column < line.length && line[column] !== old[column]
           : undefined;
-      return renderRow(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
+      return renderRow(line, { firstColumn: 0, width: columns, tabWidth: TAB, ...(isMarked ? { isMarked } : {}) });
     });
     return { rows: [...head, ...visibleLines], cursor: [rows - 1, columns - 1] };
   }
@@ -97,9 +97,9 @@ async function captureOutput(process: Process, line: string, onStart: (child: Ch
 
 export const watch: Program = async (process) => {
   const options = readOptions(process.args, "+ n,interval: t,no-title d,differences:: c,color b,beep x,exec");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const intervalMs = parseDuration(options.value("n") ?? "2");
-  const line = options.rest.join(" ");
+  const line = options.operands.join(" ");
   const title = options.has("t") ? undefined : `Every ${(intervalMs / 1000).toFixed(1)}s: ${line}`;
 
   const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);

@@ -7,7 +7,7 @@ import { baseName } from "../files/copying.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { openOutputFile } from "../streams.js";
 import { isGnu } from "../users.js";
-import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "./connection.js";
+import { HostUnreachableError, NameResolutionError, OperationTimeoutError, withTimeout } from "./connection.js";
 import {
   HttpProtocolError,
   type HttpRequest,
@@ -55,7 +55,7 @@ const CA_BUNDLE_PATH = "/etc/ssl/certs/ca-certificates.crt";
  */
 function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
   if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files)))
-    return { isOpen: true };
+    return { skipsVerification: true };
   const path = options.value("ca-certificate") ?? env.get("SSL_CERT_FILE") ?? CA_BUNDLE_PATH;
   return files.kind(path) === "file" && files.may(path, "read") ? { ca: files.read(path) } : {};
 }
@@ -88,18 +88,18 @@ async function fetchResponse(
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
 
-    const trust = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
+    const tls = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
       // Busybox prints this note once, even with `-q`.
-      if (trust?.isOpen && !options.has("no-check-certificate") && redirectCount === 0)
+      if (tls?.skipsVerification && !options.has("no-check-certificate") && redirectCount === 0)
         await printError(process, "note: TLS certificate validation not implemented");
     };
-    const request = { ...buildRequest(process, options, url, authority), trust };
+    const request = { ...buildRequest(process, options, url, authority), tls };
     const pendingReply = withTimeout(process, timeoutMs, sendRequest(process, request, onAttempt));
     const reply = await pendingReply.catch(async (error) => {
-      if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(tlsErrorMessage(error));
-      throw error instanceof NameError ? new CommandError(`bad address '${authority}'`) : error;
+      if (error instanceof TlsError && !tls?.skipsVerification) await process.stderr.write(tlsErrorMessage(error));
+      throw error instanceof NameResolutionError ? new CommandError(`bad address '${authority}'`) : error;
     });
     if (options.has("S")) await process.stderr.write(formatResponseHead(reply));
 
@@ -151,7 +151,7 @@ async function download(
 
 /** Returns busybox's message for a network error, or undefined for other errors. */
 function describeNetworkError(error: unknown): string | undefined {
-  if (error instanceof Unreachable) return `can't connect to remote host (${error.address}): ${error.message}`;
+  if (error instanceof HostUnreachableError) return `can't connect to remote host (${error.address}): ${error.message}`;
   if (error instanceof OperationTimeoutError) return "download timed out";
   if (error instanceof TlsError) return "error getting response: Connection reset by peer";
   if (error instanceof HttpProtocolError) return "error getting response";
@@ -167,9 +167,9 @@ const OPTIONS = `
 
 export const wget: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  if (options.rest.length === 0) throw new UsageError("missing URL");
+  if (options.operands.length === 0) throw new UsageError("missing URL");
   const seconds = options.value("T");
-  for (const url of options.rest) {
+  for (const url of options.operands) {
     try {
       await download(process, options, url, seconds === undefined ? undefined : parseDuration(seconds));
     } catch (error) {

@@ -6,7 +6,7 @@ import type { Child, Process, Program } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { runInstead } from "./env.js";
+import { execProgram } from "./env.js";
 import { parseDuration } from "./sleep.js";
 
 const TIMED_OUT_EXIT_CODE = 124;
@@ -31,14 +31,14 @@ export async function startOrReport(
 
 /** Returns the command that follows the options. A leading `+` in the spec ends the options at the first operand. */
 const requireCommand = (process: Process, optionSpec: string): readonly string[] => {
-  const { rest: words } = readOptions(process.args, `+${optionSpec}`);
-  if (words.length === 0) throw new UsageError("missing operand");
-  return words;
+  const { operands } = readOptions(process.args, `+${optionSpec}`);
+  if (operands.length === 0) throw new UsageError("missing operand");
+  return operands;
 };
 
 export const timeout: Program = async (process) => {
   const options = readOptions(process.args, "+ s,signal: k,kill-after: v,verbose p,preserve-status f,foreground");
-  const [duration = "", ...args] = options.rest;
+  const [duration = "", ...args] = options.operands;
   if (args.length === 0) throw new UsageError("missing operand");
   const signal = parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
@@ -74,9 +74,9 @@ export const timeout: Program = async (process) => {
 
 export const time: Program = async (process) => {
   const options = readOptions(process.args, "+p");
-  if (options.rest.length === 0) throw new UsageError("missing operand");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
   const startTime = process.now();
-  const child = await startOrReport(process, options.rest);
+  const child = await startOrReport(process, options.operands);
   if (typeof child === "number") return child;
   const code = await process.until(child.exited);
   const seconds = (process.now() - startTime) / 1000;
@@ -90,7 +90,7 @@ export const time: Program = async (process) => {
 
 export const nice: Program = async (process) => {
   const options = readOptions(process.args, "+n:");
-  if (options.rest.length > 0) return runInstead(process, options.rest);
+  if (options.operands.length > 0) return execProgram(process, options.operands);
   // Without a command, `nice` prints the current niceness.
   await process.stdout.write("0\n");
   return 0;
@@ -98,7 +98,7 @@ export const nice: Program = async (process) => {
 
 export const nohup: Program = async (process) => {
   process.on("HUP", "ignore");
-  return runInstead(process, requireCommand(process, ""));
+  return execProgram(process, requireCommand(process, ""));
 };
 
 export const setsid: Program = async (process) => {
@@ -107,7 +107,7 @@ export const setsid: Program = async (process) => {
 };
 
 export const chroot: Program = async (process) => {
-  const [path, ...command] = readOptions(process.args, "+").rest;
+  const [path, ...command] = readOptions(process.args, "+").operands;
   if (path === undefined) throw new UsageError("missing operand");
   const files = await tryOrReport(process, `can't change root directory to '${path}'`, () => process.files.below(path));
   if (!files) return 1;

@@ -91,7 +91,7 @@ export class LineEditor {
     return this.move(to);
   }
 
-  toEnd(): string {
+  moveToEnd(): string {
     return this.move(this.chars.length);
   }
 
@@ -111,7 +111,7 @@ export class LineEditor {
   }
 
   /** Returns the distance from the cursor to the next or previous word boundary. */
-  wordLength(isForward: boolean, endsOnlyAtSpace = false): number {
+  distanceToWordBoundary(isForward: boolean, endsOnlyAtSpace = false): number {
     const isWordChar = (char: string | undefined): boolean =>
       char !== undefined && (endsOnlyAtSpace ? !/\s/.test(char) : WORD.test(char));
     const direction = isForward ? 1 : -1;

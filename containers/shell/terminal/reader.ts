@@ -1,7 +1,7 @@
 /** Reads keys from a raw terminal. */
 import type { ByteSource } from "../../kernel/descriptor.js";
 import type { Process } from "../../program.js";
-import { takeNext } from "../streams.js";
+import { readNextChunk } from "../streams.js";
 import { parseKey } from "./keys.js";
 
 const CTRL_C = 3;
@@ -27,7 +27,7 @@ export class KeyReader {
     for (;;) {
       const key = this.bufferedKey;
       if (key) return key;
-      const bytes = await takeNext(this.process, this.source);
+      const bytes = await readNextChunk(this.process, this.source);
       if (!bytes) return undefined;
       this.buffered = this.buffered.length > 0 ? Buffer.concat([this.buffered, bytes]) : bytes;
     }

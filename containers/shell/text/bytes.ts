@@ -141,14 +141,14 @@ export async function readProgram(
   process: Process,
   options: CommandOptions,
   missingMessage: string,
-): Promise<{ readonly lines: string[]; readonly words: string[] }> {
-  const words = [...options.rest];
+): Promise<{ readonly lines: string[]; readonly operands: string[] }> {
+  const operands = [...options.operands];
   const lines = options.values("e").map(toBinaryString);
   for (const path of options.values("f")) lines.push(...(await allLines(process, requireInput(process, path))));
-  if (options.has("e") || options.has("f")) return { lines, words };
-  const first = words.shift();
+  if (options.has("e") || options.has("f")) return { lines, operands };
+  const first = operands.shift();
   if (first === undefined) throw new UsageError(missingMessage);
-  return { lines: [toBinaryString(first)], words };
+  return { lines: [toBinaryString(first)], operands };
 }
 
 /**

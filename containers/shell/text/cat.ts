@@ -60,7 +60,7 @@ class CatFormatter {
 function printFormatted(process: Process, options: CommandOptions): Promise<number> {
   const output = new BufferedOutput(process.stdout);
   const formatter = new CatFormatter(options);
-  return eachInput(process, options.rest, async (input) => {
+  return eachInput(process, options.operands, async (input) => {
     for await (const { lines, endsWithNewline } of lineBatches(process, input)) {
       for (const line of lines) {
         const text = formatter.format(line, endsWithNewline);
@@ -80,5 +80,5 @@ export const printFiles = (process: Process, paths: readonly string[]): Promise<
 export const cat: Program = async (process) => {
   const options = readOptions(process.args, "n,number b,number-nonblank A,show-all s,squeeze-blank vteETu");
   if ([..."nbvteAETs"].some(options.has)) return printFormatted(process, options);
-  return printFiles(process, options.rest);
+  return printFiles(process, options.operands);
 };

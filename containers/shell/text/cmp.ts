@@ -79,7 +79,7 @@ class CmpComparison {
 
 export const cmp: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
-  const [leftPath, rightPath = "-", ...skips] = options.rest;
+  const [leftPath, rightPath = "-", ...skips] = options.operands;
   if (leftPath === undefined) throw new UsageError("missing operand");
 
   const files: CmpFile[] = [];

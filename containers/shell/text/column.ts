@@ -50,7 +50,7 @@ function fillColumns(lines: readonly string[], width: number): string[] {
 export const column: Program = async (process) => {
   const options = readOptions(process.args, "t,table s,separator: o,output-separator: c,output-width:");
   const lines: string[] = [];
-  const code = await eachFile(process, options.rest, async (input) => {
+  const code = await eachFile(process, options.operands, async (input) => {
     for (const line of await allLines(process, input)) if (line.trim() !== "") lines.push(line);
   });
   const separators = options.has("s") ? toBinaryString(options.value("s") as string) : undefined;

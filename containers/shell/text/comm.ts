@@ -21,7 +21,7 @@ function nextColumn(firstLine: string | undefined, secondLine: string | undefine
  */
 export const comm: Program = async (process) => {
   const options = readOptions(process.args, "123");
-  const [leftPath, rightPath] = options.rest;
+  const [leftPath, rightPath] = options.operands;
   if (rightPath === undefined) throw new UsageError("missing operand");
   const [first, second] = [leftPath, rightPath].map((path) => eachLine(process, requireInput(process, path)));
   const hidden = ["1", "2", "3"].map(options.has);

@@ -59,7 +59,7 @@ export const cut: Program = async (process) => {
   };
 
   const output = new BufferedOutput(process.stdout);
-  return eachFile(process, options.rest, async (input) => {
+  return eachFile(process, options.operands, async (input) => {
     for await (const { lines } of lineBatches(process, input)) {
       for (const line of lines) {
         const text = cutLine(line);

@@ -9,7 +9,7 @@ const tabCommand =
   (process) => {
     const options = readOptions(process.args, optionSpec);
     const tabWidth = checkedWidth(parseCount(options.value("t") ?? "8")) || 8;
-    return mapLines(process, options.rest, (line) => change(line, tabWidth, options.has));
+    return mapLines(process, options.operands, (line) => change(line, tabWidth, options.has));
   };
 
 /** Replaces tabs with spaces. */

@@ -4,14 +4,14 @@ import { OPERATIONS } from "../language/arithmetic.js";
 import { CommandError } from "../options.js";
 import { parseBinaryOperators } from "../precedence.js";
 import { fromBinaryString, toBinaryString } from "./bytes.js";
-import { compareValues, RELATIONS } from "./order.js";
+import { COMPARISON_OPERATORS, compareValues } from "./order.js";
 import { Regex } from "./regex.js";
 
 /** Operators, from the lowest precedence to the highest. */
 const LEVELS: readonly (readonly string[])[] = [
   ["|"],
   ["&"],
-  Object.keys(RELATIONS),
+  Object.keys(COMPARISON_OPERATORS),
   ["+", "-"],
   ["*", "/", "%"],
   [":"],
@@ -26,7 +26,7 @@ const isFalse = (text: string): boolean => text === "" || /^-?0+$/.test(text);
 function matchPrefix(text: string, pattern: string): string {
   const regex = new Regex(pattern.startsWith("^") ? pattern : `^${pattern}`);
   const match = regex.find(text);
-  if (regex.groups > 0) return match?.groups[1] ?? "";
+  if (regex.groupCount > 0) return match?.groups[1] ?? "";
   return String(match?.end ?? 0);
 }
 
@@ -49,7 +49,8 @@ function applyOperator(operator: string, left: string, right: string): string {
     return isFalse(right) ? "0" : right;
   }
   if (operator === "&") return isFalse(left) || isFalse(right) ? "0" : left;
-  if (Object.hasOwn(RELATIONS, operator)) return RELATIONS[operator](compareOperands(left, right)) ? "1" : "0";
+  if (Object.hasOwn(COMPARISON_OPERATORS, operator))
+    return COMPARISON_OPERATORS[operator](compareOperands(left, right)) ? "1" : "0";
   return calculate(operator, left, right);
 }
 

@@ -32,5 +32,5 @@ export const fmt: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args, "w"), "w,width:");
   const width = parseCount(options.value("w") ?? "75");
   const output = new BufferedOutput(process.stdout);
-  return eachFile(process, options.rest, (input) => fillParagraphs(eachLine(process, input), width, output));
+  return eachFile(process, options.operands, (input) => fillParagraphs(eachLine(process, input), width, output));
 };

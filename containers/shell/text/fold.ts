@@ -27,7 +27,7 @@ export const fold: Program = async (process) => {
     return line.length;
   };
 
-  return mapLines(process, options.rest, (line) => {
+  return mapLines(process, options.operands, (line) => {
     let text = "";
     let from = 0;
     for (let end = findWrapPoint(line, 0); end < line.length; end = findWrapPoint(line, from)) {

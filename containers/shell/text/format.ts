@@ -50,7 +50,7 @@ function formatFloat(value: number, type: string, decimals: number, isAlternateF
 }
 
 /** Pads a number to a width. Zeros go after the sign. */
-export function padded(text: string, width: number, flags: string, sign = ""): string {
+export function padNumber(text: string, width: number, flags: string, sign = ""): string {
   if (flags.includes("-")) return (sign + text).padEnd(width);
   if (flags.includes("0")) return sign + text.padStart(width - sign.length, "0");
   return (sign + text).padStart(width);
@@ -112,6 +112,11 @@ export function formatNumber(format: string, value: number | bigint): string {
 
     const isUpperCase = conversion !== type;
     const padFlags = allowsZeroPadding ? flags : flags.replaceAll("0", "");
-    return padded(isUpperCase ? digits.toUpperCase() : digits, Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
+    return padNumber(
+      isUpperCase ? digits.toUpperCase() : digits,
+      Math.min(MAX_WIDTH, Number(width || 0)),
+      padFlags,
+      sign,
+    );
   });
 }

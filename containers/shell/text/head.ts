@@ -72,9 +72,9 @@ export const head: Program = async (process) => {
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   const isAllButLast = text.startsWith("-");
   const amount = parseCount(isAllButLast ? text.slice(1) : text);
-  const hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
+  const hasTitles = options.has("v") || (options.operands.length > 1 && !options.has("q"));
   let isFirst = true;
-  return eachFile(process, options.rest, async (input, path) => {
+  return eachFile(process, options.operands, async (input, path) => {
     if (hasTitles)
       await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
     isFirst = false;

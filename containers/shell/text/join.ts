@@ -85,7 +85,7 @@ const comesFirst = (group: readonly JoinRow[], other: readonly JoinRow[] | undef
 
 export const join: Program = async (process) => {
   const options = readOptions(process.args, "1:2:j:t:a:v:o:e:");
-  const [leftPath, rightPath] = options.rest;
+  const [leftPath, rightPath] = options.operands;
   if (rightPath === undefined) throw new UsageError("missing operand");
   const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
   const keyIndexes = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);

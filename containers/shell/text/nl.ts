@@ -16,7 +16,7 @@ export const nl: Program = async (process) => {
   const separator = toBinaryString(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
   const blankPrefix = " ".repeat(width + separator.length);
-  return mapLines(process, options.rest, (line) => {
+  return mapLines(process, options.operands, (line) => {
     const isNumbered = style === "a" || (style === "t" && line !== "");
     if (!isNumbered) return blankPrefix + line;
     const text = String(number).padStart(width) + separator + line;

@@ -5,7 +5,7 @@ export function compareValues<T extends string | number | bigint>(left: T, right
 }
 
 /** Maps each comparison operator to a test on the result of `compareValues`. */
-export const RELATIONS: Readonly<Record<string, (order: number) => boolean>> = {
+export const COMPARISON_OPERATORS: Readonly<Record<string, (order: number) => boolean>> = {
   "<": (order) => order < 0,
   "<=": (order) => order <= 0,
   "=": (order) => order === 0,

@@ -53,7 +53,7 @@ async function pasteSideBySide(
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   const delimiters = parseDelimiters(options.value("d") ?? "\t");
-  const paths = options.rest.length > 0 ? options.rest : ["-"];
+  const paths = options.operands.length > 0 ? options.operands : ["-"];
   const output = new BufferedOutput(process.stdout);
   if (options.has("s")) await pasteSerially(process, paths, delimiters, output);
   else await pasteSideBySide(process, paths, delimiters, output);

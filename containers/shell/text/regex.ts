@@ -6,10 +6,10 @@
 import { childNodes, expandedSize, getTextLimit, isAmbiguous } from "./regex/cost.js";
 import { toJavaScriptSource } from "./regex/javascript.js";
 import { PikeVm } from "./regex/linear.js";
-import { RegexError, type RegexNode, RegexParser, type Syntax } from "./regex/parse.js";
+import { RegexError, type RegexNode, RegexParser, type RegexSyntax } from "./regex/parse.js";
 import { ANY } from "./regex/sets.js";
 
-export { RegexError, type Syntax } from "./regex/parse.js";
+export { RegexError, type RegexSyntax } from "./regex/parse.js";
 
 export interface RegexMatch {
   readonly start: number;
@@ -40,7 +40,7 @@ const startsWithDotStar = (node: RegexNode): boolean => {
 
 export class Regex {
   /** The number of groups. */
-  readonly groups: number;
+  readonly groupCount: number;
   private readonly expression: RegExp;
   /** The length of the longest text that JavaScript's engine may search. */
   private readonly maxFastLength: number;
@@ -51,7 +51,7 @@ export class Regex {
   private linear: PikeVm | undefined;
 
   /** Compiles an expression. Throws RegexError if it is invalid. */
-  constructor(source: string, syntax: Syntax = {}) {
+  constructor(source: string, syntax: RegexSyntax = {}) {
     if (source.length > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     const parser = new RegexParser(source, syntax);
     try {
@@ -61,7 +61,7 @@ export class Regex {
     }
     if (expandedSize(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
 
-    this.groups = parser.groups;
+    this.groupCount = parser.groupCount;
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
     const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
@@ -91,7 +91,7 @@ export class Regex {
     const offsets = this.linearMatcher().find(text, from);
     if (!offsets) return undefined;
     // `offsets` has a start and an end for each group. The end is negative if the group did not participate.
-    const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
+    const groups = Array.from({ length: this.groupCount + 1 }, (_, i) =>
       offsets[2 * i + 1] < 0 ? undefined : text.slice(offsets[2 * i], offsets[2 * i + 1]),
     );
     return { start: offsets[0], end: offsets[1], groups };
@@ -108,7 +108,7 @@ export class Regex {
   }
 
   private linearMatcher(): PikeVm {
-    this.linear ??= new PikeVm(this.node, this.groups);
+    this.linear ??= new PikeVm(this.node, this.groupCount);
     return this.linear;
   }
 }

@@ -10,4 +10,4 @@ function reverseLine(line: string): string {
   return text;
 }
 
-export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").rest, reverseLine);
+export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").operands, reverseLine);

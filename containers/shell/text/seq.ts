@@ -28,7 +28,7 @@ export const seq: Program = async (process) => {
   );
   const operandStart = firstNumber < 0 ? process.args.length : firstNumber;
   const options = readOptions(process.args.slice(0, operandStart), "+ w,equal-width s,separator: f,format:");
-  const { from, step, last, decimals } = parseOperands([...options.rest, ...process.args.slice(operandStart)]);
+  const { from, step, last, decimals } = parseOperands([...options.operands, ...process.args.slice(operandStart)]);
 
   const toFixed = (number: number): string => number.toFixed(decimals);
   const width = options.has("w") ? Math.max(toFixed(from).length, toFixed(last).length) : 0;

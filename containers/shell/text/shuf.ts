@@ -38,7 +38,7 @@ function drawWithoutRepeats(lines: string[], position: number): string {
 export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
   const terminator = options.has("z") ? "\0" : "\n";
-  const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), terminator);
+  const lines = await inputLines(process, options.operands, options.value("i"), options.has("e"), terminator);
   const allowsRepeats = options.has("r");
   const requestedCount = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
   const count = allowsRepeats && lines.length > 0 ? requestedCount : Math.min(requestedCount, lines.length);

@@ -22,7 +22,7 @@ function suffix(index: number, suffixLength: number): string {
 
 export const split: Program = async (process) => {
   const options = readOptions(process.args, "b,bytes: l,lines: a,suffix-length:");
-  const [path = "-", prefix = "x"] = options.rest;
+  const [path = "-", prefix = "x"] = options.operands;
   const suffixLength = Number(options.value("a") ?? 2);
   const inBytes = options.has("b");
   const size = parseCount((inBytes ? options.value("b") : options.value("l")) ?? "1000");

@@ -63,7 +63,7 @@ export const strings: Program = (process) => {
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
 
   const output = new BufferedOutput(process.stdout);
-  return eachFile(process, options.rest, (input, path) => {
+  return eachFile(process, options.operands, (input, path) => {
     const linePrefix = (start: number): string =>
       (options.has("f") ? `${path}: ` : "") +
       (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");

@@ -5,7 +5,7 @@ import { BufferedOutput, eachFile, readLines } from "./bytes.js";
 
 export const tac: Program = (process) => {
   const output = new BufferedOutput(process.stdout);
-  return eachFile(process, readOptions(process.args, "").rest, async (input) => {
+  return eachFile(process, readOptions(process.args, "").operands, async (input) => {
     const memory = new Allocation(process);
     const { lines, endsWithNewline } = await readLines(process, input, "\n", memory);
     for (const [i, line] of lines.reverse().entries())

@@ -136,7 +136,7 @@ class TailPrinter {
     options: CommandOptions,
   ) {
     this.followsByName = options.has("F");
-    this.hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
+    this.hasTitles = options.has("v") || (options.operands.length > 1 && !options.has("q"));
   }
 
   async printRange(path: string, range: TailRange): Promise<void> {
@@ -207,7 +207,7 @@ export const tail: Program = async (process) => {
     "n,lines: c,bytes: s,sleep-interval: f,follow F,retry q,quiet,silent v,verbose",
   );
   const range = readRange(options);
-  const paths = options.rest.length > 0 ? options.rest : ["-"];
+  const paths = options.operands.length > 0 ? options.operands : ["-"];
   const withGnu = isGnu(process.files);
 
   const printer = new TailPrinter(process, options);

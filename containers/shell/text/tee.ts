@@ -8,7 +8,7 @@ export const tee: Program = async (process) => {
   if (options.has("i")) process.on("INT", "ignore");
   const outputs: ReturnType<typeof openOutputFile>[] = [];
   // For tee, `-` is a file name rather than stdout.
-  const code = await forEachOperand(process, options.rest, (path) =>
+  const code = await forEachOperand(process, options.operands, (path) =>
     outputs.push(openOutputFile(process, path === "-" ? "./-" : path, options.has("a"))),
   );
   for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {

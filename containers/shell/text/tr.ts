@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { toBinaryString } from "./bytes.js";
-import { CLASSES } from "./regex/sets.js";
+import { POSIX_CLASSES } from "./regex/sets.js";
 
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 const ALL_BYTES: readonly number[] = Array.from({ length: 256 }, (_, code) => code);
@@ -29,8 +29,8 @@ class TrSetParser {
     const { codes } = this;
     this.index += item.length;
     if (name !== undefined) {
-      if (!Object.hasOwn(CLASSES, name)) throw new UsageError(`invalid character class '${name}'`);
-      codes.push(...ALL_BYTES.filter((code) => CLASSES[name](code)));
+      if (!Object.hasOwn(POSIX_CLASSES, name)) throw new UsageError(`invalid character class '${name}'`);
+      codes.push(...ALL_BYTES.filter((code) => POSIX_CLASSES[name](code)));
     } else if (equivalent !== undefined) {
       codes.push(equivalent.charCodeAt(0));
     } else {
@@ -79,13 +79,13 @@ function complementOf(codes: readonly number[]): readonly number[] {
 }
 
 function checkOperandCount(options: CommandOptions): void {
-  const [first, second] = options.rest;
+  const [first, second] = options.operands;
   const deletes = options.has("d");
   const squeezes = options.has("s");
   if (first === undefined || (deletes && squeezes && second === undefined)) throw new UsageError("missing operand");
   if (second === undefined && !deletes && !squeezes) throw new UsageError(`missing operand after '${first}'`);
-  if (options.rest.length > (deletes && !squeezes ? 1 : 2))
-    throw new UsageError(`extra operand '${options.rest.at(-1)}'`);
+  if (options.operands.length > (deletes && !squeezes ? 1 : 2))
+    throw new UsageError(`extra operand '${options.operands.at(-1)}'`);
 }
 
 interface TrRules {
@@ -106,7 +106,7 @@ function buildTranslationTable(from: readonly number[], to: readonly number[], o
 }
 
 function buildRules(options: CommandOptions): TrRules {
-  const [first, second] = options.rest;
+  const [first, second] = options.operands;
   const isComplement = options.has("c") || options.has("C");
   const from = isComplement ? complementOf(expandSet(first)) : expandSet(first);
   const to = second === undefined ? [] : expandSet(second);

@@ -26,7 +26,7 @@ export const uniq: Program = async (process) => {
     process.args,
     "c,count d,repeated u,unique i,ignore-case f,skip-fields: s,skip-chars: w,check-chars: z",
   );
-  const [source = "-", target = "-"] = options.rest;
+  const [source = "-", target = "-"] = options.operands;
   const terminator = options.has("z") ? "\0" : "\n";
   const keyOf = createKeyExtractor(options);
   const file = openOutputFile(process, target);

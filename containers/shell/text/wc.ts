@@ -92,14 +92,14 @@ export const wc: Program = async (process) => {
   const columns = chosen.length > 0 ? chosen : (["l", "w", "c"] as const);
   const needsByteScan = columns.some((column) => column !== "l" && column !== "c");
   const total = zeroCounts();
-  const width = widthOf(process, options.rest, columns.length);
+  const width = widthOf(process, options.operands, columns.length);
   const print = (counts: WordCounts, name: string): Promise<void> => {
     const numbers = columns.map((column) => String(counts[column]).padStart(width));
     return process.stdout.write(`${numbers.join(" ")}${name && ` ${name}`}\n`);
   };
 
   let code = 0;
-  for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
+  for (const path of options.operands.length > 0 ? options.operands : ["-"]) {
     let counts = zeroCounts();
     try {
       counts = await measure(openInput(process, path), needsByteScan);
@@ -111,8 +111,8 @@ export const wc: Program = async (process) => {
       if (error.code !== "EISDIR") continue;
     }
     addToTotal(total, counts);
-    await print(counts, options.rest.length > 0 ? path : "");
+    await print(counts, options.operands.length > 0 ? path : "");
   }
-  if (options.rest.length > 1) await print(total, "total");
+  if (options.operands.length > 1) await print(total, "total");
   return code;
 };

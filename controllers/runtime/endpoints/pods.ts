@@ -7,7 +7,7 @@ import { matchesLabelSet } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Informer } from "../../../client/client.js";
-import { parseTime, timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp, parseTime } from "../../../client/helpers/time.js";
 import { indexBySelector, listByLabels } from "../label-index.js";
 
 export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
@@ -144,10 +144,10 @@ export class TriggerTimeTracker {
     const previous = this.lastSyncByService.get(key);
     const current = readSyncTimes(service, pods);
     this.lastSyncByService.set(key, current);
-    if (!previous) return current.createdAt ? timestamp(current.createdAt) : undefined;
+    if (!previous) return current.createdAt ? formatTimestamp(current.createdAt) : undefined;
 
     const earliest = earliestChange(previous, current);
-    return earliest === undefined ? undefined : timestamp(earliest);
+    return earliest === undefined ? undefined : formatTimestamp(earliest);
   }
 
   /** The number of pods with a Ready condition at the Service's last sync. */

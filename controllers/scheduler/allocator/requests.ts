@@ -26,7 +26,7 @@ export interface RequestOption {
   readonly deviceClass: DeviceClass;
   readonly adminAccess: boolean;
   /** Caches which devices match the selectors. */
-  readonly matches: Map<DeviceCandidate, boolean>;
+  readonly matchCache: Map<DeviceCandidate, boolean>;
 }
 
 export const nameOfClaim = ({ metadata }: ResourceClaim): string => `${metadata.namespace}/${metadata.name}`;
@@ -44,7 +44,7 @@ function buildOption(
       `claim ${nameOfClaim(claim)}, request ${shortName}: could not retrieve device class ${request.deviceClassName}`,
     );
   const adminAccess = "adminAccess" in request && request.adminAccess === true;
-  return { name: parentName, parentName, shortName, request, deviceClass, adminAccess, matches: new Map() };
+  return { name: parentName, parentName, shortName, request, deviceClass, adminAccess, matchCache: new Map() };
 }
 
 export type ClassLister = (name: string) => DeviceClass | undefined;

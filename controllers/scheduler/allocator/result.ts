@@ -12,7 +12,7 @@ import type { RequestOption } from "./requests.js";
 import type { ChosenDevice, ClaimSearch } from "./search.js";
 
 function buildDeviceResult(
-  { option, candidate, share }: ChosenDevice,
+  { option, candidate, consumedCapacity: share }: ChosenDevice,
   newId: () => string,
 ): DeviceRequestAllocationResult {
   const { device, pool } = candidate;

@@ -5,7 +5,7 @@
  * k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
  */
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
-import { celDevice, type SelectorPrograms } from "../../../api/kinds/resource/matching.js";
+import { deviceToCel, type SelectorPrograms } from "../../../api/kinds/resource/matching.js";
 import type { DeviceSelector } from "../../../api/kinds/schema/api/resource.v1.js";
 import { tolerates } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
@@ -42,7 +42,7 @@ export interface ChosenDevice {
   readonly option: RequestOption;
   readonly candidate: DeviceCandidate;
   /** The capacity that the claim consumes, if the device is shared. */
-  readonly share?: Record<string, string>;
+  readonly consumedCapacity?: Record<string, string>;
 }
 
 /** The search state of a claim. */
@@ -189,13 +189,13 @@ export class DeviceSearch {
 
   /** Whether the device matches the CEL selectors of both the DeviceClass and the request. */
   private selects(claim: ResourceClaim, option: RequestOption, candidate: DeviceCandidate): boolean {
-    const cached = option.matches.get(candidate);
+    const cached = option.matchCache.get(candidate);
     if (cached !== undefined) return cached;
     const { deviceClass, request } = option;
     const matches =
       this.matchSelectors(deviceClass.spec.selectors, candidate, () => `class ${deviceClass.metadata.name}`) &&
       this.matchSelectors(request.selectors, candidate, () => `claim ${nameOfClaim(claim)}`);
-    option.matches.set(candidate, matches);
+    option.matchCache.set(candidate, matches);
     return matches;
   }
 
@@ -205,7 +205,7 @@ export class DeviceSearch {
     describeOwner: () => string,
   ): boolean {
     if (!selectors?.length) return true;
-    const device = this.celDevices.get(candidate) ?? celDevice(candidate.device, candidate.pool.driver);
+    const device = this.celDevices.get(candidate) ?? deviceToCel(candidate.device, candidate.pool.driver);
     this.celDevices.set(candidate, device);
     const verdict = this.input.selectors.match(selectors, device);
     if (typeof verdict === "object") throw new AllocationError(`${describeOwner()}: ${verdict.error}`);
@@ -280,7 +280,7 @@ export class DeviceSearch {
     const { chosen } = this.claims[claimIndex];
     if (device.allowMultipleAllocations) {
       this.shared.add(id, consumed);
-      chosen.push({ option, candidate, share: consumed });
+      chosen.push({ option, candidate, consumedCapacity: consumed });
       return () => {
         chosen.pop();
         this.shared.remove(id, consumed);

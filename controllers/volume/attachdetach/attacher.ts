@@ -5,17 +5,17 @@
 import type { Client } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import {
   hasFinalizer,
   type KubeMeta,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
-  VOLUMES,
   withFinalizer,
   withoutFinalizer,
 } from "../api.js";
-import type { Drivers, VolumeDriver } from "../driver/driver.js";
+import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { requireSecret } from "../secrets.js";
 import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment } from "./api.js";
 import type { AttachInformers } from "./reconcile.js";
@@ -40,7 +40,7 @@ export class ExternalAttacher {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: Pick<AttachInformers, "volumes" | "attachments">,
-    private readonly findDriver: Drivers,
+    private readonly findDriver: VolumeDriverLookup,
   ) {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-attacher", "csi-attacher");
   }
@@ -69,7 +69,7 @@ export class ExternalAttacher {
     const deletionMessage = `PersistentVolume "${volume.metadata.name}" is marked for deletion`;
     if (volume.metadata.deletionTimestamp) throw new Error(deletionMessage);
     return this.client
-      .resource<PersistentVolume>(VOLUMES)
+      .resource<PersistentVolume>(PERSISTENT_VOLUMES)
       .modify("", volume.metadata.name ?? "", (current) => withFinalizerIfNeeded(current, finalizer))
       .then((updated) => {
         // The finalizer was not added if the volume's deletion began in the meantime.
@@ -131,7 +131,7 @@ export class ExternalAttacher {
     } catch (error) {
       // `syncAttachment` ignores NotFound. Other errors are recorded in the status before they are rethrown.
       if (isNotFound(error)) throw error;
-      const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
+      const attachError = { message: errorMessage(error), time: formatTimestamp(this.ctx.clock.now()) };
       await this.updateStatus(attachment, (old) => ({ ...old, attached: false, attachError }));
       throw error;
     }
@@ -151,7 +151,7 @@ export class ExternalAttacher {
       const volume = this.findVolume(attachment);
       if (volume) await driver.detach?.(volume, nodeName);
     } catch (error) {
-      const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
+      const detachError = { message: errorMessage(error), time: formatTimestamp(this.ctx.clock.now()) };
       await this.updateStatus(attachment, (old) => ({ attached: old?.attached ?? false, ...old, detachError }));
       throw error;
     }
@@ -168,7 +168,7 @@ export class ExternalAttacher {
       if (!finalizer.startsWith("external-attacher/")) continue;
       const removeFinalizer = (current: PersistentVolume): PersistentVolume | undefined =>
         withoutFinalizerIfPresent(current, finalizer);
-      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, removeFinalizer).catch(
+      await modifyIfSameUid(this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES), volume, removeFinalizer).catch(
         ignoreErrors(isNotFound),
       );
     }

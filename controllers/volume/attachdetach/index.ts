@@ -8,21 +8,21 @@ import { CHANGES_ONLY } from "../../../client/client.js";
 import type { Controller, ControllerContext, WorkQueue } from "../../../client/component/types.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import {
-  CLAIMS,
   claimKeysOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   PODS_BY_CLAIM,
   type Pod,
   splitKey,
-  VOLUMES,
 } from "../api.js";
-import type { Drivers } from "../driver/driver.js";
+import type { VolumeDriverLookup } from "../driver/driver.js";
 import { explainAttachFailure } from "../explanations.js";
 import {
   BY_NODE,
@@ -58,8 +58,8 @@ interface AttachDetachQueues {
 function createIndexedInformers(ctx: ControllerContext): AttachInformers {
   const pods = ctx.informers.informer<Pod>(PODS);
   const nodes = ctx.informers.informer<Node>(NODES);
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
   const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
   const attachments = ctx.informers.informer<VolumeAttachment>(VOLUME_ATTACHMENTS);
   pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
@@ -208,7 +208,7 @@ function watchStorageObjects(
 }
 
 /** The attach/detach controller of kube-controller-manager, and the drivers' external attachers. */
-export const createAttachDetachController = (installedDrivers: Drivers): Controller => ({
+export const createAttachDetachController = (installedDrivers: VolumeDriverLookup): Controller => ({
   name: "attachdetach",
   start(ctx) {
     const informers = createIndexedInformers(ctx);
@@ -217,7 +217,7 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
     const queues = createQueues(ctx, controller, attacher);
     const { volumeQueue, nodeQueue, attachQueue, volumeFinalizerQueue } = queues;
 
-    const stopExplaining = ctx.journal.source("external-attacher", ({ kind, name }) => {
+    const stopExplaining = ctx.journal.registerSource("external-attacher", ({ kind, name }) => {
       if (kind !== "PersistentVolume") return [];
       return informers.attachments
         .byIndex(BY_VOLUME, name)
@@ -230,6 +230,12 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
       ...watchVolumeUsers(informers, volumeQueue),
       ...watchStorageObjects(informers, queues, controller),
     ];
-    return stoppable(...cleanups, volumeQueue.stop, nodeQueue.stop, attachQueue.stop, volumeFinalizerQueue.stop);
+    return toRunningController(
+      ...cleanups,
+      volumeQueue.stop,
+      nodeQueue.stop,
+      attachQueue.stop,
+      volumeFinalizerQueue.stop,
+    );
   },
 });

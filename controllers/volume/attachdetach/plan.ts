@@ -57,7 +57,7 @@ export interface AttachPlanInput {
 
 export interface AttachPlan {
   /** Nodes to attach the volume to. */
-  readonly attach: readonly string[];
+  readonly nodesToAttach: readonly string[];
   readonly detach: readonly VolumeAttachment[];
   /**
    * The nodes that cannot attach the volume yet because another node has it. `messages` holds the Event message for
@@ -68,7 +68,7 @@ export interface AttachPlan {
     readonly messages: readonly (readonly [pod: Pod, text: string])[];
   }[];
   /** The delay (ms) after which to plan again, even if no object changes. */
-  readonly again?: number;
+  readonly requeueAfterMs?: number;
 }
 
 /** Describes which pods keep the volume from `pod`. Pods in other namespaces are counted but not named. */
@@ -143,20 +143,20 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
   }
 
   const { detach, retryAfterMs } = planDetachments(input, podsByNode);
-  const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { again: retryAfterMs }) };
+  const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { requeueAfterMs: retryAfterMs }) };
 
   const attachedNodes = new Set(attachments.map((attachment) => attachment.spec.nodeName));
   const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachedNodes.has(node));
-  if (allowsMultiAttach(volume)) return { ...plan, attach: unattachedNodes };
+  if (allowsMultiAttach(volume)) return { ...plan, nodesToAttach: unattachedNodes };
   // The volume allows only one node, so the node with the oldest pod gets it.
-  if (attachments.length === 0) return { ...plan, attach: unattachedNodes.slice(0, 1) };
+  if (attachments.length === 0) return { ...plan, nodesToAttach: unattachedNodes.slice(0, 1) };
 
   // While the volume is being attached or detached, no other step starts, and no Event is written.
   const isInTransition = attachments.some(
     (attachment) =>
       attachment.metadata.deletionTimestamp || !attachment.status?.attached || detach.includes(attachment),
   );
-  if (isInTransition) return { ...plan, attach: [] };
+  if (isInTransition) return { ...plan, nodesToAttach: [] };
 
   const users = [...attachedNodes].flatMap((node) => podsByNode.get(node) ?? []);
   const withMessage = (pod: Pod): readonly [Pod, string] => [
@@ -164,7 +164,7 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     multiAttachMessage(volume, pod, users, input.features),
   ];
   const blocked = unattachedNodes.map((node) => ({ node, messages: (podsByNode.get(node) ?? []).map(withMessage) }));
-  return { ...plan, attach: [], blocked };
+  return { ...plan, nodesToAttach: [], blocked };
 }
 
 /**

@@ -56,10 +56,12 @@ const hasPodOnNode = (pods: readonly Pod[], node: string): boolean => pods.some(
 
 /** Requeues a volume for its next detachment or its next timeout Event, whichever is due first. */
 function nextVolumeSync(plan: AttachPlan, nextEventDelays: readonly number[]): ReconcileResult {
-  const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
+  const delayMs = Math.min(plan.requeueAfterMs ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
   if (!Number.isFinite(delayMs)) return undefined;
   // If only timeout Events are due, use a periodic timer, which `settle()` does not wait for.
-  return plan.again === undefined ? { requeueAfterMs: delayMs, periodic: "periodic" } : { requeueAfterMs: delayMs };
+  return plan.requeueAfterMs === undefined
+    ? { requeueAfterMs: delayMs, periodic: "periodic" }
+    : { requeueAfterMs: delayMs };
 }
 
 /** The current use of one disk. Several PersistentVolumes can refer to the same disk by its handle. */
@@ -172,7 +174,7 @@ export class AttachDetach {
       now,
     });
     for (const attachment of plan.detach) await this.detach(attachment, csiVolume);
-    for (const node of plan.attach) await this.attach(volumeUsedOnNode(node), csiVolume, node);
+    for (const node of plan.nodesToAttach) await this.attach(volumeUsedOnNode(node), csiVolume, node);
 
     this.reportMultiAttach(csiVolume, plan.blocked, pods, managedAttachments);
     const nextEventDelays = managedAttachments.map((attachment) =>

@@ -5,14 +5,14 @@
 
 import type { Controller } from "../../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import {
   ATTRIBUTES_CLASSES,
   type AttributesClass,
-  CLAIMS,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
-  VOLUMES,
 } from "../api.js";
 
 const FINALIZER = "kubernetes.io/vac-protection";
@@ -47,8 +47,8 @@ export const attributesClassProtectionController: Controller = {
       "kube-controller-manager",
     );
     const classes = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
-    const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-    const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+    const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
     claims.addIndex(INDEX, claimClasses);
     volumes.addIndex(INDEX, volumeClasses);
     const inUse = (name: string): boolean =>
@@ -92,6 +92,6 @@ export const attributesClassProtectionController: Controller = {
         delete: (old) => enqueueReleased(volumeClasses(old)),
       }),
     ];
-    return stoppable(...cleanups, queue.stop);
+    return toRunningController(...cleanups, queue.stop);
   },
 };

@@ -6,22 +6,22 @@
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
 import {
   annotation,
-  BETA_CLASS,
+  BETA_CLASS_ANNOTATION,
   BETA_STORAGE_PROVISIONER,
-  BIND_COMPLETED,
+  BIND_COMPLETED_ANNOTATION,
   BOUND_BY_CONTROLLER,
   claimClass,
   claimHasClass,
   EXTERNAL_FINALIZER,
   hasAnnotation,
   IN_TREE_FINALIZER,
-  MIGRATED_TO,
+  MIGRATED_TO_ANNOTATION,
   migratedDriver,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PROVISIONED_BY,
-  SELECTED_NODE,
-  STORAGE_PROVISIONER,
+  SELECTED_NODE_ANNOTATION,
+  STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
 } from "../api.js";
 import { findBestMatch, isVolumeBoundToClaim, volumeMismatch, volumeModeMismatch } from "../match.js";
@@ -47,13 +47,13 @@ export interface ClaimPlanInput {
 export type ClaimAction =
   /** Makes claim and volume refer to each other, and marks both as Bound. */
   | { readonly do: "bind"; readonly volume: PersistentVolume }
-  | { readonly do: "pending"; readonly note?: BinderEvent }
-  | { readonly do: "lost"; readonly note: BinderEvent }
+  | { readonly do: "pending"; readonly event?: BinderEvent }
+  | { readonly do: "lost"; readonly event: BinderEvent }
   | { readonly do: "assign-class"; readonly storageClass: string }
   /** `storageClass` is undefined if the requested class does not exist. */
   | { readonly do: "provision"; readonly storageClass: StorageClass | undefined; readonly className: string }
   /** Writes an Event and tries again later. */
-  | { readonly do: "fail"; readonly note: BinderEvent; readonly error: string };
+  | { readonly do: "fail"; readonly event: BinderEvent; readonly error: string };
 
 /** Whether the claim's class binds volumes only once a pod uses the claim. False for a missing class. */
 const delaysBinding = (
@@ -93,14 +93,14 @@ function planForAnyVolume(claim: PersistentVolumeClaim, input: ClaimPlanInput): 
     const defaultStorageClass = defaultClass(input.classes());
     if (defaultStorageClass) return { do: "assign-class", storageClass: defaultStorageClass.metadata.name ?? "" };
   }
-  if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE))
-    return { do: "pending", note: waitingEvent(input.waitingPods()) };
+  if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE_ANNOTATION))
+    return { do: "pending", event: waitingEvent(input.waitingPods()) };
 
   const className = claimClass(claim);
   if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
   return {
     do: "pending",
-    note: {
+    event: {
       type: "Normal",
       reason: "FailedBinding",
       message: "no persistent volumes available for this claim and no storage class is set",
@@ -121,7 +121,7 @@ function planForRequestedVolume(
     if (mismatch === undefined) return { do: "bind", volume };
     return {
       do: "pending",
-      note: {
+      event: {
         type: "Warning",
         reason: "VolumeMismatch",
         message: `Cannot bind to requested volume "${volume.metadata.name}": ${mismatch}`,
@@ -130,26 +130,26 @@ function planForRequestedVolume(
   }
   if (isVolumeBoundToClaim(volume, claim)) return { do: "bind", volume };
 
-  const note: BinderEvent = {
+  const event: BinderEvent = {
     type: "Warning",
     reason: "FailedBinding",
     message: `volume "${volume.metadata.name}" already bound to a different claim.`,
   };
   // The requested volume belongs to another claim. If the user requested it, this claim stays Pending. If the
   // controller chose it, a client must have removed this claim's bind-completed annotation, so report an error.
-  if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", note };
+  if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", event };
   const { namespace, name } = volume.spec.claimRef;
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
   return {
     do: "fail",
-    note,
+    event,
     error: `invalid binding of claim "${key}" to volume "${requestedVolumeName}": volume already claimed by "${namespace}/${name}"`,
   };
 }
 
 const lost = (reason: string, message: string): ClaimAction => ({
   do: "lost",
-  note: { type: "Warning", reason, message },
+  event: { type: "Warning", reason, message },
 });
 
 function planBound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
@@ -176,13 +176,13 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
 
 /** Plans the binder's next action for a claim. Source: syncClaim. */
 export const planClaim = (claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction =>
-  hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, input) : planUnbound(claim, input);
+  hasAnnotation(claim, BIND_COMPLETED_ANNOTATION) ? planBound(claim, input) : planUnbound(claim, input);
 
 export type VolumeAction =
   | { readonly do: "phase"; readonly phase: "Available" | "Bound" }
   /** Queues the volume's claim, whose sync completes the binding. */
   | { readonly do: "sync-claim" }
-  | { readonly do: "mismatch"; readonly onVolume: BinderEvent; readonly onClaim: BinderEvent }
+  | { readonly do: "mismatch"; readonly volumeEvent: BinderEvent; readonly claimEvent: BinderEvent }
   /** Marks the volume as Released unless it is already Released or Failed, then applies the reclaim policy. */
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };
@@ -202,12 +202,12 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
     if (!volumeModeMismatch(claim, volume)) return { do: "sync-claim" };
     return {
       do: "mismatch",
-      onVolume: {
+      volumeEvent: {
         type: "Warning",
         reason: "VolumeMismatch",
         message: `Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claim.metadata.name}" due to incompatible volumeMode.`,
       },
-      onClaim: {
+      claimEvent: {
         type: "Warning",
         reason: "VolumeMismatch",
         message: `Cannot bind PersistentVolume "${volumeName}" to requested PersistentVolumeClaim due to incompatible volumeMode.`,
@@ -245,15 +245,17 @@ export function migrationAnnotations(
   if (!annotations) return undefined;
   const provisioner =
     kind === "claim"
-      ? (annotations[STORAGE_PROVISIONER] ?? annotations[BETA_STORAGE_PROVISIONER])
+      ? (annotations[STORAGE_PROVISIONER_ANNOTATION] ?? annotations[BETA_STORAGE_PROVISIONER])
       : annotations[PROVISIONED_BY];
   if (provisioner === undefined) return undefined;
 
   const driver = migratedDriver(provisioner);
   if (driver !== undefined)
-    return annotations[MIGRATED_TO] === driver ? undefined : { ...annotations, [MIGRATED_TO]: driver };
-  if (!annotations[MIGRATED_TO]) return undefined;
-  const { [MIGRATED_TO]: _, ...rest } = annotations;
+    return annotations[MIGRATED_TO_ANNOTATION] === driver
+      ? undefined
+      : { ...annotations, [MIGRATED_TO_ANNOTATION]: driver };
+  if (!annotations[MIGRATED_TO_ANNOTATION]) return undefined;
+  const { [MIGRATED_TO_ANNOTATION]: _, ...rest } = annotations;
   return rest;
 }
 
@@ -285,9 +287,9 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
  * volume, and otherwise `class:<name>`. A claim that sets no class also gets `no-class`.
  */
 export const waitingKeys = (claim: PersistentVolumeClaim): string[] => {
-  if (hasAnnotation(claim, BIND_COMPLETED) && claim.status?.phase !== "Lost") return [];
+  if (hasAnnotation(claim, BIND_COMPLETED_ANNOTATION) && claim.status?.phase !== "Lost") return [];
   if (claim.spec.volumeName) return [`volume:${claim.spec.volumeName}`];
   return claimHasClass(claim)
-    ? [`class:${annotation(claim, BETA_CLASS) ?? claim.spec.storageClassName ?? ""}`]
+    ? [`class:${annotation(claim, BETA_CLASS_ANNOTATION) ?? claim.spec.storageClassName ?? ""}`]
     : ["class:", "no-class"];
 };

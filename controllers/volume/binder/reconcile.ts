@@ -7,31 +7,31 @@ import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/error
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import {
   annotation,
-  asClaim,
-  asVolume,
   BETA_STORAGE_PROVISIONER,
   hasFinalizer,
   IN_TREE_FINALIZER,
   keyOf,
-  MIGRATED_TO,
+  MIGRATED_TO_ANNOTATION,
   migratedDriver,
   NODES,
   type Node,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS_BY_CLAIM,
   type Pod,
   PROVISIONED_BY,
-  SELECTED_NODE,
-  STORAGE_PROVISIONER,
+  SELECTED_NODE_ANNOTATION,
+  STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
   splitKey,
-  VOLUMES,
+  withClaimGvk,
   withoutFinalizer,
+  withVolumeGvk,
 } from "../api.js";
 import { explainClaim, explainClaimFailure, explainProvisionerWait, explainVolume } from "../explanations.js";
-import type { Directories } from "../provisioner/directory.js";
-import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
+import type { VolumeDirectories } from "../provisioner/directory.js";
+import { deleteHostPath, HOST_PATH_PLUGIN, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
   type BinderEvent,
@@ -70,17 +70,17 @@ function withCorrectedMetadata(volume: PersistentVolume): PersistentVolume | und
 function hasExternalDeleter(volume: PersistentVolume): boolean {
   const provisioner = annotation(volume, PROVISIONED_BY);
   if (!provisioner) return Boolean(volume.spec.csi);
-  return provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/");
+  return provisioner !== HOST_PATH_PLUGIN && !provisioner.startsWith("kubernetes.io/");
 }
 
 /** Returns an error message if no in-tree plugin can delete the volume. */
 function missingDeleterError(volume: PersistentVolume): string | undefined {
   const provisioner = annotation(volume, PROVISIONED_BY);
-  if (provisioner === HOST_PATH) return undefined;
+  if (provisioner === HOST_PATH_PLUGIN) return undefined;
   if (provisioner) return `no volume plugin matched name: ${provisioner}`;
 
   const plugin = inTreePlugin(volume);
-  if (plugin?.deletes) return undefined;
+  if (plugin?.canDelete) return undefined;
   const cause = plugin ? "no deletable volume plugin matched" : "no volume plugin matched";
   return `error getting deleter volume plugin for volume "${volume.metadata.name ?? ""}": ${cause}`;
 }
@@ -96,7 +96,7 @@ export class Binder {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: BinderInformers,
-    private readonly directories: Directories,
+    private readonly directories: VolumeDirectories,
     private readonly enqueueClaim: (key: string) => void,
   ) {
     this.client = ctx.client.as(
@@ -105,8 +105,8 @@ export class Binder {
     );
     this.writer = createWriter(this.client);
     this.events = ctx.recorder("persistentvolume-controller");
-    this.claimNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolumeClaim");
-    this.volumeNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolume");
+    this.claimNotes = ctx.journal.createNotes("persistentvolume-controller", "PersistentVolumeClaim");
+    this.volumeNotes = ctx.journal.createNotes("persistentvolume-controller", "PersistentVolume");
   }
 
   /** Drops the `mockube why` explanations for a claim. */
@@ -123,7 +123,7 @@ export class Binder {
     if (!claim) return this.forgetClaim(key);
     const originalClaim = claim;
     if (migrationAnnotations(claim, "claim"))
-      claim = await this.writer.claim(claim, (latest) => {
+      claim = await this.writer.updateClaim(claim, (latest) => {
         const annotations = migrationAnnotations(latest, "claim");
         return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
@@ -141,18 +141,18 @@ export class Binder {
 
     switch (action.do) {
       case "pending":
-        if (action.note) this.recordClaimEvent(claim, action.note);
+        if (action.event) this.recordClaimEvent(claim, action.event);
         await this.writer.setClaimPhase(claim, "Pending", undefined);
         return;
       case "lost": {
         // A claim that is Lost keeps its status.
         if (claim.status?.phase === "Lost") return;
         const { claim: updated, changed } = await this.writer.setClaimPhase(claim, "Lost", undefined);
-        if (changed) this.recordClaimEvent(updated, action.note);
+        if (changed) this.recordClaimEvent(updated, action.event);
         return;
       }
       case "assign-class":
-        await this.writer.claim(claim, (latest) =>
+        await this.writer.updateClaim(claim, (latest) =>
           latest.spec.storageClassName === undefined
             ? { ...latest, spec: { ...latest.spec, storageClassName: action.storageClass } }
             : undefined,
@@ -164,7 +164,7 @@ export class Binder {
           throw error;
         });
       case "fail":
-        this.recordClaimEvent(claim, action.note);
+        this.recordClaimEvent(claim, action.event);
         throw new Error(action.error);
     }
   }
@@ -173,7 +173,7 @@ export class Binder {
     let volume = this.informers.volumes.get("", name);
     if (!volume) return this.forgetVolume(name);
     if (migrationAnnotations(volume, "volume") || deletionFinalizers(volume))
-      volume = await this.writer.volume(volume, withCorrectedMetadata);
+      volume = await this.writer.updateVolume(volume, withCorrectedMetadata);
 
     const claim = this.claimOf(volume);
     const action = planVolume(volume, claim);
@@ -188,8 +188,8 @@ export class Binder {
         this.enqueueClaim(keyOf(claim!));
         return;
       case "mismatch":
-        this.recordVolumeEvent(volume, action.onVolume);
-        this.recordClaimEvent(claim!, action.onClaim);
+        this.recordVolumeEvent(volume, action.volumeEvent);
+        this.recordClaimEvent(claim!, action.claimEvent);
         return;
       case "unbind":
         await this.writer.unbindVolume(volume);
@@ -239,10 +239,10 @@ export class Binder {
   }
 
   private recordClaimEvent(claim: PersistentVolumeClaim, event: BinderEvent): void {
-    this.events.event(asClaim(claim), event.type, event.reason, event.message);
+    this.events.event(withClaimGvk(claim), event.type, event.reason, event.message);
   }
   private recordVolumeEvent(volume: PersistentVolume, event: BinderEvent): void {
-    this.events.event(asVolume(volume), event.type, event.reason, event.message);
+    this.events.event(withVolumeGvk(volume), event.type, event.reason, event.message);
   }
   private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
     this.recordClaimEvent(claim, { type: "Warning", reason: "ProvisioningFailed", message });
@@ -260,7 +260,7 @@ export class Binder {
     if (!storageClass)
       return this.recordProvisioningFailure(claim, `storageclass.storage.k8s.io "${className}" not found`);
     const { provisioner } = storageClass;
-    if (provisioner === HOST_PATH) return this.provisionHostPath(claim, storageClass);
+    if (provisioner === HOST_PATH_PLUGIN) return this.provisionHostPath(claim, storageClass);
     const driver = migratedDriver(provisioner);
     if (driver === undefined && provisioner.startsWith("kubernetes.io/")) {
       const text = `no volume plugin matched name: ${provisioner}`;
@@ -279,12 +279,12 @@ export class Binder {
   }
 
   private setProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
-    if (annotation(claim, STORAGE_PROVISIONER) === provisioner) return Promise.resolve(claim);
-    return this.writer.claim(claim, (latest) => {
+    if (annotation(claim, STORAGE_PROVISIONER_ANNOTATION) === provisioner) return Promise.resolve(claim);
+    return this.writer.updateClaim(claim, (latest) => {
       const annotations: Record<string, string> = {
         ...latest.metadata.annotations,
         [BETA_STORAGE_PROVISIONER]: provisioner,
-        [STORAGE_PROVISIONER]: provisioner,
+        [STORAGE_PROVISIONER_ANNOTATION]: provisioner,
       };
       return {
         ...latest,
@@ -298,11 +298,11 @@ export class Binder {
 
   private async provisionHostPath(originalClaim: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
     if (originalClaim.spec.dataSource) {
-      const text = `plugin "${HOST_PATH}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
+      const text = `plugin "${HOST_PATH_PLUGIN}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
       this.recordProvisioningFailure(originalClaim, text);
       throw new Error(text);
     }
-    const claim = await this.setProvisioner(originalClaim, HOST_PATH);
+    const claim = await this.setProvisioner(originalClaim, HOST_PATH_PLUGIN);
     const name = `pvc-${claim.metadata.uid}`;
     // An earlier sync may already have created the volume.
     if (this.informers.volumes.get("", name)) return;
@@ -313,9 +313,9 @@ export class Binder {
         claim,
         `Mount options are not supported by the provisioner but StorageClass "${storageClass.metadata.name}" has mount options [${options}]`,
       );
-      throw new Error(`provisioner "${HOST_PATH}" doesn't support mount options`);
+      throw new Error(`provisioner "${HOST_PATH_PLUGIN}" doesn't support mount options`);
     }
-    const node = annotation(claim, SELECTED_NODE);
+    const node = annotation(claim, SELECTED_NODE_ANNOTATION);
     if (node !== undefined && !this.ctx.informers.informer<Node>(NODES).get("", node)) {
       this.recordProvisioningFailure(claim, `Failed to get target node: node "${node}" not found`);
       throw new Error(`node "${node}" not found`);
@@ -323,11 +323,11 @@ export class Binder {
     if (claim.spec.volumeMode === "Block") {
       // Clear the selected node, so that the scheduler chooses again.
       if (node !== undefined)
-        await this.writer.claim(claim, (latest) => {
-          const { [SELECTED_NODE]: _, ...annotations } = latest.metadata.annotations ?? {};
+        await this.writer.updateClaim(claim, (latest) => {
+          const { [SELECTED_NODE_ANNOTATION]: _, ...annotations } = latest.metadata.annotations ?? {};
           return { ...latest, metadata: { ...latest.metadata, annotations } };
         });
-      const text = `${HOST_PATH} does not support block volume provisioning`;
+      const text = `${HOST_PATH_PLUGIN} does not support block volume provisioning`;
       this.recordProvisioningFailure(
         claim,
         `Failed to provision volume with StorageClass "${storageClass.metadata.name}": ${text}`,
@@ -337,7 +337,9 @@ export class Binder {
 
     const path = await this.directories.create(name);
     try {
-      await this.client.resource<PersistentVolume>(VOLUMES).create("", hostPathVolume(claim, storageClass, name, path));
+      await this.client
+        .resource<PersistentVolume>(PERSISTENT_VOLUMES)
+        .create("", hostPathVolume(claim, storageClass, name, path));
     } catch (error) {
       if (isAlreadyExists(error)) return;
       this.recordProvisioningFailure(
@@ -350,13 +352,13 @@ export class Binder {
     this.recordClaimEvent(claim, {
       type: "Normal",
       reason: "ProvisioningSucceeded",
-      message: `Successfully provisioned volume ${name} using ${HOST_PATH}`,
+      message: `Successfully provisioned volume ${name} using ${HOST_PATH_PLUGIN}`,
     });
   }
 
   private async reclaim(volume: PersistentVolume): Promise<void> {
     // A migrated volume is left to its CSI driver.
-    if (annotation(volume, MIGRATED_TO)) return;
+    if (annotation(volume, MIGRATED_TO_ANNOTATION)) return;
     switch (volume.spec.persistentVolumeReclaimPolicy) {
       case "Retain":
         return;
@@ -398,8 +400,8 @@ export class Binder {
 
     try {
       if (hasFinalizer(latest, IN_TREE_FINALIZER))
-        await this.writer.volume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
-      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: latest.metadata.uid } });
+        await this.writer.updateVolume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
+      await this.client.resource(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid: latest.metadata.uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
@@ -424,7 +426,7 @@ export class Binder {
       });
     }
 
-    if (!inTreePlugin(latest)?.recycles)
+    if (!inTreePlugin(latest)?.canRecycle)
       return this.markFailed(latest, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
     const { nfs, hostPath } = latest.spec;
     if (nfs && this.directories.disks.find(latest)?.path)

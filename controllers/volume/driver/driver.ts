@@ -17,17 +17,17 @@ export interface ProvisionRequest {
   /** The node that the scheduler selected or, with Immediate binding, a node in an allowed topology. */
   readonly node: Node | undefined;
   /** The StorageClass parameters, excluding those reserved for the external-provisioner sidecar. */
-  readonly parameters?: Parameters;
+  readonly parameters?: DriverParameters;
   /** The file system that the class asks for. */
   readonly fsType?: string;
   /** The parameters of the claim's VolumeAttributesClass. */
-  readonly mutableParameters?: Parameters;
+  readonly mutableParameters?: DriverParameters;
   /** The volume or snapshot to copy into the new volume. If absent, the volume starts empty. */
   readonly source?: ContentSource;
 }
 
 /** The properties of a new volume that the driver determines. */
-export interface Provisioned {
+export interface ProvisionResult {
   /** The volume source for the PersistentVolume's spec, such as `csi` or `hostPath`. */
   readonly source: Partial<PersistentVolumeSpec>;
   /** The size after the driver's rounding. */
@@ -37,10 +37,10 @@ export interface Provisioned {
   /** Requirements that a node must match to use the volume. */
   readonly topology?: readonly NodeSelectorRequirement[];
   /** The file system that a new disk is formatted with. Absent for directories, shares and raw devices. */
-  readonly format?: string;
+  readonly fsType?: string;
 }
 
-export type Parameters = Readonly<Record<string, string>>;
+export type DriverParameters = Readonly<Record<string, string>>;
 
 interface AttachRequest {
   readonly volume: PersistentVolume;
@@ -53,14 +53,14 @@ export interface ExpandRequest {
   /** The smallest size that the volume needs. */
   readonly size: string;
   /** The parameters of the volume's StorageClass and VolumeAttributesClass, which give the disk's type. */
-  readonly parameters?: Parameters;
+  readonly parameters?: DriverParameters;
 }
 
-export interface Expanded {
+export interface ExpandResult {
   /** The size after the driver's rounding. */
   readonly capacity: string;
   /** Whether a node must expand the file system before the claim gets the new size. */
-  readonly nodeExpansion: boolean;
+  readonly needsNodeExpansion: boolean;
 }
 
 interface SnapshotRequest {
@@ -68,7 +68,7 @@ interface SnapshotRequest {
   readonly name: string;
   readonly volume: PersistentVolume;
   /** The parameters of the VolumeSnapshotClass. */
-  readonly parameters: Parameters;
+  readonly parameters: DriverParameters;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }
@@ -94,28 +94,28 @@ export interface SnapshotStorage {
 export interface VolumeDriver {
   readonly name: string;
   /** The name of the driver's pod, used in the source of its Events. */
-  readonly pod: string;
+  readonly podName: string;
   /**
    * Whether this is a CSI driver. Its volumes have the external-provisioner finalizer until their storage is deleted.
    */
   readonly isCsi: boolean;
   /** Creates a volume (CSI CreateVolume). */
-  provision(request: ProvisionRequest): Promise<Provisioned>;
+  provision(request: ProvisionRequest): Promise<ProvisionResult>;
   /** Deletes a volume (CSI DeleteVolume). */
   delete(volume: PersistentVolume): Promise<void>;
   /**
    * Attaches a volume and returns the parameters for the node (CSI ControllerPublishVolume). Absent if volumes need no
    * attachment.
    */
-  attach?(request: AttachRequest): Promise<Parameters>;
+  attach?(request: AttachRequest): Promise<DriverParameters>;
   /** Detaches a volume (CSI ControllerUnpublishVolume). Required if the driver has `attach`. */
   detach?(volume: PersistentVolume, node: string): Promise<void>;
   /** Expands a volume (CSI ControllerExpandVolume). Absent if unsupported. */
-  expand?(request: ExpandRequest): Promise<Expanded>;
+  expand?(request: ExpandRequest): Promise<ExpandResult>;
   /** Applies the parameters of a VolumeAttributesClass (CSI ControllerModifyVolume). Absent if unsupported. */
-  modify?(volume: PersistentVolume, parameters: Parameters): Promise<void>;
+  modify?(volume: PersistentVolume, parameters: DriverParameters): Promise<void>;
   /** Whether a volume can be a copy of another one. */
-  readonly clones?: boolean;
+  readonly supportsCloning?: boolean;
   /** The driver's snapshot operations. Absent if it does not support snapshots. */
   readonly snapshots?: SnapshotStorage;
 }
@@ -124,4 +124,4 @@ export interface VolumeDriver {
  * Looks up a driver by name. Returns undefined if the driver is not installed, in which case claims that need it stay
  * pending.
  */
-export type Drivers = (name: string | undefined) => VolumeDriver | undefined;
+export type VolumeDriverLookup = (name: string | undefined) => VolumeDriver | undefined;

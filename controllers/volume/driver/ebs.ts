@@ -1,6 +1,6 @@
 /** Validates requests as the EBS driver and EC2 do. Pure. Source: aws-ebs-csi-driver pkg/driver/controller.go. */
 import { quote } from "../../../api/machinery/field.js";
-import type { Parameters } from "./driver.js";
+import type { DriverParameters } from "./driver.js";
 import { DriverError } from "./errors.js";
 
 /** The string-valued parameters, in lower case because the driver ignores case. */
@@ -12,7 +12,7 @@ const TEXT_PARAMETERS: ReadonlySet<string> = new Set(
 const INTEGER_PARAMETERS = ["iops", "iopsPerGB", "throughput", "volumeInitializationRate"];
 
 /** Throws for the first parameter of a StorageClass that CreateVolume does not accept. */
-export function checkEbsParameters(parameters: Parameters): void {
+export function checkEbsParameters(parameters: DriverParameters): void {
   for (const [key, value] of Object.entries(parameters)) {
     const integerParameter = INTEGER_PARAMETERS.find((name) => name.toLowerCase() === key.toLowerCase());
     if (integerParameter && !/^[+-]?\d+$/.test(value))
@@ -34,11 +34,11 @@ const DEFAULT_MAX_GIB = 65_536;
 
 const VOLUME_TYPES: ReadonlySet<string> = new Set([...MAX_GIB.keys(), "gp3", "io2"]);
 
-const typeOf = (parameters: Parameters): string =>
+const typeOf = (parameters: DriverParameters): string =>
   Object.entries(parameters).findLast(([key]) => key.toLowerCase() === "type")?.[1] || "gp3";
 
 /** EC2's error for a volume type that does not exist. The message says "creation" even for a modification. */
-function typeError(operation: string, parameters: Parameters): string | undefined {
+function typeError(operation: string, parameters: DriverParameters): string | undefined {
   const type = typeOf(parameters);
   if (VOLUME_TYPES.has(type.toLowerCase())) return undefined;
   return `operation error EC2: ${operation}, api error UnknownVolumeType: Unsupported volume type '${type}' for volume creation.`;
@@ -50,20 +50,20 @@ const invalidModification = (handle: string, error: string): DriverError =>
     `Could not modify volume (invalid argument) ${quote(handle)}: invalid argument: ${error}`,
   );
 
-export function checkEbsModify(handle: string, parameters: Parameters): void {
+export function checkEbsModify(handle: string, parameters: DriverParameters): void {
   const error = typeError("ModifyVolume", parameters);
   if (error) throw invalidModification(handle, error);
 }
 
 /** EC2's error for a volume that is too large for its type; undefined if it fits. */
-function sizeError(operation: string, bytes: number, parameters: Parameters): string | undefined {
+function sizeError(operation: string, bytes: number, parameters: DriverParameters): string | undefined {
   const sizeGiB = Math.ceil(bytes / 2 ** 30);
   const maxGiB = MAX_GIB.get(typeOf(parameters).toLowerCase()) ?? DEFAULT_MAX_GIB;
   if (sizeGiB <= maxGiB) return undefined;
   return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${sizeGiB}GiB is too large; maximum is ${maxGiB}GiB.`;
 }
 
-export function checkEbsCreate(name: string, bytes: number, parameters: Parameters): void {
+export function checkEbsCreate(name: string, bytes: number, parameters: DriverParameters): void {
   const error = typeError("CreateVolume", parameters) ?? sizeError("CreateVolume", bytes, parameters);
   if (error)
     throw new DriverError("Aborted", `Could not create volume "${name}": could not create volume in EC2: ${error}`);
@@ -73,7 +73,7 @@ export function checkEbsCreate(name: string, bytes: number, parameters: Paramete
  * Throws if the new size is too large. The driver uses the gRPC code Internal, which the resizer treats as retryable.
  * The resizer therefore keeps retrying until the user lowers the request.
  */
-export function checkEbsExpandSize(handle: string, bytes: number, parameters: Parameters): void {
+export function checkEbsExpandSize(handle: string, bytes: number, parameters: DriverParameters): void {
   const error = sizeError("ModifyVolume", bytes, parameters);
   if (!error) return;
   const cause = invalidModification(handle, error);

@@ -3,17 +3,17 @@
  * adds the directories. Most models are built by `csiDriver` from a few options. A claim whose provisioner is not in
  * `MODELS` stays pending, as in a cluster without that driver.
  */
-import { HOSTNAME, REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { HOSTNAME_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
-import { digest, provisionedHandle, uidOf } from "../../../client/helpers/disk-identity.js";
-import { amount, quantityOf } from "../amount.js";
+import { deriveUid, provisionedHandle, sha256Hex } from "../../../client/helpers/disk-identity.js";
+import { bytesToQuantity, quantityToNumber } from "../amount.js";
 import {
   annotation,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../api.js";
 import {
@@ -26,7 +26,14 @@ import {
   rbdAccess,
   validateAccessModes,
 } from "./access-modes.js";
-import type { Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest, VolumeDriver } from "./driver.js";
+import type {
+  DriverParameters,
+  ExpandRequest,
+  ExpandResult,
+  ProvisionRequest,
+  ProvisionResult,
+  VolumeDriver,
+} from "./driver.js";
 import { checkEbsCreate, checkEbsExpandSize, checkEbsModify, checkEbsParameters } from "./ebs.js";
 import { DriverError } from "./errors.js";
 import {
@@ -40,24 +47,25 @@ import {
  * Describes how a real storage driver, such as the EBS CSI driver, responds to requests. The methods only validate a
  * request and compute the response. They do not create or change any storage.
  */
-export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "isCsi" | "clones"> {
+export interface DriverModel extends Pick<VolumeDriver, "name" | "podName" | "isCsi" | "supportsCloning"> {
   /** Describes a new volume. `localPathRoot` is the node directory in which local-path creates volumes. */
-  provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;
+  provision(request: ProvisionRequest, localPathRoot?: string): ProvisionResult;
   /** Whether a volume must be attached to the node that uses it. */
-  readonly attaches: boolean;
-  expand?(request: ExpandRequest): Expanded;
-  modify?(volume: PersistentVolume, parameters: Parameters): void;
+  readonly requiresAttach: boolean;
+  expand?(request: ExpandRequest): ExpandResult;
+  modify?(volume: PersistentVolume, parameters: DriverParameters): void;
   /**
    * Returns the ID of a new snapshot, given the parameters of its class. Absent if the driver does not support
    * snapshots.
    */
-  snapshotHandle?(name: string, parameters: Parameters): string;
+  snapshotHandle?(name: string, parameters: DriverParameters): string;
 }
 
 const GiB = 2 ** 30;
 const TiB = 2 ** 40;
 const requestedSize = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
-const roundUpToGiB = (size: string): string => quantityOf(Math.max(1, Math.ceil(amount(size) / GiB)) * GiB);
+const roundUpToGiB = (size: string): string =>
+  bytesToQuantity(Math.max(1, Math.ceil(quantityToNumber(size) / GiB)) * GiB);
 /** Returns the first of these labels that the node has. */
 const findLabel = (node: Node | undefined, ...keys: string[]): { key: string; value: string } | undefined => {
   for (const key of keys) {
@@ -71,14 +79,14 @@ const labelRequirement = (key: string, value: string): NodeSelectorRequirement =
   operator: "In",
   values: [value],
 });
-const zoneOf = (node: Node | undefined): string => findLabel(node, ZONE)?.value ?? "";
+const zoneOf = (node: Node | undefined): string => findLabel(node, ZONE_LABEL)?.value ?? "";
 
 /** Throws for an unsupported size. `disk` is the name of a new volume, or the handle of an existing one. */
-type SizeCheck = (disk: string, bytes: number, parameters: Parameters) => void;
+type SizeCheck = (disk: string, bytes: number, parameters: DriverParameters) => void;
 
 /** Builds size checks that reject new and expanded volumes above a limit in bytes, with CSI's OutOfRange error. */
 function sizeLimit(
-  limitOf: (parameters: Parameters) => number,
+  limitOf: (parameters: DriverParameters) => number,
 ): Pick<CsiOptions, "checkCreateSize" | "checkExpandSize"> {
   const check: SizeCheck = (_, bytes, parameters) => {
     const limit = limitOf(parameters);
@@ -116,14 +124,14 @@ interface CsiOptions {
   readonly checkCreateSize?: SizeCheck;
   readonly checkExpandSize?: SizeCheck;
   /** Throws if the driver rejects a StorageClass's parameters. */
-  readonly checkClass?: (parameters: Parameters) => void;
+  readonly checkClass?: (parameters: DriverParameters) => void;
   /**
    * The keys are the accepted VolumeAttributesClass parameters. For an integer parameter, the value is the name to show
    * in parse errors. For a string parameter, it is undefined.
    */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
   /** Throws if the cloud would reject the values of VolumeAttributesClass parameters. */
-  readonly checkModify?: (handle: string, parameters: Parameters) => void;
+  readonly checkModify?: (handle: string, parameters: DriverParameters) => void;
   /**
    * The in-tree plugin that this driver replaces. If a StorageClass names that plugin, its volumes get the in-tree
    * volume source instead of `csi`.
@@ -147,31 +155,31 @@ const inTreePluginOf = (options: CsiOptions, storageClass: StorageClass): CsiOpt
  */
 function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
-  const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
+  const podName = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
   return {
     name,
-    pod,
+    podName,
     isCsi: true,
     expand({ volume, size, parameters = {} }) {
-      options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(amount(size)), parameters);
+      options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(quantityToNumber(size)), parameters);
       const capacity = roundSize(options, size);
       // Normalize the capacity, because drivers report it in bytes. A raw block volume needs no expansion on the node.
       return {
-        capacity: quantityOf(Math.ceil(amount(capacity))),
-        nodeExpansion: !options.skipsNodeExpansion && volume.spec.volumeMode !== "Block",
+        capacity: bytesToQuantity(Math.ceil(quantityToNumber(capacity))),
+        needsNodeExpansion: !options.skipsNodeExpansion && volume.spec.volumeMode !== "Block",
       };
     },
     // Block devices must be attached to a node, but network file systems need not be.
-    attaches: !isNetworkFileSystem(options),
+    requiresAttach: !isNetworkFileSystem(options),
     ...(mutable && {
       modify(volume, parameters) {
         checkMutableParameters(mutable, parameters);
         options.checkModify?.(translateToCsi(volume)?.handle ?? "", parameters);
       },
     }),
-    clones: options.capabilities?.includes("clones"),
+    supportsCloning: options.capabilities?.includes("clones"),
     ...(options.capabilities?.includes("snapshots") && {
-      snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)),
+      snapshotHandle: options.snapshotHandle ?? ((snapshot) => deriveUid(`${name}/${snapshot}`)),
     }),
     provision(request) {
       checkProvisionRequest(options, request);
@@ -190,17 +198,17 @@ function checkProvisionRequest(options: CsiOptions, request: ProvisionRequest): 
   const accessError = options.access && validateAccessModes(options.access, request);
   if (accessError !== undefined) throw new DriverError("InvalidArgument", accessError);
 
-  options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
+  options.checkCreateSize?.(request.name, Math.ceil(quantityToNumber(requestedSize(claim))), {
     ...parameters,
     ...mutableParameters,
   });
 }
 
-const withoutZoneParameters = (parameters: Parameters): Parameters =>
+const withoutZoneParameters = (parameters: DriverParameters): DriverParameters =>
   Object.fromEntries(Object.entries(parameters).filter(([key]) => !/^zones?$/i.test(key)));
 
 /** Describes the volume that a CSI driver creates for a valid request. */
-function describeCsiVolume(driverName: string, options: CsiOptions, request: ProvisionRequest): Provisioned {
+function describeCsiVolume(driverName: string, options: CsiOptions, request: ProvisionRequest): ProvisionResult {
   const { claim, storageClass, node } = request;
   const handle = options.handle?.(request) ?? provisionedHandle(driverName, request.name);
   const isRawBlock = claim.spec.volumeMode === "Block";
@@ -209,9 +217,10 @@ function describeCsiVolume(driverName: string, options: CsiOptions, request: Pro
   const capacity = roundSize(options, requestedSize(claim));
 
   const inTree = inTreePluginOf(options, storageClass);
-  if (inTree) return { source: inTree.source(handle, fsType, request), format, capacity, ...inTreeTopology(node) };
+  if (inTree)
+    return { source: inTree.source(handle, fsType, request), fsType: format, capacity, ...inTreeTopology(node) };
 
-  const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
+  const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE_LABEL) : undefined;
   const identity = provisionerIdentity(driverName);
   return {
     source: {
@@ -225,7 +234,7 @@ function describeCsiVolume(driverName: string, options: CsiOptions, request: Pro
         volumeHandle: handle,
       },
     },
-    format,
+    fsType: format,
     capacity,
     ...(topologyLabel && { topology: [labelRequirement(topologyLabel.key, topologyLabel.value)] }),
   };
@@ -234,13 +243,16 @@ function describeCsiVolume(driverName: string, options: CsiOptions, request: Pro
 /**
  * Puts the node's zone and region in both the labels and the node affinity of a volume, as csi-translation-lib does.
  */
-function inTreeTopology(node: Node | undefined): Pick<Provisioned, "labels" | "topology"> {
-  const zone = findLabel(node, ZONE);
-  const region = findLabel(node, REGION);
+function inTreeTopology(node: Node | undefined): Pick<ProvisionResult, "labels" | "topology"> {
+  const zone = findLabel(node, ZONE_LABEL);
+  const region = findLabel(node, REGION_LABEL);
   if (!zone) return {};
   return {
-    labels: { ...(region && { [REGION]: region.value }), [ZONE]: zone.value },
-    topology: [labelRequirement(ZONE, zone.value), ...(region ? [labelRequirement(REGION, region.value)] : [])],
+    labels: { ...(region && { [REGION_LABEL]: region.value }), [ZONE_LABEL]: zone.value },
+    topology: [
+      labelRequirement(ZONE_LABEL, zone.value),
+      ...(region ? [labelRequirement(REGION_LABEL, region.value)] : []),
+    ],
   };
 }
 
@@ -249,13 +261,16 @@ function inTreeTopology(node: Node | undefined): Pick<Provisioned, "labels" | "t
  * hash of the driver's name, so they never change.
  */
 function provisionerIdentity(name: string): string {
-  const timestampMs = 1_700_000_000_000 + Number.parseInt(digest(name).slice(0, 8), 16);
-  const fourDigits = (Number.parseInt(digest(name).slice(8, 12), 16) % 9000) + 1000;
+  const timestampMs = 1_700_000_000_000 + Number.parseInt(sha256Hex(name).slice(0, 8), 16);
+  const fourDigits = (Number.parseInt(sha256Hex(name).slice(8, 12), 16) % 9000) + 1000;
   return `${timestampMs}-${fourDigits}-${name}`;
 }
 
 /** Throws for unknown parameters and for invalid integers. */
-function checkMutableParameters(supported: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
+function checkMutableParameters(
+  supported: Readonly<Record<string, string | undefined>>,
+  parameters: DriverParameters,
+): void {
   const unknown = Object.keys(parameters).filter((key) => !(key in supported));
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);
   for (const [key, value] of Object.entries(parameters)) {
@@ -265,30 +280,30 @@ function checkMutableParameters(supported: Readonly<Record<string, string | unde
   }
 }
 
-const azureGroup = `/subscriptions/${uidOf("azure-subscription")}/resourceGroups/mc_mockube_mockube_eastus`;
+const azureGroup = `/subscriptions/${deriveUid("azure-subscription")}/resourceGroups/mc_mockube_mockube_eastus`;
 
 const CLONES_AND_SNAPSHOTS = ["clones", "snapshots"] as const;
 const RBD: CsiOptions = { access: rbdAccess, capabilities: CLONES_AND_SNAPSHOTS };
 
 /** The provisioner that `mockube nodes` brings into a cluster. It works like local-path. */
-export const NODE_VOLUMES = "nodes.mockube.dev";
+export const NODES_PROVISIONER = "nodes.mockube.dev";
 
 /**
  * Models rancher/local-path-provisioner, which creates a directory on the node of the first pod that uses the claim.
  */
 const LOCAL_PATH: DriverModel = {
   name: "rancher.io/local-path",
-  pod: "local-path-provisioner-57c5987fd4-7x9bq",
+  podName: "local-path-provisioner-57c5987fd4-7x9bq",
   isCsi: false,
-  attaches: false,
+  requiresAttach: false,
   provision({ claim, storageClass, name, node }, localPathRoot) {
     // source: local-path-provisioner provisioner.go, provisionFor
     if (claim.spec.selector) throw new Error("claim.Spec.Selector is not supported");
     if (claim.spec.accessModes?.some((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod"))
       throw new Error("NodePath only supports ReadWriteOnce and ReadWriteOncePod (1.22+) access modes");
-    if (!annotation(claim, SELECTED_NODE)) throw new Error("configuration error, no node was specified");
+    if (!annotation(claim, SELECTED_NODE_ANNOTATION)) throw new Error("configuration error, no node was specified");
 
-    const hostname = findLabel(node, HOSTNAME);
+    const hostname = findLabel(node, HOSTNAME_LABEL);
     const nodeName = node?.metadata.name ?? "";
     const root = storageClass.parameters?.nodePath ?? localPathRoot ?? "/opt/local-path-provisioner";
     const path = `${root}/${name}_${claim.metadata.namespace}_${claim.metadata.name}`;
@@ -297,7 +312,7 @@ const LOCAL_PATH: DriverModel = {
       source: isLocalVolume ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
       capacity: requestedSize(claim),
       annotations: { "local.path.provisioner/selected-node": nodeName },
-      ...(hostname && { topology: [labelRequirement(HOSTNAME, hostname.value)] }),
+      ...(hostname && { topology: [labelRequirement(HOSTNAME_LABEL, hostname.value)] }),
     };
   },
 };
@@ -305,7 +320,7 @@ const LOCAL_PATH: DriverModel = {
 const MODELS: readonly DriverModel[] = [
   csiDriver("ebs.csi.aws.com", {
     pod: "ebs-csi-controller-7f5959c7c9-x7k2p",
-    topology: [ZONE, "topology.ebs.csi.aws.com/zone"],
+    topology: [ZONE_LABEL, "topology.ebs.csi.aws.com/zone"],
     checkClass: checkEbsParameters,
     checkCreateSize: checkEbsCreate,
     checkExpandSize: checkEbsExpandSize,
@@ -314,7 +329,7 @@ const MODELS: readonly DriverModel[] = [
     capabilities: CLONES_AND_SNAPSHOTS,
     snapshotHandle(name, parameters) {
       checkSnapshotParameters(EBS_SNAPSHOTS, parameters);
-      return `snap-0${digest(name).slice(0, 16)}`;
+      return `snap-0${sha256Hex(name).slice(0, 16)}`;
     },
     mutable: { type: undefined, iops: "IOPS", throughput: "throughput" },
     inTree: {
@@ -348,7 +363,7 @@ const MODELS: readonly DriverModel[] = [
       "csi.storage.k8s.io/pv/name": name,
       "csi.storage.k8s.io/pvc/name": claim.metadata.name ?? "",
       "csi.storage.k8s.io/pvc/namespace": claim.metadata.namespace ?? "",
-      requestedsizegib: String(Math.max(1, Math.ceil(amount(claim.spec.resources?.requests?.storage) / GiB))),
+      requestedsizegib: String(Math.max(1, Math.ceil(quantityToNumber(claim.spec.resources?.requests?.storage) / GiB))),
       ...parameters,
     }),
     fsType: undefined,
@@ -378,7 +393,7 @@ const MODELS: readonly DriverModel[] = [
   }),
   csiDriver("file.csi.azure.com", {
     pod: "csi-azurefile-controller-5c9b7d8f6c-m2xwd",
-    handle: ({ name }) => `mc_mockube_mockube_eastus#f${digest("azure-account").slice(0, 20)}#${name}###default`,
+    handle: ({ name }) => `mc_mockube_mockube_eastus#f${sha256Hex("azure-account").slice(0, 20)}#${name}###default`,
     fsType: "",
     skipsNodeExpansion: true,
     capabilities: CLONES_AND_SNAPSHOTS,
@@ -386,7 +401,7 @@ const MODELS: readonly DriverModel[] = [
       plugin: "kubernetes.io/azure-file",
       source: (_handle, _fsType, { name, claim }) => ({
         azureFile: {
-          secretName: `azure-storage-account-f${digest("azure-account").slice(0, 20)}-secret`,
+          secretName: `azure-storage-account-f${sha256Hex("azure-account").slice(0, 20)}-secret`,
           shareName: name,
           secretNamespace: claim.metadata.namespace,
         },
@@ -412,7 +427,7 @@ const MODELS: readonly DriverModel[] = [
   csiDriver("linodebs.csi.linode.com", { topology: ["topology.linode.com/region"], capabilities: ["clones"] }),
   csiDriver("csi.hetzner.cloud", { topology: ["csi.hetzner.cloud/location"], access: hetznerAccess }),
   csiDriver("hostpath.csi.k8s.io", {
-    topology: ["topology.hostpath.csi/node", HOSTNAME],
+    topology: ["topology.hostpath.csi/node", HOSTNAME_LABEL],
     isDirectory: true,
     rounds: false,
     ...sizeLimit(() => TiB),
@@ -435,19 +450,19 @@ const MODELS: readonly DriverModel[] = [
     capabilities: CLONES_AND_SNAPSHOTS,
   }),
   LOCAL_PATH,
-  { ...LOCAL_PATH, name: NODE_VOLUMES, pod: "mockube-nodes" },
+  { ...LOCAL_PATH, name: NODES_PROVISIONER, podName: "mockube-nodes" },
   {
     // minikube's storage-provisioner has only one node, so its volumes have no node affinity.
     name: "k8s.io/minikube-hostpath",
-    pod: "minikube",
+    podName: "minikube",
     isCsi: false,
-    attaches: false,
+    requiresAttach: false,
     provision: ({ claim }) => ({
       source: {
         hostPath: { path: `/tmp/hostpath-provisioner/${claim.metadata.namespace}/${claim.metadata.name}`, type: "" },
       },
       capacity: requestedSize(claim),
-      annotations: { hostPathProvisionerIdentity: uidOf("minikube-hostpath") },
+      annotations: { hostPathProvisionerIdentity: deriveUid("minikube-hostpath") },
     }),
   },
 ];
@@ -464,5 +479,5 @@ export const findDriverModel = (name: string | undefined): DriverModel | undefin
   name === undefined ? undefined : BY_NAME.get(name);
 
 /** Builds the source component of a driver's Events: `<driver>_<pod>_<uid>`. */
-export const driverComponent = (driver: Pick<VolumeDriver, "name" | "pod">): string =>
-  `${driver.name}_${driver.pod}_${uidOf(`${driver.name}/identity`)}`;
+export const driverComponent = (driver: Pick<VolumeDriver, "name" | "podName">): string =>
+  `${driver.name}_${driver.podName}_${deriveUid(`${driver.name}/identity`)}`;

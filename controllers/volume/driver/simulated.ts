@@ -1,16 +1,16 @@
 /** Turns the driver models of models.ts into working drivers that store each volume in a directory. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { amount } from "../amount.js";
+import { quantityToNumber } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, PROVISIONED_BY } from "../api.js";
 import { volumeCapacity } from "../match.js";
-import type { Directories } from "../provisioner/directory.js";
-import type { ContentSource, Drivers, SnapshotStorage, TakenSnapshot, VolumeDriver } from "./driver.js";
+import type { VolumeDirectories } from "../provisioner/directory.js";
+import type { ContentSource, SnapshotStorage, TakenSnapshot, VolumeDriver, VolumeDriverLookup } from "./driver.js";
 import { DriverError } from "./errors.js";
 import { type DriverModel, findDriverModel } from "./models.js";
 
 /** Creates the simulated drivers. `localPathRoot` is the node directory in which local-path creates volumes. */
-export function createSimulatedDrivers(directories: Directories, localPathRoot?: string): Drivers {
+export function createSimulatedDrivers(directories: VolumeDirectories, localPathRoot?: string): VolumeDriverLookup {
   const cache = new Map<string, VolumeDriver>();
   return (name) => {
     const existing = cache.get(name ?? "");
@@ -24,14 +24,18 @@ export function createSimulatedDrivers(directories: Directories, localPathRoot?:
 }
 
 /** The folder to copy for a clone or a snapshot. */
-function folderToCopy({ disks }: Directories, volume: PersistentVolume): string {
+function folderToCopy({ disks }: VolumeDirectories, volume: PersistentVolume): string {
   const { folder, path } = disks.assign(volume);
   if (path) throw new DriverError("FailedPrecondition", "mockube cannot copy an NFS export that is inside another one");
   return folder;
 }
 
 /** Creates a volume's directory. If `source` is set, copies that volume's or snapshot's files into it. */
-async function populate(directories: Directories, name: string, source: ContentSource | undefined): Promise<void> {
+async function populate(
+  directories: VolumeDirectories,
+  name: string,
+  source: ContentSource | undefined,
+): Promise<void> {
   const { snapshots } = directories;
   if (!source) await directories.create(name);
   else if ("volume" in source) snapshots.copy(folderToCopy(directories, source.volume), name);
@@ -41,7 +45,7 @@ async function populate(directories: Directories, name: string, source: ContentS
 
 /** Creates a driver's snapshot storage, in which snapshots are ready immediately. */
 function createSnapshotStorage(
-  directories: Directories,
+  directories: VolumeDirectories,
   handleOf: NonNullable<DriverModel["snapshotHandle"]>,
 ): SnapshotStorage {
   const { snapshots } = directories;
@@ -50,7 +54,7 @@ function createSnapshotStorage(
       const handle = handleOf(name, parameters);
       const existing = snapshots.find(handle);
       if (existing) return existing as TakenSnapshot;
-      const taken: TakenSnapshot = { handle, size: Math.ceil(amount(volumeCapacity(volume))), created: now };
+      const taken: TakenSnapshot = { handle, size: Math.ceil(quantityToNumber(volumeCapacity(volume))), created: now };
       snapshots.take(handle, folderToCopy(directories, volume), taken);
       return taken;
     },
@@ -59,29 +63,29 @@ function createSnapshotStorage(
   };
 }
 
-function createDriver(model: DriverModel, directories: Directories, localPathRoot?: string): VolumeDriver {
-  const { name, pod, isCsi, clones, attaches, expand, modify, snapshotHandle } = model;
+function createDriver(model: DriverModel, directories: VolumeDirectories, localPathRoot?: string): VolumeDriver {
+  const { name, podName, isCsi, supportsCloning, requiresAttach, expand, modify, snapshotHandle } = model;
   return {
     name,
-    pod,
+    podName,
     isCsi,
-    clones,
+    supportsCloning,
     async provision(request) {
       const provisioned = model.provision(request, localPathRoot);
       await populate(directories, request.name, request.source);
       // A new ext file system has a `lost+found` directory, created by mke2fs. Simulate that, because some databases
       // refuse to initialize in a directory that contains it.
-      if (!request.source && provisioned.format?.startsWith("ext"))
+      if (!request.source && provisioned.fsType?.startsWith("ext"))
         await mkdir(join(directories.path(request.name), "lost+found"), { recursive: true, mode: 0o700 });
       return provisioned;
     },
     async delete(volume) {
       // A driver that does not attach volumes, such as one for NFS, deletes only volumes that it provisioned. It never
       // deletes an existing share.
-      if (attaches || hasAnnotation(volume, PROVISIONED_BY)) await directories.removeDisk(volume);
+      if (requiresAttach || hasAnnotation(volume, PROVISIONED_BY)) await directories.removeDisk(volume);
     },
     // The volume is a directory, so attaching needs no work and gives the node no parameters.
-    ...(attaches && { attach: async () => ({}), detach: async () => {} }),
+    ...(requiresAttach && { attach: async () => ({}), detach: async () => {} }),
     ...(expand && { expand: async (request) => expand(request) }),
     ...(modify && { modify: async (volume, parameters) => modify(volume, parameters) }),
     ...(snapshotHandle && { snapshots: createSnapshotStorage(directories, snapshotHandle) }),

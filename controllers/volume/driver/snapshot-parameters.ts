@@ -1,5 +1,5 @@
 /** The parameters that drivers accept from a VolumeSnapshotClass. Pure. */
-import type { Parameters } from "./driver.js";
+import type { DriverParameters } from "./driver.js";
 import { DriverError, type GrpcCode } from "./errors.js";
 
 interface SnapshotParameters {
@@ -14,7 +14,7 @@ interface SnapshotParameters {
 /** Throws for the first parameter that the driver does not know. */
 export function checkSnapshotParameters(
   { accepted, prefix, code, formatError }: SnapshotParameters,
-  parameters: Parameters,
+  parameters: DriverParameters,
 ): void {
   const isAccepted = (name: string): boolean =>
     accepted.includes(name.toLowerCase()) || (prefix !== undefined && name.startsWith(prefix));

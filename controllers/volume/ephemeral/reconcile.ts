@@ -8,7 +8,14 @@ import { withGvk } from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import { errorMessage } from "../../../client/errors.js";
-import { CLAIMS, claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod, splitKey } from "../api.js";
+import {
+  claimIsForPod,
+  claimNameOf,
+  PERSISTENT_VOLUME_CLAIMS,
+  type PersistentVolumeClaim,
+  type Pod,
+  splitKey,
+} from "../api.js";
 
 export class EphemeralVolumes {
   private readonly client: ResourceClient<PersistentVolumeClaim>;
@@ -21,7 +28,7 @@ export class EphemeralVolumes {
   ) {
     this.client = ctx.client
       .as("system:serviceaccount:kube-system:ephemeral-volume-controller", "kube-controller-manager")
-      .resource<PersistentVolumeClaim>(CLAIMS);
+      .resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
     this.events = ctx.recorder("ephemeral_volume");
   }
 

@@ -8,10 +8,10 @@ import {
   mergeResizeConditions,
   NODE_EXPANSION_NOT_REQUIRED,
   resizeState,
-  resizeStates,
   withClaimStatus,
+  withResizeState,
 } from "../../../client/helpers/claim-resize.js";
-import { amount } from "../amount.js";
+import { quantityToNumber } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, type PersistentVolumeClaim, PRE_RESIZE_CAPACITY } from "../api.js";
 import { requestedStorage, volumeCapacity } from "../match.js";
 
@@ -20,13 +20,13 @@ export const claimCapacity = (claim: PersistentVolumeClaim): string => claim.sta
 /** Whether the claim is bound to the volume and asks for more than its capacity. */
 export function wantsExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): boolean {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return false;
-  return amount(requestedStorage(claim)) > amount(claimCapacity(claim));
+  return quantityToNumber(requestedStorage(claim)) > quantityToNumber(claimCapacity(claim));
 }
 
 /** The outcome of the last attempt to resize a claim. */
 interface ResizeRetryState {
   /** Whether the last error was final, meaning that the driver is no longer working on the request. */
-  readonly finalError: boolean;
+  readonly isFinalError: boolean;
   /**
    * Whether the driver rejected the last request as impossible, and the delay before the next attempt has not passed
    * yet.
@@ -54,14 +54,14 @@ function chooseTargetSize(
   const requestedSize = requestedStorage(claim);
   const lastAttemptedSize = lastAttemptedSizeOf(claim);
   const sizeInProgress = lastAttemptedSize ?? requestedSize;
-  const capacity = amount(volumeCapacity(volume));
+  const capacity = quantityToNumber(volumeCapacity(volume));
   const state = resizeState(claim);
   const isWaitingForNode = state === "NodeResizePending" || state === "NodeResizeInProgress";
 
-  if (capacity < amount(requestedSize)) {
-    if (isWaitingForNode) return capacity >= amount(sizeInProgress) ? undefined : sizeInProgress;
+  if (capacity < quantityToNumber(requestedSize)) {
+    if (isWaitingForNode) return capacity >= quantityToNumber(sizeInProgress) ? undefined : sizeInProgress;
     if (state === "NodeResizeInfeasible") return sizeInProgress;
-    if (state === "ControllerResizeInProgress" && !retryState.finalError) return sizeInProgress;
+    if (state === "ControllerResizeInProgress" && !retryState.isFinalError) return sizeInProgress;
     return requestedSize;
   }
 
@@ -84,7 +84,7 @@ export function planResize(
   const size = chooseTargetSize(claim, volume, retryState);
   if (size === undefined) return { do: "nothing" };
   const lastAttemptedSize = lastAttemptedSizeOf(claim);
-  const isNewSize = lastAttemptedSize === undefined || amount(lastAttemptedSize) !== amount(size);
+  const isNewSize = lastAttemptedSize === undefined || quantityToNumber(lastAttemptedSize) !== quantityToNumber(size);
   return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize };
 }
 
@@ -117,7 +117,7 @@ export function markResizeStarted(
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
     conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], keepOldConditions),
     allocatedResources: { ...claim.status?.allocatedResources, storage: plan.size },
-    ...(plan.isNewSize && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInProgress") }),
+    ...(plan.isNewSize && { allocatedResourceStatuses: withResizeState(claim, "ControllerResizeInProgress") }),
   });
 }
 
@@ -130,7 +130,7 @@ export function markNodeResizePending(claim: PersistentVolumeClaim, time: string
   );
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
     conditions: mergeResizeConditions(claim.status?.conditions, [pending], true),
-    allocatedResourceStatuses: resizeStates(claim, "NodeResizePending"),
+    allocatedResourceStatuses: withResizeState(claim, "NodeResizePending"),
   });
 }
 
@@ -161,7 +161,7 @@ export function markResizeFailed(
       [condition("ControllerResizeError", time, `failed to expand pvc with ${error}`)],
       true,
     ),
-    ...(infeasible && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInfeasible") }),
+    ...(infeasible && { allocatedResourceStatuses: withResizeState(claim, "ControllerResizeInfeasible") }),
   });
 }
 
@@ -188,7 +188,7 @@ export function clearPreResizeCapacity(
   volume: PersistentVolume,
   claim: PersistentVolumeClaim,
 ): PersistentVolume | undefined {
-  const isComplete = amount(claimCapacity(claim)) >= amount(volumeCapacity(volume));
+  const isComplete = quantityToNumber(claimCapacity(claim)) >= quantityToNumber(volumeCapacity(volume));
   return isComplete && hasAnnotation(volume, PRE_RESIZE_CAPACITY)
     ? withoutAnnotation(volume, PRE_RESIZE_CAPACITY)
     : undefined;

@@ -4,16 +4,16 @@
  */
 import type { Informer } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
-import { amount } from "../amount.js";
+import { quantityToNumber } from "../amount.js";
 import {
   annotation,
-  asClaim,
-  MIGRATED_TO,
+  MIGRATED_TO_ANNOTATION,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PROVISIONED_BY,
-  STORAGE_RESIZER,
+  STORAGE_RESIZER_ANNOTATION,
   splitKey,
+  withClaimGvk,
 } from "../api.js";
 import { requestedStorage } from "../match.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -25,12 +25,12 @@ import { claimCapacity, wantsExpansion } from "./plan.js";
  */
 export const shouldEnqueueExpansion = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||
-  amount(requestedStorage(claim)) > amount(requestedStorage(old)) ||
-  amount(claimCapacity(claim)) > amount(claimCapacity(old));
+  quantityToNumber(requestedStorage(claim)) > quantityToNumber(requestedStorage(old)) ||
+  quantityToNumber(claimCapacity(claim)) > quantityToNumber(claimCapacity(old));
 
 /** The text of the expand controller's Event. */
 export function expansionMessage(volume: PersistentVolume): string {
-  const plugin = annotation(volume, MIGRATED_TO) ? annotation(volume, PROVISIONED_BY) : undefined;
+  const plugin = annotation(volume, MIGRATED_TO_ANNOTATION) ? annotation(volume, PROVISIONED_BY) : undefined;
   return plugin
     ? `CSI migration enabled for ${plugin}; waiting for external resizer to expand the pvc`
     : "waiting for an external controller to expand this PVC";
@@ -56,16 +56,16 @@ export class ExpandController {
     const claim = this.claims.get(namespace, name);
     const volume = claim?.spec.volumeName ? this.volumes.get("", claim.spec.volumeName) : undefined;
     if (!claim || !volume || !wantsExpansion(claim, volume)) return;
-    this.events.event(asClaim(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
+    this.events.event(withClaimGvk(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
 
     // If the volume was migrated from an in-tree plugin, record on the claim which CSI driver must resize it.
-    const csiDriverName = annotation(volume, MIGRATED_TO);
-    if (csiDriverName && annotation(claim, STORAGE_RESIZER) !== csiDriverName)
+    const csiDriverName = annotation(volume, MIGRATED_TO_ANNOTATION);
+    if (csiDriverName && annotation(claim, STORAGE_RESIZER_ANNOTATION) !== csiDriverName)
       await this.writer.updateClaimStatus(claim, (current) => ({
         ...current,
         metadata: {
           ...current.metadata,
-          annotations: { ...current.metadata.annotations, [STORAGE_RESIZER]: csiDriverName },
+          annotations: { ...current.metadata.annotations, [STORAGE_RESIZER_ANNOTATION]: csiDriverName },
         },
       }));
   }

@@ -7,25 +7,25 @@ import type { ControllerContext, ReconcileResult } from "../../../client/compone
 import { errorMessage } from "../../../client/errors.js";
 import { resizeState } from "../../../client/helpers/claim-resize.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
-import { amount } from "../amount.js";
+import { quantityToNumber } from "../amount.js";
 import {
   type AttributesClass,
   annotation,
-  asClaim,
   hasAnnotation,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS_BY_CLAIM,
   type Pod,
   PRE_RESIZE_CAPACITY,
-  STORAGE_RESIZER,
+  STORAGE_RESIZER_ANNOTATION,
   type StorageClass,
   splitKey,
   volumeClass,
+  withClaimGvk,
 } from "../api.js";
-import type { Drivers, Expanded, Parameters, VolumeDriver } from "../driver/driver.js";
+import type { DriverParameters, ExpandResult, VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { requestedStorage } from "../match.js";
 import { requireSecret } from "../secrets.js";
@@ -50,9 +50,9 @@ import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./slow-set.js";
  */
 export const shouldEnqueueResize = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   !old ||
-  amount(requestedStorage(claim)) !== amount(requestedStorage(old)) ||
-  annotation(claim, STORAGE_RESIZER) !== annotation(old, STORAGE_RESIZER) ||
-  amount(claimCapacity(claim)) > amount(claimCapacity(old)) ||
+  quantityToNumber(requestedStorage(claim)) !== quantityToNumber(requestedStorage(old)) ||
+  annotation(claim, STORAGE_RESIZER_ANNOTATION) !== annotation(old, STORAGE_RESIZER_ANNOTATION) ||
+  quantityToNumber(claimCapacity(claim)) > quantityToNumber(claimCapacity(old)) ||
   resizeState(claim) !== resizeState(old);
 
 /** Whether a resizer has anything to do for the claim. */
@@ -64,10 +64,10 @@ export const concernsResizer = (claim: PersistentVolumeClaim, volume: Persistent
  * controller. Source: csiResizer.CanSupport.
  */
 const resizerOf = (
-  drivers: Drivers,
+  drivers: VolumeDriverLookup,
   claim: PersistentVolumeClaim,
   volume: PersistentVolume,
-): VolumeDriver | undefined => drivers(volume.spec.csi?.driver ?? annotation(claim, STORAGE_RESIZER));
+): VolumeDriver | undefined => drivers(volume.spec.csi?.driver ?? annotation(claim, STORAGE_RESIZER_ANNOTATION));
 
 type Expander = VolumeDriver & Required<Pick<VolumeDriver, "expand">>;
 const canExpand = (driver: VolumeDriver): driver is Expander => driver.expand !== undefined;
@@ -94,7 +94,7 @@ export class Resizer {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ResizerInformers,
-    private readonly drivers: Drivers,
+    private readonly drivers: VolumeDriverLookup,
   ) {
     this.infeasibleDelays = new SlowSet(ctx.clock);
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer");
@@ -117,25 +117,26 @@ export class Resizer {
     if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
 
     const hasObsoleteAnnotation = clearPreResizeCapacity(volume, claim) !== undefined;
-    if (hasObsoleteAnnotation) await this.writer.volume(volume, (current) => clearPreResizeCapacity(current, claim));
+    if (hasObsoleteAnnotation)
+      await this.writer.updateVolume(volume, (current) => clearPreResizeCapacity(current, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
 
     const delayMs = this.infeasibleDelays.remainingMs(key);
     if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
     const plan = planResize(claim, volume, {
-      finalError: this.claimsWithFinalError.has(key),
+      isFinalError: this.claimsWithFinalError.has(key),
       isRetryDelayed: delayMs > 0,
     });
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
 
     const outcome = await this.resize(key, claim, volume, driver, plan);
-    if (outcome === "failed") return { requeueAfterMs: this.backoff.next(key) };
+    if (outcome === "failed") return { requeueAfterMs: this.backoff.nextDelayMs(key) };
     this.backoff.forget(key);
     return undefined;
   }
 
-  private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
+  private currentTimestamp = (): string => formatTimestamp(this.ctx.clock.now());
 
   /** Asks the driver to expand the claim's volume, and records the result in the volume, the claim and an Event. */
   private async resize(
@@ -150,7 +151,7 @@ export class Resizer {
       markResizeStarted(current, plan, this.currentTimestamp()),
     );
     const recordEvent = (type: "Normal" | "Warning", reason: string, message: string): void =>
-      events.event(asClaim(claim), type, reason, message);
+      events.event(withClaimGvk(claim), type, reason, message);
 
     if (this.offlineOnlyClaims.has(key) && this.isInUse(key)) {
       const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
@@ -160,7 +161,7 @@ export class Resizer {
 
     recordEvent("Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
     this.offlineOnlyClaims.delete(key);
-    let expanded: Expanded;
+    let expanded: ExpandResult;
     try {
       await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
       expanded = await driver.expand({ volume, size: plan.size, parameters: this.parametersOf(volume) });
@@ -174,10 +175,10 @@ export class Resizer {
     this.infeasibleDelays.end(key);
 
     // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
-    await this.writer.volume(volume, (current) =>
-      expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.nodeExpansion),
+    await this.writer.updateVolume(volume, (current) =>
+      expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.needsNodeExpansion),
     );
-    if (expanded.nodeExpansion) {
+    if (expanded.needsNodeExpansion) {
       await this.writer.updateClaimStatus(claim, (current) => markNodeResizePending(current, this.currentTimestamp()));
       recordEvent("Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
     } else {
@@ -202,7 +203,7 @@ export class Resizer {
     );
   }
 
-  private parametersOf = (volume: PersistentVolume): Parameters => ({
+  private parametersOf = (volume: PersistentVolume): DriverParameters => ({
     ...this.informers.classes.get("", volumeClass(volume))?.parameters,
     ...this.informers.attributesClasses.get("", volume.spec.volumeAttributesClassName ?? "")?.parameters,
   });

@@ -26,12 +26,13 @@ type ModifyPlan =
   /** Continue the modification in progress before considering a newer request. */
   | { readonly do: "go-on"; readonly target: string };
 
-export const wantedClass = (claim: PersistentVolumeClaim): string => claim.spec.volumeAttributesClassName ?? "";
+export const requestedAttributesClass = (claim: PersistentVolumeClaim): string =>
+  claim.spec.volumeAttributesClassName ?? "";
 
 /** Whether a modification is in progress, or the claim requests a class other than its current one. */
 export const needsModification = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined ||
-  wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
+  requestedAttributesClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
 
 /** Whether the claim still requests the class of its last modification. The retry delay applies only in that case. */
 export const isSameClassRequested = (claim: PersistentVolumeClaim): boolean =>
@@ -43,7 +44,7 @@ export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetry
   if (isSameClassRequested(claim) && retryState.isRetryDelayed) return { do: "wait" };
   if (!needsModification(claim)) return { do: "nothing" };
 
-  const requestedClass = wantedClass(claim);
+  const requestedClass = requestedAttributesClass(claim);
   const status = claim.status.modifyVolumeStatus;
   const inProgress = status?.status === "InProgress";
   if (!requestedClass && !inProgress)

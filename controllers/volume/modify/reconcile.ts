@@ -4,17 +4,17 @@
  */
 import type { Informer } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import {
   type AttributesClass,
-  asClaim,
   keyOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   splitKey,
+  withClaimGvk,
 } from "../api.js";
-import type { Drivers, VolumeDriver } from "../driver/driver.js";
+import type { VolumeDriver, VolumeDriverLookup } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "../expansion/slow-set.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -22,7 +22,7 @@ import {
   isSameClassRequested,
   needsModification,
   planModify,
-  wantedClass,
+  requestedAttributesClass,
   withModifyCompleted,
   withModifyError,
   withModifyInProgress,
@@ -36,7 +36,9 @@ import {
  */
 export const shouldEnqueueModify = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   needsModification(claim) &&
-  (!old || wantedClass(claim) !== wantedClass(old) || claim.status?.modifyVolumeStatus === undefined);
+  (!old ||
+    requestedAttributesClass(claim) !== requestedAttributesClass(old) ||
+    claim.status?.modifyVolumeStatus === undefined);
 
 type Modifier = VolumeDriver & Required<Pick<VolumeDriver, "modify">>;
 const canModify = (driver: VolumeDriver | undefined): driver is Modifier => driver?.modify !== undefined;
@@ -64,7 +66,7 @@ export class VolumeModifier {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ModifierInformers,
-    private readonly findDriver: Drivers,
+    private readonly findDriver: VolumeDriverLookup,
   ) {
     this.infeasibleDelays = new SlowSet(ctx.clock);
     this.writer = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
@@ -105,7 +107,7 @@ export class VolumeModifier {
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
     if (plan.do === "roll-back") {
-      events.event(asClaim(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
+      events.event(withClaimGvk(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
       await this.writer.updateClaimStatus(claim, withoutModifyingCondition);
       return undefined;
     }
@@ -113,8 +115,8 @@ export class VolumeModifier {
     // The plan either begins a modification, or continues the one in progress ("go-on").
     const attributes = this.informers.attributesClasses.get("", plan.target);
     if (!attributes) {
-      events.event(asClaim(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
-      if (plan.do === "go-on") return { requeueAfterMs: this.backoff.next(key) };
+      events.event(withClaimGvk(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
+      if (plan.do === "go-on") return { requeueAfterMs: this.backoff.nextDelayMs(key) };
       await this.writer.updateClaimStatus(claim, withModifyPending);
       return undefined;
     }
@@ -125,7 +127,7 @@ export class VolumeModifier {
         withModifyInProgress(current, plan.target, this.currentTimestamp()),
       );
       events.event(
-        asClaim(latestClaim),
+        withClaimGvk(latestClaim),
         "Normal",
         "VolumeModify",
         `external resizer is modifying volume ${name} with vac ${plan.target}`,
@@ -154,23 +156,23 @@ export class VolumeModifier {
       );
       if (failedClaim.status?.modifyVolumeStatus?.status === "Infeasible") this.infeasibleDelays.begin(key);
       events.event(
-        asClaim(failedClaim),
+        withClaimGvk(failedClaim),
         "Warning",
         "VolumeModifyFailed",
         isFinalError ? error.message : `${error.message}. Still modifying to VAC ${target}`,
       );
-      return { requeueAfterMs: this.backoff.next(key) };
+      return { requeueAfterMs: this.backoff.nextDelayMs(key) };
     }
 
     this.forget(key);
     // Update the volume first, so that the claim never reports a class that its volume does not have yet.
-    await this.writer.volume(volume, (current) => ({
+    await this.writer.updateVolume(volume, (current) => ({
       ...current,
       spec: { ...current.spec, volumeAttributesClassName: target },
     }));
     await this.writer.updateClaimStatus(claim, (current) => withModifyCompleted(current, target));
     events.event(
-      asClaim(claim),
+      withClaimGvk(claim),
       "Normal",
       "VolumeModifySuccessful",
       `external resizer modified volume ${claim.metadata.name} with vac ${target} successfully`,
@@ -178,5 +180,5 @@ export class VolumeModifier {
     return undefined;
   }
 
-  private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
+  private currentTimestamp = (): string => formatTimestamp(this.ctx.clock.now());
 }

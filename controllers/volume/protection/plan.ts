@@ -3,13 +3,13 @@
  * pkg/controller/volume/pvcprotection, pkg/controller/volume/pvprotection.
  */
 import {
-  CLAIM_PROTECTION,
   claimIsForPod,
   claimNameOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
-  VOLUME_PROTECTION,
+  PV_PROTECTION_FINALIZER,
+  PVC_PROTECTION_FINALIZER,
 } from "../api.js";
 
 export type ProtectionAction = "add" | "remove" | "leave";
@@ -36,7 +36,7 @@ export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
 
 /** Decides whether to add or remove a claim's protection finalizer. `pods` are the pods that refer to the claim. */
 export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly Pod[]): ProtectionAction {
-  const isProtected = claim.metadata.finalizers?.includes(CLAIM_PROTECTION) ?? false;
+  const isProtected = claim.metadata.finalizers?.includes(PVC_PROTECTION_FINALIZER) ?? false;
   if (claim.metadata.deletionTimestamp)
     return isProtected && !pods.some((pod) => podHoldsClaim(pod, claim)) ? "remove" : "leave";
   return isProtected ? "leave" : "add";
@@ -47,7 +47,7 @@ export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly
  * is Bound.
  */
 export function planVolumeProtection(volume: PersistentVolume): ProtectionAction {
-  const isProtected = volume.metadata.finalizers?.includes(VOLUME_PROTECTION) ?? false;
+  const isProtected = volume.metadata.finalizers?.includes(PV_PROTECTION_FINALIZER) ?? false;
   if (volume.metadata.deletionTimestamp) return isProtected && volume.status?.phase !== "Bound" ? "remove" : "leave";
   return isProtected ? "leave" : "add";
 }

@@ -5,16 +5,16 @@ import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import {
-  CLAIM_PROTECTION,
-  CLAIMS,
   hasFinalizer,
   type KubeMeta,
+  PERSISTENT_VOLUME_CLAIMS,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PODS_BY_CLAIM,
   type Pod,
+  PV_PROTECTION_FINALIZER,
+  PVC_PROTECTION_FINALIZER,
   splitKey,
-  VOLUME_PROTECTION,
   withFinalizer,
   withoutFinalizer,
 } from "../api.js";
@@ -47,8 +47,8 @@ export class Protection {
     private readonly volumes: Informer<PersistentVolume>,
     private readonly pods: Informer<Pod>,
   ) {
-    this.claimNotes = ctx.journal.notes("pvc-protection-controller", "PersistentVolumeClaim");
-    this.volumeNotes = ctx.journal.notes("pv-protection-controller", "PersistentVolume");
+    this.claimNotes = ctx.journal.createNotes("pvc-protection-controller", "PersistentVolumeClaim");
+    this.volumeNotes = ctx.journal.createNotes("pv-protection-controller", "PersistentVolume");
     this.claimClient = controllerClient(ctx.client, "pvc-protection-controller");
     this.claimWriter = createWriter(this.claimClient);
     this.volumeWriter = createWriter(
@@ -61,7 +61,7 @@ export class Protection {
     const claim = this.claims.get(namespace, name);
     const podsUsingClaim = this.pods.byIndex(PODS_BY_CLAIM, key);
     if (!claim || planClaimProtection(claim, podsUsingClaim) === "leave") {
-      const isDeletionBlocked = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
+      const isDeletionBlocked = claim?.metadata.deletionTimestamp && hasFinalizer(claim, PVC_PROTECTION_FINALIZER);
       const holders = isDeletionBlocked ? podsUsingClaim.filter((pod) => podHoldsClaim(pod, claim)) : [];
       this.claimNotes.record(key, isDeletionBlocked ? [explainProtectedClaim(claim, holders)] : undefined);
       if (claim) await this.syncUnusedCondition(claim, podsUsingClaim);
@@ -72,10 +72,10 @@ export class Protection {
     // Plan again inside the commit, where the informers are up to date, so that no new pod is missed.
     const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined => {
       const action = planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key));
-      return applyFinalizerAction(current, action, CLAIM_PROTECTION);
+      return applyFinalizerAction(current, action, PVC_PROTECTION_FINALIZER);
     };
     // Removing the last finalizer deletes the object, so NotFound is expected.
-    await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
+    await this.claimWriter.updateClaim(claim, decide).catch(ignoreErrors(isNotFound));
   }
 
   private async syncUnusedCondition(claim: PersistentVolumeClaim, pods: readonly Pod[]): Promise<void> {
@@ -85,7 +85,7 @@ export class Protection {
     if (!needsUpdate) return;
     const { namespace = "", name = "" } = claim.metadata;
     await this.claimClient
-      .resource(CLAIMS)
+      .resource(PERSISTENT_VOLUME_CLAIMS)
       .modify(namespace, name, withUnusedCondition, { subresource: "status" })
       .catch(ignoreErrors(isNotFound));
   }
@@ -93,14 +93,16 @@ export class Protection {
   async syncVolume(name: string): Promise<void> {
     const volume = this.volumes.get("", name);
     if (!volume || planVolumeProtection(volume) === "leave") {
-      const isDeletionBlocked = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
+      const isDeletionBlocked = volume?.metadata.deletionTimestamp && hasFinalizer(volume, PV_PROTECTION_FINALIZER);
       this.volumeNotes.record(name, isDeletionBlocked ? [explainProtectedVolume(volume)] : undefined);
       return;
     }
 
     this.volumeNotes.record(name);
     await this.volumeWriter
-      .volume(volume, (current) => applyFinalizerAction(current, planVolumeProtection(current), VOLUME_PROTECTION))
+      .updateVolume(volume, (current) =>
+        applyFinalizerAction(current, planVolumeProtection(current), PV_PROTECTION_FINALIZER),
+      )
       .catch(ignoreErrors(isNotFound));
   }
 }

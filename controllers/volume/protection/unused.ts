@@ -1,7 +1,7 @@
 /** Decides a claim's Unused condition. Pure. Source: updateUnusedCondition in pkg/controller/volume/pvcprotection. */
 import type { Features } from "../../../api/kinds/releases/index.js";
 import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod } from "../api.js";
 
 const IN_USE = { status: "False", reason: "PodUsingPVC", message: "A pod is currently referencing this PVC" };
@@ -43,7 +43,7 @@ export function planUnusedCondition(
   const wasUnused = index >= 0 ? conditions[index].status === "True" : undefined;
   if (wasUnused === isUnused) return undefined;
 
-  const condition = { type: "Unused", lastTransitionTime: timestamp(now), ...(isUnused ? UNUSED : IN_USE) };
+  const condition = { type: "Unused", lastTransitionTime: formatTimestamp(now), ...(isUnused ? UNUSED : IN_USE) };
   return {
     ...claim,
     status: { ...claim.status, conditions: index < 0 ? [...conditions, condition] : conditions.with(index, condition) },

@@ -5,7 +5,7 @@ import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../
 import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders } from "./snapshot-folders.js";
 
-export interface Directories {
+export interface VolumeDirectories {
   /** The volume's directory, whether or not it exists. */
   path(volumeName: string): string;
   /** Makes the directory if it does not exist, and resolves to its path. */
@@ -26,7 +26,7 @@ export interface Directories {
  * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
  * no path can escape `root`.
  */
-export function createDirectories(root: string): Directories {
+export function createDirectories(root: string): VolumeDirectories {
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);
     return join(root, name);

@@ -11,9 +11,9 @@ import {
   PROVISIONED_BY,
   type StorageClass,
 } from "../api.js";
-import type { Directories } from "./directory.js";
+import type { VolumeDirectories } from "./directory.js";
 
-export const HOST_PATH = "kubernetes.io/host-path";
+export const HOST_PATH_PLUGIN = "kubernetes.io/host-path";
 
 /**
  * Returns whether kube-controller-manager's plugin for this type of volume can delete and recycle it. Returns undefined
@@ -21,11 +21,11 @@ export const HOST_PATH = "kubernetes.io/host-path";
  */
 export function inTreePlugin(
   volume: PersistentVolume,
-): { readonly deletes: boolean; readonly recycles: boolean } | undefined {
+): { readonly canDelete: boolean; readonly canRecycle: boolean } | undefined {
   const spec = volume.spec;
-  if (spec.hostPath) return { deletes: true, recycles: true };
-  if (spec.nfs) return { deletes: false, recycles: true };
-  if (spec.local || spec.fc || spec.iscsi || spec.csi) return { deletes: false, recycles: false };
+  if (spec.hostPath) return { canDelete: true, canRecycle: true };
+  if (spec.nfs) return { canDelete: false, canRecycle: true };
+  if (spec.local || spec.fc || spec.iscsi || spec.csi) return { canDelete: false, canRecycle: false };
   return undefined;
 }
 
@@ -45,7 +45,7 @@ export function hostPathVolume(
       annotations: {
         "kubernetes.io/createdby": "hostpath-dynamic-provisioner",
         [BOUND_BY_CONTROLLER]: "yes",
-        [PROVISIONED_BY]: HOST_PATH,
+        [PROVISIONED_BY]: HOST_PATH_PLUGIN,
       },
       ...(policy === "Delete" ? { finalizers: [IN_TREE_FINALIZER] } : {}),
     },
@@ -62,7 +62,7 @@ export function hostPathVolume(
 }
 
 /** Deletes the content of a host-path volume. Throws the deleter's error for a path that it does not accept. */
-export async function deleteHostPath(volume: PersistentVolume, directories: Directories): Promise<void> {
+export async function deleteHostPath(volume: PersistentVolume, directories: VolumeDirectories): Promise<void> {
   const path = volume.spec.hostPath?.path ?? "";
   if (directories.contains(path)) await directories.removeDisk(volume);
   else if (!/\/tmp\/.+/.test(path))

@@ -4,23 +4,23 @@
  */
 
 import type { Controller, Timer } from "../../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import {
   ATTRIBUTES_CLASSES,
   type AttributesClass,
   annotation,
-  CLAIMS,
   CLASSES,
   keyOf,
   NODES,
   type Node,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
-  SELECTED_NODE,
+  SELECTED_NODE_ANNOTATION,
   type StorageClass,
-  VOLUMES,
 } from "../api.js";
-import type { Drivers } from "../driver/driver.js";
+import type { VolumeDriverLookup } from "../driver/driver.js";
 import { volumeFitsNode } from "../match.js";
 import { driverForVolume, ExternalProvisioner } from "./reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./source.js";
@@ -34,11 +34,11 @@ const WORKERS = 64;
 const RESYNC_DELAY_MS = 1000;
 
 /** Creates a provisioner for this process's nodes. The context's Node informer must contain only those nodes. */
-export const createNodeProvisioner = (drivers: Drivers): Controller => ({
+export const createNodeProvisioner = (drivers: VolumeDriverLookup): Controller => ({
   name: "node-provisioner",
   start(ctx) {
-    const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-    const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+    const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
+    const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
     const classes = ctx.informers.informer<StorageClass>(CLASSES);
     const attributesClasses = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
     const nodes = ctx.informers.informer<Node>(NODES);
@@ -57,7 +57,7 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
 
     const onClaim = (claim: PersistentVolumeClaim): void => {
       if (claim.spec.volumeName) return;
-      const selectedNode = nodes.get("", annotation(claim, SELECTED_NODE) ?? "");
+      const selectedNode = nodes.get("", annotation(claim, SELECTED_NODE_ANNOTATION) ?? "");
       if (selectedNode) provisionQueue.add(keyOf(claim));
     };
     const onVolume = (volume: PersistentVolume): void => {
@@ -72,7 +72,7 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
       for (const claim of claims.list()) onClaim(claim);
       for (const volume of volumes.list()) onVolume(volume);
     };
-    return stoppable(
+    return toRunningController(
       claims.handle({
         canWait: true,
         add: onClaim,

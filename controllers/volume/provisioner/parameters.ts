@@ -6,7 +6,7 @@ import type { CSIPersistentVolumeSource } from "../../../api/kinds/schema/api/co
 import { quote } from "../../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain } from "../../../api/machinery/names.js";
 import type { PersistentVolumeClaim } from "../api.js";
-import type { Parameters } from "../driver/driver.js";
+import type { DriverParameters } from "../driver/driver.js";
 
 const PREFIX = "csi.storage.k8s.io/";
 const FS_TYPE = `${PREFIX}fstype`;
@@ -43,7 +43,7 @@ interface SecretName {
 
 export interface SidecarParameters {
   /** The parameters that are left for the driver. */
-  readonly forDriver: Parameters;
+  readonly forDriver: DriverParameters;
   readonly fsType: string | undefined;
   /** The Secret that must exist before the driver is called. */
   readonly provisionerSecret: SecretName | undefined;
@@ -57,7 +57,7 @@ export interface SidecarParameters {
  * Reads the templates for a Secret's name and namespace, under their current or deprecated parameter names. Source:
  * verifyAndGetSecretNameAndNamespaceTemplate.
  */
-function findTemplates(use: SecretUse, parameters: Parameters): SecretName | undefined {
+function findTemplates(use: SecretUse, parameters: DriverParameters): SecretName | undefined {
   const valuesOf = (part: "Name" | "Namespace"): string[] => {
     const keys = [`${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`];
     if (USES_WITH_DEPRECATED_NAMES.includes(use)) keys.push(`csi${use}Secret${part}`);
@@ -106,7 +106,7 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
 
 function findSecret(
   use: SecretUse,
-  parameters: Parameters,
+  parameters: DriverParameters,
   volumeName: string,
   { metadata: { name = "", namespace = "", annotations = {} } }: PersistentVolumeClaim,
 ): SecretName | undefined {
@@ -126,7 +126,7 @@ function findSecret(
 
 /** Parses the sidecar's StorageClass parameters. Throws the provisioner's error if they are invalid. */
 export function readSidecarParameters(
-  parameters: Parameters,
+  parameters: DriverParameters,
   volumeName: string,
   claim: PersistentVolumeClaim,
 ): SidecarParameters {

@@ -9,36 +9,36 @@ import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../.
 import {
   type AttributesClass,
   annotation,
-  asClaim,
-  asVolume,
   BETA_STORAGE_PROVISIONER,
   claimClass,
   claimReference,
   EXTERNAL_FINALIZER,
   hasFinalizer,
   keyOf,
-  MIGRATED_TO,
+  MIGRATED_TO_ANNOTATION,
   NODES,
   type Node,
+  PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
   PROVISIONED_BY,
-  SELECTED_NODE,
-  STORAGE_PROVISIONER,
+  SELECTED_NODE_ANNOTATION,
+  STORAGE_PROVISIONER_ANNOTATION,
   type StorageClass,
   splitKey,
-  VOLUMES,
+  withClaimGvk,
   withFinalizer,
   withoutFinalizer,
+  withVolumeGvk,
 } from "../api.js";
 import { BY_VOLUME, type VolumeAttachment } from "../attachdetach/api.js";
 import type {
   ContentSource,
-  Drivers,
-  Parameters,
-  Provisioned,
+  DriverParameters,
   ProvisionRequest,
+  ProvisionResult,
   VolumeDriver,
+  VolumeDriverLookup,
 } from "../driver/driver.js";
 import { driverComponent } from "../driver/models.js";
 import { explainClaimFailure, explainPopulatorWait } from "../explanations.js";
@@ -49,7 +49,7 @@ import { diskKeys, findDeletionBlocker, shouldDelete, VOLUMES_BY_DISK, volumesOn
 import { readSidecarParameters, type SidecarParameters } from "./parameters.js";
 import {
   CLAIMS_BY_SOURCE,
-  CLONING_PROTECTION,
+  CLONING_PROTECTION_FINALIZER,
   dataSourceOf,
   hasPopulator,
   requireCloneSource,
@@ -76,16 +76,17 @@ const NOT_SERVED_MESSAGE = "the server could not find the requested resource";
 
 /** The driver that should provision the claim now, if any. */
 export function driverForClaim(
-  drivers: Drivers,
+  drivers: VolumeDriverLookup,
   claim: PersistentVolumeClaim,
   storageClass: StorageClass | undefined,
 ): VolumeDriver | undefined {
   if (claim.spec.volumeName || claim.metadata.deletionTimestamp || !storageClass) return undefined;
   const provisioner =
-    annotation(claim, MIGRATED_TO) ??
-    annotation(claim, STORAGE_PROVISIONER) ??
+    annotation(claim, MIGRATED_TO_ANNOTATION) ??
+    annotation(claim, STORAGE_PROVISIONER_ANNOTATION) ??
     annotation(claim, BETA_STORAGE_PROVISIONER);
-  if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && !annotation(claim, SELECTED_NODE)) return undefined;
+  if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && !annotation(claim, SELECTED_NODE_ANNOTATION))
+    return undefined;
   return drivers(provisioner);
 }
 
@@ -93,8 +94,9 @@ export function driverForClaim(
  * Finds the simulated driver that deletes a volume, if any: its provisioner, or the CSI driver of a static volume.
  * Source: isProvisionerForVolume.
  */
-export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): VolumeDriver | undefined =>
-  drivers(annotation(volume, MIGRATED_TO)) ?? drivers(annotation(volume, PROVISIONED_BY) ?? volume.spec.csi?.driver);
+export const driverForVolume = (drivers: VolumeDriverLookup, volume: PersistentVolume): VolumeDriver | undefined =>
+  drivers(annotation(volume, MIGRATED_TO_ANNOTATION)) ??
+  drivers(annotation(volume, PROVISIONED_BY) ?? volume.spec.csi?.driver);
 
 /**
  * Builds the PersistentVolume for a provisioned claim, which the binder then marks as Bound. `sidecarParameters` is
@@ -102,7 +104,7 @@ export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): Vol
  */
 function buildPersistentVolume(
   request: ProvisionRequest,
-  provisioned: Provisioned,
+  provisioned: ProvisionResult,
   sidecarParameters?: SidecarParameters,
 ): PersistentVolume {
   const { claim, storageClass, name } = request;
@@ -146,9 +148,9 @@ const addExternalFinalizer = (volume: PersistentVolume): PersistentVolume | unde
 const removeExternalFinalizer = (volume: PersistentVolume): PersistentVolume | undefined =>
   hasFinalizer(volume, EXTERNAL_FINALIZER) ? withoutFinalizer(volume, EXTERNAL_FINALIZER) : undefined;
 const addCloningFinalizer = (claim: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
-  hasFinalizer(claim, CLONING_PROTECTION) ? undefined : withFinalizer(claim, CLONING_PROTECTION);
+  hasFinalizer(claim, CLONING_PROTECTION_FINALIZER) ? undefined : withFinalizer(claim, CLONING_PROTECTION_FINALIZER);
 const removeCloningFinalizer = (claim: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
-  hasFinalizer(claim, CLONING_PROTECTION) ? withoutFinalizer(claim, CLONING_PROTECTION) : undefined;
+  hasFinalizer(claim, CLONING_PROTECTION_FINALIZER) ? withoutFinalizer(claim, CLONING_PROTECTION_FINALIZER) : undefined;
 
 export class ExternalProvisioner {
   private readonly client: Client;
@@ -159,11 +161,11 @@ export class ExternalProvisioner {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ProvisionerInformers,
-    private readonly drivers: Drivers,
+    private readonly drivers: VolumeDriverLookup,
   ) {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-provisioner", "csi-provisioner");
     this.writer = createWriter(this.client);
-    this.notes = ctx.journal.notes("external-provisioner", "PersistentVolumeClaim");
+    this.notes = ctx.journal.createNotes("external-provisioner", "PersistentVolumeClaim");
     informers.volumes.addIndex(VOLUMES_BY_DISK, diskKeys);
   }
 
@@ -197,13 +199,13 @@ export class ExternalProvisioner {
     // Source: canProvision.
     if (claim.spec.volumeMode === "Block" && !driver.isCsi)
       return this.reportFailure(claim, driver, `${driver.name} does not support block volume provisioning`);
-    const selectedNode = annotation(claim, SELECTED_NODE);
+    const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
     if (selectedNode && !this.informers.nodes.get("", selectedNode))
       return this.reschedule(claim, driver, selectedNode);
 
     const recorder = this.recorder(driver);
     const reportProgress = (reason: string, message: string): void =>
-      recorder.event(asClaim(claim), "Normal", reason, message);
+      recorder.event(withClaimGvk(claim), "Normal", reason, message);
     reportProgress("Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
     const dataSource = dataSourceOf(claim);
     if (dataSource && hasPopulator(claim)) {
@@ -226,7 +228,7 @@ export class ExternalProvisioner {
 
   private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, cause: string, prefix = ""): void {
     this.notes.record(keyOf(claim), [explainClaimFailure(claim, cause)]);
-    this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${cause}`);
+    this.recorder(driver).event(withClaimGvk(claim), "Warning", "ProvisioningFailed", `${prefix}${cause}`);
   }
 
   /**
@@ -238,9 +240,9 @@ export class ExternalProvisioner {
     const existingNode = await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound));
     if (existingNode) throw new Error(`node "${node}" is not known to this provisioner`);
 
-    this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
-    await this.writer.claim(claim, (current) => {
-      const { [SELECTED_NODE]: selectedNode, ...annotations } = current.metadata.annotations ?? {};
+    this.recorder(driver).event(withClaimGvk(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
+    await this.writer.updateClaim(claim, (current) => {
+      const { [SELECTED_NODE_ANNOTATION]: selectedNode, ...annotations } = current.metadata.annotations ?? {};
       return selectedNode === node ? { ...current, metadata: { ...current.metadata, annotations } } : undefined;
     });
   }
@@ -259,7 +261,7 @@ export class ExternalProvisioner {
     if (unsupported !== undefined) throw new Error(unsupported);
 
     const { nodes } = this.informers;
-    const selectedNode = annotation(claim, SELECTED_NODE);
+    const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
     const chosenNode = selectedNode ? nodes.get("", selectedNode) : chooseNode(claim, storageClass, nodes.list());
     const source = await this.prepareDataSource(claim, storageClass);
     const sidecarParameters = driver.isCsi
@@ -279,7 +281,7 @@ export class ExternalProvisioner {
     };
     const provisioned = await driver.provision(request);
     await this.client
-      .resource<PersistentVolume>(VOLUMES)
+      .resource<PersistentVolume>(PERSISTENT_VOLUMES)
       .create("", buildPersistentVolume(request, provisioned, sidecarParameters));
   }
 
@@ -311,7 +313,7 @@ export class ExternalProvisioner {
       );
     }
 
-    if (sourceClaim) await this.writer.claim(sourceClaim, addCloningFinalizer);
+    if (sourceClaim) await this.writer.updateClaim(sourceClaim, addCloningFinalizer);
     return source;
   }
 
@@ -339,20 +341,20 @@ export class ExternalProvisioner {
    * syncClaim.
    */
   private async releaseCloneSource(claim: PersistentVolumeClaim): Promise<void> {
-    if (!hasFinalizer(claim, CLONING_PROTECTION)) return;
+    if (!hasFinalizer(claim, CLONING_PROTECTION_FINALIZER)) return;
     const [pendingClone] = this.informers.claims.byIndex(
       CLAIMS_BY_SOURCE,
       sourceKey("PersistentVolumeClaim", keyOf(claim)),
     );
     if (pendingClone) throw new Error(`PVC '${pendingClone.metadata.name}' is in 'Pending' state, cloning in progress`);
-    await this.writer.claim(claim, removeCloningFinalizer).catch(ignoreErrors(isNotFound));
+    await this.writer.updateClaim(claim, removeCloningFinalizer).catch(ignoreErrors(isNotFound));
   }
 
   /**
    * The parameters from the claim's VolumeAttributesClass. Only the sidecars of CSI drivers read them. Source:
    * external-provisioner prepareProvision.
    */
-  private mutableParameters(claim: PersistentVolumeClaim, driver: VolumeDriver): Parameters | undefined {
+  private mutableParameters(claim: PersistentVolumeClaim, driver: VolumeDriver): DriverParameters | undefined {
     const name = claim.spec.volumeAttributesClassName;
     if (!name || !driver.isCsi) return undefined;
     const attributesClass = this.informers.attributesClasses.get("", name);
@@ -381,17 +383,17 @@ export class ExternalProvisioner {
       (other) => attachments?.byIndex(BY_VOLUME, other) ?? [],
     );
     if (blocker !== undefined) {
-      this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", blocker);
+      this.recorder(driver).event(withVolumeGvk(current), "Warning", "VolumeFailedDelete", blocker);
       return { requeueAfterMs: DELETE_RETRY_MS, periodic: "periodic" };
     }
 
     try {
       await driver.delete(current);
-      await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: current.metadata.uid } });
-      if (hasFinalizer(current, EXTERNAL_FINALIZER)) await this.writer.volume(current, removeExternalFinalizer);
+      await this.client.resource(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid: current.metadata.uid } });
+      if (hasFinalizer(current, EXTERNAL_FINALIZER)) await this.writer.updateVolume(current, removeExternalFinalizer);
     } catch (error) {
       if (isNotFound(error)) return;
-      this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", errorMessage(error));
+      this.recorder(driver).event(withVolumeGvk(current), "Warning", "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
   }
@@ -405,7 +407,8 @@ export class ExternalProvisioner {
     const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);
     const needsProtection = volume.spec.persistentVolumeReclaimPolicy === "Delete";
     const isBoundAndLive = volume.status?.phase === "Bound" && !volume.metadata.deletionTimestamp;
-    if (isProtected && !needsProtection) await this.writer.volume(volume, removeExternalFinalizer);
-    else if (!isProtected && needsProtection && isBoundAndLive) await this.writer.volume(volume, addExternalFinalizer);
+    if (isProtected && !needsProtection) await this.writer.updateVolume(volume, removeExternalFinalizer);
+    else if (!isProtected && needsProtection && isBoundAndLive)
+      await this.writer.updateVolume(volume, addExternalFinalizer);
   }
 }

@@ -3,14 +3,14 @@
  * pkg/controller/controller.go, prepareProvision.
  */
 import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
-import { amount } from "../amount.js";
+import { quantityToNumber } from "../amount.js";
 import { keyOf, type PersistentVolume, type PersistentVolumeClaim, type StorageClass } from "../api.js";
 import type { ContentSource, VolumeDriver } from "../driver/driver.js";
 import { isVolumeBoundToClaim, requestedStorage } from "../match.js";
 import { isContentOf, SNAPSHOT_GROUP, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
 
 /** The finalizer that keeps a source claim until its clones are complete. */
-export const CLONING_PROTECTION = "provisioner.storage.kubernetes.io/cloning-protection";
+export const CLONING_PROTECTION_FINALIZER = "provisioner.storage.kubernetes.io/cloning-protection";
 /** The VolumeSnapshotContent annotation that allows a restore with a different volumeMode. */
 const ALLOW_MODE_CHANGE = "snapshot.storage.kubernetes.io/allow-volume-mode-change";
 
@@ -48,7 +48,7 @@ export function unsupportedFeatureError(claim: PersistentVolumeClaim, driver: Vo
       return `the PVC source does not belong to the right APIGroup. Expected ${SNAPSHOT_GROUP}, Got ${source.apiGroup ?? ""}`;
     if (!driver.snapshots)
       return "CSI driver does not support snapshot restore: controller CREATE_DELETE_SNAPSHOT capability is not reported";
-  } else if (source && !driver.clones)
+  } else if (source && !driver.supportsCloning)
     return "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported";
 
   if (claim.spec.volumeAttributesClassName && !driver.modify)
@@ -62,7 +62,7 @@ interface CloneSource {
   readonly volume: PersistentVolume | undefined;
 }
 
-const requestedBytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(amount(requestedStorage(claim)));
+const requestedBytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(quantityToNumber(requestedStorage(claim)));
 const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Filesystem";
 
 /**
@@ -136,7 +136,7 @@ export function requireSnapshotSource(
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
 
   const requestedBytes = requestedBytesOf(claim);
-  const sourceBytes = Math.ceil(amount(snapshot.status.restoreSize));
+  const sourceBytes = Math.ceil(quantityToNumber(snapshot.status.restoreSize));
   if (requestedBytes < sourceBytes)
     throw new Error(
       `requested volume size ${requestedBytes} is less than the size ${sourceBytes} for the source snapshot ${name}`,

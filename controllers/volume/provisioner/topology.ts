@@ -2,7 +2,7 @@
  * Chooses the node, and so the zone, of a new volume. Sources: external-provisioner pkg/controller/topology.go
  * (GenerateAccessibilityRequirements), csi-translation-lib TranslateInTreeStorageClassToCSI.
  */
-import { ZONE } from "../../../api/kinds/core/node/labels.js";
+import { ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import { keyOf, migratedDriver, type Node, type PersistentVolumeClaim, type StorageClass } from "../api.js";
 import type { ContentSource } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
@@ -15,7 +15,7 @@ import { volumeFitsNode } from "../match.js";
 type TopologyTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
 /** Maps a driver's zone label, which simulated nodes may lack, to the standard zone label. */
-const standardKey = (key: string): string => (key.endsWith("/zone") ? ZONE : key);
+const standardKey = (key: string): string => (key.endsWith("/zone") ? ZONE_LABEL : key);
 
 const matches = ({ metadata: { labels = {} } }: Node, term: TopologyTerm): boolean =>
   term.every(({ key, values }) => values.includes(labels[key] ?? labels[standardKey(key)]));
@@ -33,7 +33,7 @@ function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: 
       "failed to translate storage class: cannot simultaneously set allowed topologies and zone/zones parameters",
     );
   const [, zoneList] = zonesParameter;
-  return [[{ key: ZONE, values: zoneList.split(",").map((zone) => zone.trim()) }]];
+  return [[{ key: ZONE_LABEL, values: zoneList.split(",").map((zone) => zone.trim()) }]];
 }
 
 function hashString(text: string): number {

@@ -69,14 +69,14 @@ export type VolumeSnapshotClass = {
 const PREFIX = "snapshot.storage.kubernetes.io";
 export const DEFAULT_SNAPSHOT_CLASS = `${PREFIX}/is-default-class`;
 /** The finalizer that keeps a VolumeSnapshot until its VolumeSnapshotContent is deleted. */
-export const BOUND_PROTECTION = `${PREFIX}/volumesnapshot-bound-protection`;
+export const BOUND_PROTECTION_FINALIZER = `${PREFIX}/volumesnapshot-bound-protection`;
 /** The finalizer that keeps a VolumeSnapshot while a claim is being restored from it. */
 export const AS_SOURCE_PROTECTION = `${PREFIX}/volumesnapshot-as-source-protection`;
-export const CONTENT_PROTECTION = `${PREFIX}/volumesnapshotcontent-bound-protection`;
+export const CONTENT_PROTECTION_FINALIZER = `${PREFIX}/volumesnapshotcontent-bound-protection`;
 /** The finalizer that protects a claim from deletion while it is being snapshotted. */
 export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
 /** Marks a VolumeSnapshotContent whose VolumeSnapshot is being deleted. */
-export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;
+export const BEING_DELETED_ANNOTATION = `${PREFIX}/volumesnapshot-being-deleted`;
 
 /** Whether the VolumeSnapshotContent refers to this VolumeSnapshot, by name, namespace and UID. */
 export function isContentOf(content: VolumeSnapshotContent, { metadata }: VolumeSnapshot): boolean {

@@ -5,8 +5,8 @@
 import { hasFinalizer } from "../api.js";
 import type { TakenSnapshot } from "../driver/driver.js";
 import {
-  BEING_DELETED,
-  CONTENT_PROTECTION,
+  BEING_DELETED_ANNOTATION,
+  CONTENT_PROTECTION_FINALIZER,
   SNAPSHOT_GROUP,
   type VolumeSnapshotClass,
   type VolumeSnapshotContent,
@@ -35,7 +35,7 @@ export function planContentStep(
   { hasDriver, snapshotClass }: ContentPlanInput,
 ): ContentAction {
   const { metadata, spec, status } = content;
-  const isProtected = hasFinalizer(content, CONTENT_PROTECTION);
+  const isProtected = hasFinalizer(content, CONTENT_PROTECTION_FINALIZER);
   if (!metadata.deletionTimestamp && spec.volumeSnapshotRef.uid && !isProtected) return { do: "protect" };
   if (!hasDriver || (snapshotClass && snapshotClass.driver !== spec.driver)) return { do: "nothing" };
   if (isAbandoned(content)) {
@@ -107,7 +107,7 @@ function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<st
 function isAbandoned({ metadata, spec }: VolumeSnapshotContent): boolean {
   if (metadata.deletionTimestamp === undefined) return false;
   const isUnboundImport = spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid;
-  return isUnboundImport || metadata.annotations?.[BEING_DELETED] !== undefined;
+  return isUnboundImport || metadata.annotations?.[BEING_DELETED_ANNOTATION] !== undefined;
 }
 
 const NANOSECONDS_PER_MS = 1_000_000n;

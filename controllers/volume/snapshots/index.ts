@@ -2,10 +2,10 @@
 import type { ResourceRef } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext, RunningController } from "../../../client/component/types.js";
-import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../../runtime/served-resources.js";
 import { keyOf, type PersistentVolumeClaim } from "../api.js";
-import type { Drivers } from "../driver/driver.js";
+import type { VolumeDriverLookup } from "../driver/driver.js";
 import { CLAIMS_BY_SOURCE, dataSourceOf, sourceKey } from "../provisioner/source.js";
 import {
   SNAPSHOT_CLASSES,
@@ -19,9 +19,9 @@ import { SNAPSHOTS_BY_CLAIM, SnapshotBinder, type SnapshotInformers } from "./re
 import { Snapshotter } from "./snapshotter.js";
 
 interface SnapshotOptions extends Pick<SnapshotInformers, "claims" | "volumes"> {
-  readonly drivers: Drivers;
+  readonly drivers: VolumeDriverLookup;
   /** Enqueues a claim for the provisioner. */
-  readonly provision: (claimKey: string) => void;
+  readonly enqueueProvision: (claimKey: string) => void;
 }
 
 /** Runs the snapshot controller while its kinds are served. */
@@ -31,7 +31,7 @@ export function runSnapshotsWhileServed(
   options: SnapshotOptions,
 ): RunningController {
   let running: RunningController | undefined;
-  const notes = ctx.journal.notes("snapshot-controller", "VolumeSnapshot");
+  const notes = ctx.journal.createNotes("snapshot-controller", "VolumeSnapshot");
   const startOrStop = (): void => {
     const versions = new Set(
       served.list().flatMap((entry) => (entry.group === SNAPSHOT_GROUP ? [`${entry.resource}/${entry.version}`] : [])),
@@ -48,7 +48,7 @@ export function runSnapshotsWhileServed(
   };
   const unsubscribe = served.onChange?.(startOrStop);
   startOrStop();
-  return stoppable(
+  return toRunningController(
     () => unsubscribe?.(),
     () => running?.stop(),
   );
@@ -56,7 +56,7 @@ export function runSnapshotsWhileServed(
 
 function startSnapshotControllers(
   ctx: ControllerContext,
-  { claims, volumes, drivers, provision: enqueueForProvisioning }: SnapshotOptions,
+  { claims, volumes, drivers, enqueueProvision: enqueueForProvisioning }: SnapshotOptions,
   notes: DecisionNotes,
 ): RunningController {
   const informers: SnapshotInformers = {
@@ -118,7 +118,7 @@ function startSnapshotControllers(
     }
   };
 
-  return stoppable(
+  return toRunningController(
     claims.handle({
       update(claim, old) {
         if (claim.status?.phase !== old.status?.phase) onClaim(claim);

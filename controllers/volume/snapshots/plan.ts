@@ -4,13 +4,13 @@
  * (pre-provisioned). Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
  */
 import { quote } from "../../../api/machinery/field.js";
-import { quantityOf } from "../amount.js";
+import { bytesToQuantity } from "../amount.js";
 import { hasFinalizer, keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../api.js";
 import { isVolumeBoundToClaim } from "../match.js";
 import {
   AS_SOURCE_PROTECTION,
-  BEING_DELETED,
-  BOUND_PROTECTION,
+  BEING_DELETED_ANNOTATION,
+  BOUND_PROTECTION_FINALIZER,
   CLAIM_AS_SOURCE_PROTECTION,
   DEFAULT_SNAPSHOT_CLASS,
   isContentOf,
@@ -95,7 +95,7 @@ function planFinalizers(
 ): SnapshotAction | undefined {
   const required = [AS_SOURCE_PROTECTION];
   if (content?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName)
-    required.push(BOUND_PROTECTION);
+    required.push(BOUND_PROTECTION_FINALIZER);
   const missing = required.filter((finalizer) => !hasFinalizer(snapshot, finalizer));
   if (missing.length === 0) return undefined;
   return { do: "set-finalizers", finalizers: [...(snapshot.metadata.finalizers ?? []), ...missing] };
@@ -276,7 +276,7 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
     boundVolumeSnapshotContentName: oldStatus.boundVolumeSnapshotContentName ?? content.metadata.name,
     readyToUse,
     ...(creationTime !== undefined && !oldStatus.creationTime && { creationTime: formatNanoseconds(creationTime) }),
-    ...(restoreSize !== undefined && !oldStatus.restoreSize && { restoreSize: quantityOf(Number(restoreSize)) }),
+    ...(restoreSize !== undefined && !oldStatus.restoreSize && { restoreSize: bytesToQuantity(Number(restoreSize)) }),
     ...(error && { error }),
   };
   const isSame = (Object.keys({ ...oldStatus, ...status }) as (keyof SnapshotStatus)[]).every(
@@ -316,7 +316,7 @@ function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
  */
 function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const { finalizers = [] } = snapshot.metadata;
-  if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))
+  if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION_FINALIZER))
     return { do: "nothing" };
 
   const found = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? contentNameOf(snapshot));
@@ -328,12 +328,12 @@ function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snaps
         do: "wait",
         event: { type: "Warning", reason: "SnapshotDeletePending", message: "Snapshot is being used to restore a PVC" },
       };
-    if (!content.metadata.annotations?.[BEING_DELETED]) return { do: "mark-content", content };
+    if (!content.metadata.annotations?.[BEING_DELETED_ANNOTATION]) return { do: "mark-content", content };
     if (deleteContentFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
   }
 
   // BOUND_PROTECTION keeps the snapshot until its content is gone.
-  const removable = deleteContentFirst ? [AS_SOURCE_PROTECTION] : [AS_SOURCE_PROTECTION, BOUND_PROTECTION];
+  const removable = deleteContentFirst ? [AS_SOURCE_PROTECTION] : [AS_SOURCE_PROTECTION, BOUND_PROTECTION_FINALIZER];
   const remaining = finalizers.filter((finalizer) => !removable.includes(finalizer));
   return remaining.length === finalizers.length ? { do: "nothing" } : { do: "set-finalizers", finalizers: remaining };
 }

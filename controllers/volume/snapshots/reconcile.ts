@@ -7,11 +7,11 @@ import type { DecisionNotes } from "../../../client/component/journal.js";
 import { say, verbatim } from "../../../client/component/phrase.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import {
-  CLAIMS,
   hasFinalizer,
+  PERSISTENT_VOLUME_CLAIMS,
   type PersistentVolume,
   type PersistentVolumeClaim,
   splitKey,
@@ -20,7 +20,7 @@ import {
 } from "../api.js";
 import { CLAIMS_BY_SOURCE, sourceKey } from "../provisioner/source.js";
 import {
-  BEING_DELETED,
+  BEING_DELETED_ANNOTATION,
   CLAIM_AS_SOURCE_PROTECTION,
   SNAPSHOT_CONTENTS,
   SNAPSHOT_GROUP,
@@ -142,7 +142,7 @@ export class SnapshotBinder {
       case "mark-content":
         return modifyIfSameUid(this.contents, action.content, ({ metadata, ...current }) => ({
           ...current,
-          metadata: { ...metadata, annotations: { ...metadata.annotations, [BEING_DELETED]: "yes" } },
+          metadata: { ...metadata, annotations: { ...metadata.annotations, [BEING_DELETED_ANNOTATION]: "yes" } },
         }));
       case "delete-content":
         return this.contents.delete("", action.content.metadata.name ?? "", {
@@ -162,7 +162,7 @@ export class SnapshotBinder {
   /** Records an error, unless the status already has it. Source: updateSnapshotErrorStatusWithEvent. */
   private async recordFailure(snapshot: VolumeSnapshot, event: SnapshotEvent, keepsReadiness: boolean): Promise<void> {
     if (snapshot.status?.error?.message === event.message) return;
-    const error = { time: timestamp(this.ctx.clock.now()), message: event.message };
+    const error = { time: formatTimestamp(this.ctx.clock.now()), message: event.message };
     const status = { ...snapshot.status, error, ...(!keepsReadiness && { readyToUse: false }) };
     await modifyIfSameUid(this.snapshots, snapshot, (current) => ({ ...current, status }), "status");
     this.recordEvent(snapshot, event);
@@ -170,7 +170,7 @@ export class SnapshotBinder {
 
   private setClaimProtection(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
     const change = isProtected ? withFinalizer : withoutFinalizer;
-    return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (current) =>
+    return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS), claim, (current) =>
       hasFinalizer(current, CLAIM_AS_SOURCE_PROTECTION) === isProtected
         ? undefined
         : change(current, CLAIM_AS_SOURCE_PROTECTION),

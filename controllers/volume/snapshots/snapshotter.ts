@@ -3,12 +3,12 @@ import { quote } from "../../../api/machinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { withFinalizer, withoutFinalizer } from "../api.js";
-import type { Drivers, SnapshotStorage, TakenSnapshot } from "../driver/driver.js";
+import type { SnapshotStorage, TakenSnapshot, VolumeDriverLookup } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
-import { CONTENT_PROTECTION, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, type VolumeSnapshotContent } from "./api.js";
+import { CONTENT_PROTECTION_FINALIZER, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, type VolumeSnapshotContent } from "./api.js";
 import { type ContentAction, clearedStatus, failureEvent, planContentStep, readyStatus } from "./content-plan.js";
 import type { SnapshotInformers } from "./reconcile.js";
 
@@ -18,7 +18,7 @@ export class Snapshotter {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: SnapshotInformers,
-    private readonly drivers: Drivers,
+    private readonly drivers: VolumeDriverLookup,
   ) {
     this.contents = ctx.client
       .as("system:serviceaccount:kube-system:csi-snapshotter", "csi-snapshotter")
@@ -51,10 +51,14 @@ export class Snapshotter {
   ): Promise<void> {
     switch (action.do) {
       case "protect":
-        await modifyIfSameUid(this.contents, content, (current) => withFinalizer(current, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (current) =>
+          withFinalizer(current, CONTENT_PROTECTION_FINALIZER),
+        );
         return;
       case "release":
-        await modifyIfSameUid(this.contents, content, (current) => withoutFinalizer(current, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (current) =>
+          withoutFinalizer(current, CONTENT_PROTECTION_FINALIZER),
+        );
         return;
       case "fail":
         throw new Error(action.error);
@@ -110,7 +114,11 @@ export class Snapshotter {
   private async recordFailure(content: VolumeSnapshotContent, error: string): Promise<void> {
     const { reason, message } = failureEvent(content, error);
     if (content.status?.error?.message === message) return;
-    const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };
+    const status = {
+      ...content.status,
+      readyToUse: false,
+      error: { time: formatTimestamp(this.ctx.clock.now()), message },
+    };
     await modifyIfSameUid(this.contents, content, (current) => ({ ...current, status }), "status").catch(
       ignoreErrors(isNotFound),
     );

@@ -3,7 +3,7 @@ import {
   CLASS_IN,
   type DnsAnswer,
   type DnsQuestion,
-  OPAQUE,
+  OPAQUE_TYPE,
   RCODE,
   type ResourceRecord,
   TYPE,
@@ -29,7 +29,7 @@ const DEFAULT_TTL = 5;
  * numbers (RFC 1982).
  */
 function isSignatureOutOfDate({ data }: ResourceRecord, now: number): boolean {
-  if (data.type !== OPAQUE || data.actualType !== RRSIG || data.bytes.length < INCEPTION_OFFSET + 4) return false;
+  if (data.type !== OPAQUE_TYPE || data.actualType !== RRSIG || data.bytes.length < INCEPTION_OFFSET + 4) return false;
   const view = Buffer.from(data.bytes);
   // Truncating the difference to a signed 32-bit integer handles wraparound.
   const isInOrder = (from: number, to: number): boolean => ((to - from) | 0) >= 0;

@@ -33,11 +33,11 @@ export interface CacheOptions {
    * Refreshes a popular answer when `percentage` of its TTL is left. An answer is popular after `amount` queries that
    * are at most `within` milliseconds apart. An `amount` of 0 disables prefetching.
    */
-  readonly prefetch: { readonly amount: number; readonly within: number; readonly percentage: number };
+  readonly prefetch: { readonly amount: number; readonly windowMs: number; readonly percentage: number };
   /**
-   * Serves expired answers for `upTo` milliseconds, where 0 disables this. With `verify`, a refresh is attempted first.
+   * Serves expired answers for `maxStaleMs` milliseconds, where 0 disables this. With `verify`, a refresh is attempted first.
    */
-  readonly stale: { readonly upTo: number; readonly verify: boolean };
+  readonly serveStale: { readonly maxStaleMs: number; readonly verify: boolean };
   /** Sends the original TTL, not the remaining one. */
   readonly keepTtl: boolean;
 }
@@ -61,8 +61,8 @@ const DEFAULTS: Omit<CacheOptions, "zones"> = {
   success: { capacity: DEFAULT_CAPACITY, maxTtl: MAX_TTL, minTtl: MIN_TTL, except: [] },
   denial: { capacity: DEFAULT_CAPACITY, maxTtl: MAX_TTL / 2, minTtl: MIN_TTL, except: [] },
   failureTtl: MIN_TTL,
-  prefetch: { amount: 0, within: 60_000, percentage: 10 },
-  stale: { upTo: 0, verify: false },
+  prefetch: { amount: 0, windowMs: 60_000, percentage: 10 },
+  serveStale: { maxStaleMs: 0, verify: false },
   keepTtl: false,
 };
 
@@ -105,7 +105,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     return {
       prefetch: {
         amount,
-        within: within === undefined ? DEFAULTS.prefetch.within : parseDurationArg(within, line),
+        windowMs: within === undefined ? DEFAULTS.prefetch.windowMs : parseDurationArg(within, line),
         percentage: percentage === undefined ? DEFAULTS.prefetch.percentage : parsePercentage(percentage, line),
       },
     };
@@ -113,14 +113,14 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   serve_stale(property) {
     const { line } = property;
     const [duration, mode = "immediate", ...extraArgs] = expectArgs(property, 0, 5);
-    const upTo = duration === undefined ? HOUR_MS : parseDurationArg(duration, line);
-    if (upTo < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
+    const maxStaleMs = duration === undefined ? HOUR_MS : parseDurationArg(duration, line);
+    if (maxStaleMs < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
     const refreshMode = mode.toLowerCase();
     if (refreshMode !== "immediate" && refreshMode !== "verify")
       throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refreshMode}`);
     if (extraArgs.length > 0)
       throw new CorefileError(line, "serve_stale is supported with a duration and a mode, and no more");
-    return { stale: { upTo, verify: refreshMode === "verify" } };
+    return { serveStale: { maxStaleMs, verify: refreshMode === "verify" } };
   },
   serve_stale_policy({ line }) {
     throw new CorefileError(line, "serve_stale_policy is not supported");
@@ -147,7 +147,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
  * Parses a `cache` directive. `zones` are the zones of the server block, which apply if the directive names none.
  * Throws CorefileError. Source: CoreDNS plugin/cache/setup.go.
  */
-export function cacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
+export function parseCacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
   // The syntax is `cache [TTL] [ZONES...]`.
   const [first, ...rest] = directive.args;
   let options = DEFAULTS;

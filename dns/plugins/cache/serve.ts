@@ -34,13 +34,13 @@ interface DnsCacheQuery {
 
 /** The plugin's metrics. `entries` reports the sizes of the two caches. Each other method increments a counter. */
 export interface CacheCounters {
-  requests(): void;
-  hits(type: "success" | "denial"): void;
-  misses(): void;
-  prefetches(): void;
-  stale(): void;
-  evictions(type: "success" | "denial"): void;
-  entries(success: number, denial: number): void;
+  countRequest(): void;
+  countHit(type: "success" | "denial"): void;
+  countMiss(): void;
+  countPrefetch(): void;
+  countStale(): void;
+  countEviction(type: "success" | "denial"): void;
+  setEntryCounts(success: number, denial: number): void;
 }
 
 const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecord[] =>
@@ -56,7 +56,7 @@ const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
   answers: withTtl(answer.answers, ttl),
   authorities: withTtl(answer.authorities, ttl),
   additionals: withTtl(answer.additionals, ttl),
-  options: undefined,
+  ednsOptions: undefined,
 });
 
 const isDenial = (kind: ResponseKind): boolean => kind === "nxdomain" || kind === "nodata" || kind === "failure";
@@ -121,15 +121,15 @@ class CachingDnsHandler {
     time: number,
     next: DnsHandler,
   ): DnsAnswer | Promise<DnsAnswer> {
-    if (this.options.stale.verify) {
+    if (this.options.serveStale.verify) {
       return mapAnswer(next(toUpstreamRequest(query)), (answer) => {
         if (!answer.tc && isConclusive(answer)) return this.#cacheAndAnswer(query, answer);
-        this.counters.stale();
+        this.counters.countStale();
         return this.#answerFromCache(item, query, time);
       });
     }
     this.#refresh(item, query, next);
-    this.counters.stale();
+    this.counters.countStale();
     return this.#answerFromCache(item, query, time);
   }
 
@@ -137,14 +137,14 @@ class CachingDnsHandler {
   #prefetchIfDue(item: DnsCacheItem, query: DnsCacheQuery, time: number, next: DnsHandler): void {
     const { prefetch } = this.options;
     if (prefetch.amount <= 0) return;
-    recordHit(item, prefetch.within, time);
+    recordHit(item, prefetch.windowMs, time);
     const expiresSoon = remainingTtl(item, time) <= Math.ceil((prefetch.percentage / 100) * item.ttl);
     if (item.hits >= prefetch.amount && expiresSoon) this.#refresh(item, query, next);
   }
 
   #answerFromCache(item: DnsCacheItem, query: DnsCacheQuery, time: number): DnsAnswer {
     const secondsLeft = this.options.keepTtl ? item.ttl : Math.max(remainingTtl(item, time), 0);
-    return clearUnrequestedAd({ ...withAnswerTtl(item.answer, secondsLeft), by: "cache" }, query);
+    return clearUnrequestedAd({ ...withAnswerTtl(item.answer, secondsLeft), answeredBy: "cache" }, query);
   }
 
   /** Caches a fresh answer if possible, and returns the answer for the client. */
@@ -156,7 +156,7 @@ class CachingDnsHandler {
   #isUsable(item: DnsCacheItem | undefined, time: number): item is DnsCacheItem {
     if (!item) return false;
     const secondsLeft = remainingTtl(item, time);
-    const maxStaleSeconds = this.options.stale.upTo / 1000;
+    const maxStaleSeconds = this.options.serveStale.maxStaleMs / 1000;
     return secondsLeft > 0 || -secondsLeft < maxStaleSeconds;
   }
 
@@ -172,9 +172,9 @@ class CachingDnsHandler {
 
   /** Counts a lookup as a hit or a miss in the metrics. */
   #countLookup(key: string, found: DnsCacheItem | undefined): void {
-    this.counters.requests();
-    if (found) this.counters.hits(found === this.#negative.get(key) ? "denial" : "success");
-    else this.counters.misses();
+    this.counters.countRequest();
+    if (found) this.counters.countHit(found === this.#negative.get(key) ? "denial" : "success");
+    else this.counters.countMiss();
   }
 
   #computeTtl(answer: DnsAnswer, kind: ResponseKind): number {
@@ -227,10 +227,10 @@ class CachingDnsHandler {
     };
     const targetCache = type === "denial" ? this.#negative : this.#positive;
     const hasEvicted = targetCache.put(key, item);
-    if (hasEvicted) this.counters.evictions(type);
+    if (hasEvicted) this.counters.countEviction(type);
     // Remove any negative entry, because `#lookup` would prefer it to the refreshed answer.
     if (type === "success" && isRefresh) this.#negative.delete(key);
-    this.counters.entries(this.#positive.size, this.#negative.size);
+    this.counters.setEntryCounts(this.#positive.size, this.#negative.size);
     return item;
   }
 
@@ -254,7 +254,7 @@ class CachingDnsHandler {
   #refresh(item: DnsCacheItem, query: DnsCacheQuery, next: DnsHandler): void {
     if (item.refreshing) return;
     item.refreshing = true;
-    this.counters.prefetches();
+    this.counters.countPrefetch();
     // Defer the refresh, so that the client gets its answer first.
     setImmediate(() => {
       Promise.resolve(next({ ...toUpstreamRequest(query), transport: "tcp" })).then(

@@ -1,7 +1,7 @@
 import { requireOnce } from "../../corefile/read.js";
 import type { Counter } from "../../metrics.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
-import { cacheOptions } from "./options.js";
+import { parseCacheOptions } from "./options.js";
 import { type CacheCounters, cache } from "./serve.js";
 
 /** Looks up a metric series on first use and then reuses it, because the lookup takes longer than answering a query. */
@@ -20,10 +20,10 @@ const perCacheType = <T>(create: (type: "success" | "denial") => T): Readonly<Re
 });
 
 /** Creates the cache's metric counters, with the same names as in CoreDNS. Source: plugin/cache/metrics.go. */
-function createCounters({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
-  const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
+function createCounters({ metrics, serverLabel }: SetupContext, zones: readonly string[]): CacheCounters {
+  const labels = { server: serverLabel, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const labelsWithType = (type: string): Readonly<Record<string, string>> => ({
-    server,
+    server: serverLabel,
     type,
     zones: labels.zones,
     view: "",
@@ -48,16 +48,16 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
     ),
   );
   return {
-    requests: counter("requests", "The count of cache requests."),
-    hits: (type) => hits[type](),
-    misses: counter(
+    countRequest: counter("requests", "The count of cache requests."),
+    countHit: (type) => hits[type](),
+    countMiss: counter(
       "misses",
       "The count of cache misses. Deprecated, derive misses from cache hits/requests counters.",
     ),
-    prefetches: counter("prefetch", "The number of times the cache has prefetched a cached item."),
-    stale: counter("served_stale", "The number of requests served from stale cache entries."),
-    evictions: (type) => evictions[type](),
-    entries(success, denial) {
+    countPrefetch: counter("prefetch", "The number of times the cache has prefetched a cached item."),
+    countStale: counter("served_stale", "The number of requests served from stale cache entries."),
+    countEviction: (type) => evictions[type](),
+    setEntryCounts(success, denial) {
       entries.success().value = success;
       entries.denial().value = denial;
     },
@@ -67,6 +67,6 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
 /** Sets up the `cache [TTL] [ZONES...] { … }` directive. Source: CoreDNS plugin/cache/setup.go. */
 export const setup: PluginSetup = (directive, context, directives) => {
   requireOnce(directives);
-  const options = cacheOptions(directive, context.block.zones);
+  const options = parseCacheOptions(directive, context.block.zones);
   return cache(options, () => context.clock.now(), createCounters(context, options.zones));
 };

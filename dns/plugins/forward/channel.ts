@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
-import { addLengthPrefix, readFrames } from "../../wire/frames.js";
+import { addLengthPrefix, createFrameReader } from "../../wire/frames.js";
 
 /** A connection to an upstream server, for one query at a time. Timeouts use real time, not the cluster's clock. */
 export interface Channel {
@@ -81,7 +81,7 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
       if (hasConnected) channel.onEnd(failure);
       else reject(failure ?? new Error(`dial tcp ${formatHostPort(endpoint)}: closed`));
     });
-    const onData = readFrames((message) => channel.onMessage(message));
+    const onData = createFrameReader((message) => channel.onMessage(message));
     socket.on("data", onData);
   });
 }

@@ -1,14 +1,14 @@
 import { CLASS_IN, FLAG, TYPE } from "../../wire/records.js";
-import { encode } from "../../wire/write.js";
+import { encodeMessage } from "../../wire/write.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream } from "./upstream.js";
 
 /** The health of an upstream server. */
 export interface UpstreamHealth {
   /** The number of consecutive failed health checks. */
-  readonly fails: number;
+  readonly consecutiveFailures: number;
   /** Sends health checks until the server answers. Has no effect while such checks are running. */
-  check(): void;
+  startChecking(): void;
   stop(): void;
 }
 
@@ -31,7 +31,7 @@ export function createHealth(
     const labels = health.name === "" ? [] : health.name.split(".");
     // A random 16-bit message ID.
     const id = Math.floor(random() * 0x10000);
-    const query = encode({
+    const query = encodeMessage({
       id,
       flags: health.recursion ? FLAG.rd : 0,
       question: { labels, type: TYPE.NS, class: CLASS_IN },
@@ -44,15 +44,15 @@ export function createHealth(
       fails++;
       onFailure();
       if (isStopped) return;
-      timer = setTimeout(() => void probe(), health.interval);
+      timer = setTimeout(() => void probe(), health.intervalMs);
       timer.unref();
     }
   };
   return {
-    get fails() {
+    get consecutiveFailures() {
       return fails;
     },
-    check() {
+    startChecking() {
       if (isChecking || isStopped) return;
       isChecking = true;
       void probe();

@@ -4,7 +4,6 @@ import path from "node:path";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
   argError,
-  atLine,
   type PropertyReaders,
   parseDurationArg,
   parseFlag,
@@ -12,6 +11,7 @@ import {
   parseProperties,
   requiredArgs,
   unknownProperty,
+  withErrorLine,
 } from "../../corefile/read.js";
 import { normalizeZone, parseZones, splitHostPort, splitTransport } from "../../corefile/zones.js";
 import { rcodeNumber } from "../../wire/rcodes.js";
@@ -23,10 +23,10 @@ import { formatHostPort, type UpstreamAddress } from "./channel.js";
  */
 export interface ForwardOptions {
   /** The zone whose names are forwarded. */
-  readonly from: string;
+  readonly zone: string;
   /** The zones within `from` that are not forwarded. */
   readonly except: readonly string[];
-  readonly to: readonly UpstreamAddress[];
+  readonly upstreams: readonly UpstreamAddress[];
   readonly policy: "random" | "round_robin" | "sequential";
   readonly forceTcp: boolean;
   readonly preferUdp: boolean;
@@ -35,7 +35,7 @@ export interface ForwardOptions {
   /** The maximum number of attempts for a query. 0 retries until the deadline. */
   readonly maxAttempts: number | undefined;
   /** The health check query: how often it is sent, whether it requests recursion, and the name that it asks for. */
-  readonly health: { readonly interval: number; readonly recursion: boolean; readonly name: string };
+  readonly health: { readonly intervalMs: number; readonly recursion: boolean; readonly name: string };
   /** The time after which an idle connection is closed. */
   readonly expire: number;
   /** The age after which a connection is no longer reused, or 0 for no limit. */
@@ -46,33 +46,33 @@ export interface ForwardOptions {
   /** The maximum number of concurrent queries, or 0 for no limit. */
   readonly maxConcurrent: number;
   /** The response codes that cause the query to be passed to the next `forward` directive. */
-  readonly next: readonly number[];
+  readonly nextRcodes: readonly number[];
   /** Whether a successful answer without records also passes the query to the next `forward` directive. */
   readonly nextOnNodata: boolean;
   /** The response codes that cause the query to be retried on the next upstream server. */
-  readonly failover: readonly number[];
+  readonly failoverRcodes: readonly number[];
   /** Fails at once if all servers are down. */
   readonly failfast: boolean;
 }
 
 const DEFAULT_PORT = 53;
 const MAX_UPSTREAMS = 15;
-const DEFAULTS: Omit<ForwardOptions, "from" | "to"> = {
+const DEFAULTS: Omit<ForwardOptions, "zone" | "upstreams"> = {
   except: [],
   policy: "random",
   forceTcp: false,
   preferUdp: false,
   maxFails: 2,
   maxAttempts: undefined,
-  health: { interval: 500, recursion: true, name: "" },
+  health: { intervalMs: 500, recursion: true, name: "" },
   expire: 10_000,
   maxAge: 0,
   maxIdle: 0,
   readTimeout: 2000,
   maxConcurrent: 0,
-  next: [],
+  nextRcodes: [],
   nextOnNodata: false,
-  failover: [],
+  failoverRcodes: [],
   failfast: false,
 };
 const UNSUPPORTED: readonly string[] = ["tls", "tls_servername", "doh_method", "resolver", "source_address"];
@@ -137,11 +137,11 @@ function parseHealthDomain(property: CorefileDirective, domain: string | undefin
 function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"] {
   const { line } = property;
   const [intervalText, ...options] = requiredArgs(property);
-  const interval = parseDurationArg(intervalText, line);
+  const intervalMs = parseDurationArg(intervalText, line);
   // The message shows the interval in nanoseconds.
-  if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
+  if (intervalMs < 0) throw new CorefileError(line, `health_check can't be negative: ${intervalMs * 1e6}`);
 
-  const health = { ...DEFAULTS.health, interval };
+  const health = { ...DEFAULTS.health, intervalMs };
   while (options.length > 0) {
     const option = options.shift();
     if (option === "no_rec") health.recursion = false;
@@ -153,10 +153,13 @@ function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"]
 
 const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   except: (property, { except }) => ({
-    except: [...except, ...requiredArgs(property).flatMap((name) => atLine(property.line, () => parseZones(name)))],
+    except: [
+      ...except,
+      ...requiredArgs(property).flatMap((name) => withErrorLine(property.line, () => parseZones(name))),
+    ],
   }),
-  next: (property, { next }) => ({ next: [...next, ...parseRcodes(property)] }),
-  failover: (property, { failover }) => ({ failover: [...failover, ...parseRcodes(property)] }),
+  next: (property, { nextRcodes }) => ({ nextRcodes: [...nextRcodes, ...parseRcodes(property)] }),
+  failover: (property, { failoverRcodes }) => ({ failoverRcodes: [...failoverRcodes, ...parseRcodes(property)] }),
   max_fails: (property) => ({ maxFails: parseUint(firstArg(property), property.line) }),
   max_connect_attempts: (property) => ({ maxAttempts: parseUint(firstArg(property), property.line) }),
   health_check: (property) => ({ health: parseHealthCheck(property) }),
@@ -246,7 +249,7 @@ function parseForwardedZone(from: string, line: number): string {
  * Reads a `forward` directive; relative file names start from `folder`. Throws CorefileError. Source: CoreDNS
  * plugin/forward/setup.go.
  */
-export function forwardOptions(directive: CorefileDirective, folder: string): ForwardOptions {
+export function parseForwardOptions(directive: CorefileDirective, folder: string): ForwardOptions {
   const { args, line } = directive;
   const [from, ...to] = args;
   if (from === undefined || to.length === 0) throw argError(directive);
@@ -254,5 +257,5 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
   const options = parseProperties(directive, DEFAULTS, PROPERTIES, propertyError);
   if (options.maxAge > 0 && options.maxAge < options.expire)
     throw new CorefileError(line, "max_age must not be less than expire");
-  return { ...options, from: zone, to: atLine(line, () => parseUpstreams(to, folder)) };
+  return { ...options, zone, upstreams: withErrorLine(line, () => parseUpstreams(to, folder)) };
 }

@@ -2,7 +2,7 @@ import { isInZone } from "../../corefile/zones.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../../plugin.js";
 import type { DnsReply } from "../../wire/read.js";
 import { type DnsAnswer, emptyAnswer, FLAG, joinLabels, RCODE } from "../../wire/records.js";
-import { encode } from "../../wire/write.js";
+import { encodeMessage } from "../../wire/write.js";
 import type { UpstreamHealth } from "./health.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream, UpstreamProtocol } from "./upstream.js";
@@ -33,7 +33,7 @@ type ForwardServer = ForwardContext["upstreams"][number];
 const DEADLINE_MS = 5000;
 const ATTEMPTS_PER_SERVER = 2;
 
-const failure = (rcode: number, error?: string): DnsAnswer => emptyAnswer(rcode, { error, by: "forward" });
+const failure = (rcode: number, error?: string): DnsAnswer => emptyAnswer(rcode, { error, answeredBy: "forward" });
 
 function shuffle(servers: readonly ForwardServer[], random: () => number): ForwardServer[] {
   const shuffled = [...servers];
@@ -64,7 +64,7 @@ export function createServerOrder(
 
 /** Builds the upstream query by copying the client's query with a random 16-bit ID. */
 const encodeUpstreamQuery = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
-  encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
+  encodeMessage({ id: Math.floor(random() * 0x10000), flags, question, edns });
 
 /** Whether a message is the answer to this question. Source: CoreDNS request.Match. */
 function isReplyTo({ header, question }: DnsReply, request: DnsRequest): boolean {
@@ -85,13 +85,13 @@ const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number =>
   (header.flags & 15) | (((edns?.ttl ?? 0) >>> 24) << 4);
 
 /** Whether the question must be asked again over TCP, because the answer is marked as truncated or ends too early. */
-const isTruncated = ({ header, short }: DnsReply): boolean => short === true || (header.flags & FLAG.tc) !== 0;
+const isTruncated = ({ header, endsEarly }: DnsReply): boolean => endsEarly === true || (header.flags & FLAG.tc) !== 0;
 
 /**
  * Converts an upstream reply to an answer. An incomplete UDP reply becomes an empty truncated answer, so that the
  * client retries over TCP.
  */
-function toAnswer({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
+function toAnswer({ header, answers, authorities, additionals, edns, endsEarly = false }: DnsReply): DnsAnswer {
   const hasFlag = (bit: number): boolean => (header.flags & bit) !== 0;
   const { options } = edns ?? {};
   return {
@@ -99,13 +99,13 @@ function toAnswer({ header, answers, authorities, additionals, edns, short = fal
     aa: hasFlag(FLAG.aa),
     ra: hasFlag(FLAG.ra),
     ad: hasFlag(FLAG.ad),
-    tc: hasFlag(FLAG.tc) || short,
+    tc: hasFlag(FLAG.tc) || endsEarly,
     answers,
     authorities,
     additionals,
-    options,
-    received: true,
-    by: "forward",
+    ednsOptions: options,
+    isFromUpstream: true,
+    answeredBy: "forward",
   };
 }
 
@@ -117,7 +117,7 @@ function chooseProtocol({ forceTcp, preferUdp }: ForwardOptions, { transport }: 
 /** Whether the options require passing the query on to the next `forward` directive after this answer. */
 function callsForNextForwarder(options: ForwardOptions, { rcode, answers }: DnsAnswer): boolean {
   const isNodata = rcode === RCODE.NOERROR && answers.length === 0;
-  return options.next.includes(rcode) || (options.nextOnNodata && isNodata);
+  return options.nextRcodes.includes(rcode) || (options.nextOnNodata && isNodata);
 }
 
 /**
@@ -129,7 +129,8 @@ function* serversToTry(
   servers: ForwardContext,
 ): Generator<ForwardServer, undefined> {
   const { upstreams, random } = servers;
-  const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
+  const isDown = ({ health }: ForwardServer): boolean =>
+    options.maxFails > 0 && health.consecutiveFailures > options.maxFails;
   for (;;) {
     let downCount = 0;
     for (const server of order) {
@@ -174,8 +175,8 @@ class DnsForwarder {
   }
 
   #shouldForward(name: string): boolean {
-    const { from, except } = this.options;
-    return isInZone(name, from) && (name === from || !except.some((zone) => isInZone(name, zone)));
+    const { zone, except } = this.options;
+    return isInZone(name, zone) && (name === zone || !except.some((zone) => isInZone(name, zone)));
   }
 
   /** Cycles through the healthy servers until one answers, or the time or the attempts run out. */
@@ -199,14 +200,14 @@ class DnsForwarder {
         reply = await this.#queryServer(server, request);
       } catch (reason) {
         lastError = (reason as Error).message;
-        if (options.maxFails > 0) server.health.check();
+        if (options.maxFails > 0) server.health.startChecking();
         failedAttempts++;
         continue;
       }
       if (!isReplyTo(reply, request)) return failure(RCODE.FORMERR);
 
       const answer = toAnswer(reply);
-      if (options.failover.includes(answer.rcode)) {
+      if (options.failoverRcodes.includes(answer.rcode)) {
         failovers++;
         if (failovers < servers.upstreams.length) continue;
       }
@@ -233,7 +234,7 @@ class DnsForwarder {
     const startedAt = now();
     const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
     // A UDP reply that was merely cut short is not an error. It is treated as truncated.
-    if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
+    if (reply.malformed && (transport === "tcp" || !reply.endsEarly)) throw new Error("dns: bad answer");
     server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
     return reply;
   }

@@ -2,7 +2,7 @@ import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
 import { formatHostPort } from "./channel.js";
 import { createHealth } from "./health.js";
-import { type ForwardOptions, forwardOptions } from "./options.js";
+import { type ForwardOptions, parseForwardOptions } from "./options.js";
 import { type ForwardContext, forward } from "./serve.js";
 import { createUpstream, type UpstreamCounters } from "./upstream.js";
 
@@ -28,12 +28,12 @@ function createCounters(
           rcode: rcodeName(rcode),
         })
         .observe(seconds),
-    hit: (proto) =>
+    countHit: (proto) =>
       increment("coredns_proxy_conn_cache_hits_total", `${CONNECTION_CACHE_HELP} hits per upstream and protocol.`, {
         ...labels,
         proto,
       }),
-    miss: (proto) =>
+    countMiss: (proto) =>
       increment("coredns_proxy_conn_cache_misses_total", `${CONNECTION_CACHE_HELP} misses per upstream and protocol.`, {
         ...labels,
         proto,
@@ -56,7 +56,7 @@ function createForwardContext(options: ForwardOptions, context: SetupContext): F
     {},
   );
   return {
-    upstreams: options.to.map((endpoint) => {
+    upstreams: options.upstreams.map((endpoint) => {
       const counters = createCounters(context, formatHostPort(endpoint));
       const upstream = createUpstream(endpoint, options, counters);
       return { upstream, health: createHealth(upstream, options, random, counters.failed), observe: counters.observe };
@@ -75,7 +75,7 @@ function createForwardContext(options: ForwardOptions, context: SetupContext): F
 export const setup: PluginSetup = (_directive, context, directives) =>
   forward(
     directives.map((directive) => {
-      const options = forwardOptions(directive, context.folder);
+      const options = parseForwardOptions(directive, context.folder);
       return { options, servers: createForwardContext(options, context) };
     }),
   );

@@ -24,8 +24,8 @@ interface UpstreamOptions {
 
 /** Counts the queries that reused an idle connection (hits), and those that had to open one (misses). */
 export interface UpstreamCounters {
-  hit(protocol: UpstreamProtocol): void;
-  miss(protocol: UpstreamProtocol): void;
+  countHit(protocol: UpstreamProtocol): void;
+  countMiss(protocol: UpstreamProtocol): void;
 }
 
 interface IdleConnection {
@@ -126,8 +126,8 @@ export function createUpstream(
     async query(message, protocol) {
       for (;;) {
         const pooled = acquire(protocol);
-        if (pooled) counters.hit(protocol);
-        else counters.miss(protocol);
+        if (pooled) counters.countHit(protocol);
+        else counters.countMiss(protocol);
 
         const channel = pooled?.channel ?? (await openChannel(protocol));
         try {

@@ -2,7 +2,7 @@ import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
-import { pagePlugin, webAddress } from "../web.js";
+import { pagePlugin, parseWebAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = ":8080";
 
@@ -21,12 +21,12 @@ function checkLameduck(property: CorefileDirective): void {
 }
 
 /** Sets up `health [ADDRESS] { lameduck DURATION }`, which serves /health. Source: CoreDNS plugin/health. */
-export const setup: PluginSetup = (_directive, { cluster }, directives) => {
-  let address = webAddress(DEFAULT_ADDRESS, directives[0].line);
+export const setup: PluginSetup = (_directive, { clusterZone }, directives) => {
+  let address = parseWebAddress(DEFAULT_ADDRESS, directives[0].line);
   for (const directive of directives) {
     const [text] = expectArgs(directive, 0, 1);
-    if (text !== undefined) address = webAddress(text, directive.line);
+    if (text !== undefined) address = parseWebAddress(text, directive.line);
     for (const property of blockProperties(directive)) checkLameduck(property);
   }
-  return pagePlugin("health", cluster, address, { path: "/health", respond: () => ({ text: "OK" }) });
+  return pagePlugin("health", clusterZone, address, { path: "/health", respond: () => ({ text: "OK" }) });
 };

@@ -1,8 +1,8 @@
 import { isInZone } from "../../corefile/zones.js";
 import type { DnsPlugin, DnsRequest } from "../../plugin.js";
-import { reverseAddress } from "../../wire/address.js";
+import { parseReverseName } from "../../wire/address.js";
 import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
-import { EMPTY, findAddresses, parseHosts, type Table } from "./table.js";
+import { EMPTY, findAddresses, type HostsTable, parseHosts } from "./table.js";
 
 export interface HostsOptions {
   /** An absolute path. */
@@ -16,7 +16,7 @@ export interface HostsOptions {
   /** Whether addresses are resolved to names. */
   readonly reverse: boolean;
   /** The interval at which the file is polled, in milliseconds. 0 disables polling. */
-  readonly reload: number;
+  readonly reloadIntervalMs: number;
   /** Unknown names in these zones go to the next plugin. */
   readonly fallthrough: readonly string[];
   /** Whether types other than A, AAAA and PTR fall through too. */
@@ -31,7 +31,7 @@ export interface HostsFile {
    * Calls `run` every `ms` milliseconds, and returns a function that cancels the timer. It uses real time, because the
    * hosts file is outside the cluster.
    */
-  every(ms: number, run: () => void): () => void;
+  setInterval(ms: number, run: () => void): () => void;
   /** Reports that answers may have changed. */
   notifyChanged(): void;
 }
@@ -41,7 +41,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
   const { zones, ttl, fallthrough } = options;
   const inline = parseHosts(options.inline, zones, options.reverse);
   /** The entries of the file, followed by the inline entries. */
-  let tables: readonly Table[] = [EMPTY, inline];
+  let tables: readonly HostsTable[] = [EMPTY, inline];
   let stopPolling: (() => void) | undefined;
 
   const reload = async (): Promise<void> => {
@@ -56,10 +56,12 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       .flatMap((table) => findAddresses(table, name, family))
       .map((address) => ({ type: family === 4 ? TYPE.A : TYPE.AAAA, address }));
   const ptrRecords = (name: string): RecordData[] => {
-    const address = reverseAddress(name.split("."));
+    const address = parseReverseName(name.split("."));
     return address === undefined
       ? []
-      : tables.flatMap((table) => table.names.get(address) ?? []).map((target) => ({ type: TYPE.PTR, target }));
+      : tables
+          .flatMap((table) => table.namesByAddress.get(address) ?? [])
+          .map((target) => ({ type: TYPE.PTR, target }));
   };
   const fallsThrough = (name: string): boolean => fallthrough.some((zone) => isInZone(name, zone));
   const buildAnswer = ({ name }: DnsRequest, rcode: number, found: readonly RecordData[] = []): DnsAnswer => ({
@@ -68,8 +70,8 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     answers: found.map((data): ResourceRecord => ({ name, ttl, data })),
     authorities: [],
     additionals: [],
-    fixed: true,
-    by: "hosts",
+    isCacheable: true,
+    answeredBy: "hosts",
   });
 
   /** Answers a PTR query, even outside the configured zones. Returns undefined if the address is unknown. */
@@ -104,7 +106,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     },
     async start() {
       await reload();
-      if (options.reload > 0) stopPolling = file.every(options.reload, () => void reload());
+      if (options.reloadIntervalMs > 0) stopPolling = file.setInterval(options.reloadIntervalMs, () => void reload());
     },
     async stop() {
       stopPolling?.();

@@ -12,7 +12,7 @@ import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
 const DEFAULTS = {
   ttl: 3600,
   reverse: true,
-  reload: 5000,
+  reloadIntervalMs: 5000,
   fallthrough: [],
   fallthroughUnsupported: false,
   file: "/etc/hosts",
@@ -45,14 +45,18 @@ const PROPERTIES: PropertyReaders<HostsOptions> = {
   fallthrough_unsupported: (property) => ({ fallthroughUnsupported: parseFlag(property) }),
   no_reverse: () => ({ reverse: false }),
   ttl: (property) => ({ ttl: parseTtl(property) }),
-  reload: (property) => ({ reload: parseReload(property) }),
+  reload: (property) => ({ reloadIntervalMs: parseReload(property) }),
 };
 
 /**
  * Reads a `hosts` directive; relative file names start from `folder`. Throws CorefileError. Source: CoreDNS
  * plugin/hosts/setup.go.
  */
-export function hostsOptions(directive: CorefileDirective, zones: readonly string[], folder: string): HostsOptions {
+export function parseHostsOptions(
+  directive: CorefileDirective,
+  zones: readonly string[],
+  folder: string,
+): HostsOptions {
   const [file = DEFAULTS.file, ...zoneArgs] = directive.args;
   let options: HostsOptions = {
     ...DEFAULTS,
@@ -110,18 +114,18 @@ function checkHostsFile({ args, line }: CorefileDirective, file: string, log: Se
   }
 }
 
-export const setup: PluginSetup = (directive, { block, cluster, folder, log }, directives) => {
+export const setup: PluginSetup = (directive, { block, clusterZone, folder, log }, directives) => {
   requireOnce(directives);
-  const options = hostsOptions(directive, block.zones, folder);
+  const options = parseHostsOptions(directive, block.zones, folder);
   checkHostsFile(directive, options.file, log);
   return hosts(options, {
     read: createChangeReader(options.file),
-    every(ms, run) {
+    setInterval(ms, run) {
       const timer = setInterval(run, ms);
       timer.unref();
       return () => clearInterval(timer);
     },
     // Treat this as a zone change, so that cached responses are dropped.
-    notifyChanged: () => cluster.generation++,
+    notifyChanged: () => clusterZone.generation++,
   });
 };

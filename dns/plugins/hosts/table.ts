@@ -5,14 +5,14 @@ import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address
 const MAX_NAME_BYTES = 1024;
 
 /** The parsed content of a hosts file. */
-export interface Table {
+export interface HostsTable {
   /** The addresses for each host name. A name that starts with `*.` is a wildcard. */
   readonly addresses: ReadonlyMap<string, readonly DnsAddress[]>;
   /** The host names for each IP address, keyed by the address's canonical text. */
-  readonly names: ReadonlyMap<string, readonly string[]>;
+  readonly namesByAddress: ReadonlyMap<string, readonly string[]>;
 }
 
-export const EMPTY: Table = { addresses: new Map(), names: new Map() };
+export const EMPTY: HostsTable = { addresses: new Map(), namesByAddress: new Map() };
 
 function push<V>(map: Map<string, V[]>, key: string, value: V): void {
   const list = map.get(key);
@@ -24,9 +24,9 @@ function push<V>(map: Map<string, V[]>, key: string, value: V): void {
  * Parses a hosts file, keeping only the names within `zones`. If `reverse` is true, also indexes the names by address.
  * Lines that do not begin with an address are ignored. Source: CoreDNS plugin/hosts/hostsfile.go.
  */
-export function parseHosts(text: string, zones: readonly string[], reverse: boolean): Table {
+export function parseHosts(text: string, zones: readonly string[], reverse: boolean): HostsTable {
   const addresses = new Map<string, DnsAddress[]>();
-  const names = new Map<string, string[]>();
+  const namesByAddress = new Map<string, string[]>();
   for (const line of text.split("\n")) {
     const [addressText = "", ...hostNames] = line
       .replace(/#.*/s, "")
@@ -39,10 +39,10 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
       const name = normalizeZone(hostName);
       if (Buffer.byteLength(hostName) > MAX_NAME_BYTES || !zones.some((zone) => isInZone(name, zone))) continue;
       push(addresses, name, address);
-      if (reverse && !name.startsWith("*.")) push(names, formatAddress(address), name);
+      if (reverse && !name.startsWith("*.")) push(namesByAddress, formatAddress(address), name);
     }
   }
-  return { addresses, names };
+  return { addresses, namesByAddress };
 }
 
 /**
@@ -53,7 +53,7 @@ const wildcardOf = (name: string): string | undefined =>
   /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;
 
 /** Finds a name's addresses in one IP family: exact match first, then wildcard. */
-export function findAddresses({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {
+export function findAddresses({ addresses }: HostsTable, name: string, family: 4 | 6): readonly DnsAddress[] {
   const lookUp = (key: string): readonly DnsAddress[] =>
     (addresses.get(key) ?? []).filter((address) => address.family === family);
   const exact = lookUp(name);

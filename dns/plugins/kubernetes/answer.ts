@@ -3,7 +3,7 @@
  * or aliases behind it, and one function per record type builds the records. Throughout, undefined means that the name
  * does not exist (NXDOMAIN), and an empty list that it has no such records (NODATA).
  */
-import { type DnsAddress, parseAddress, reverseAddress } from "../../wire/address.js";
+import { type DnsAddress, parseAddress, parseReverseName } from "../../wire/address.js";
 import {
   type DnsAnswer,
   type DnsQuestion,
@@ -320,7 +320,7 @@ function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
 }
 
 function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const address = query.reverseLabels && reverseAddress(query.reverseLabels);
+  const address = query.reverseLabels && parseReverseName(query.reverseLabels);
   // A name that does not encode an IP address has no PTR record. Look it up only to choose between NODATA and NXDOMAIN.
   if (address === undefined) return lookup(query, zone, options) && { answers: [] };
   const [service] = zone.servicesAt(address);

@@ -4,7 +4,7 @@ import type { ZoneLabels } from "./zone.js";
 /** The settings of a `kubernetes` directive. */
 export interface KubernetesOptions extends AnswerOptions {
   /** Whether endpoints without a hostname are named after their pod (`endpoint_pod_names`). */
-  readonly podNames: boolean;
+  readonly usesEndpointPodNames: boolean;
   /** The namespaces to expose. An empty set exposes all of them. */
   readonly namespaces: ReadonlySet<string>;
   /** Selects the visible services, slices and pods. */
@@ -14,7 +14,7 @@ export interface KubernetesOptions extends AnswerOptions {
   /** Whether all endpoints are hidden (`noendpoints`). */
   readonly noEndpoints: boolean;
   /** Whether ClusterIP Services without ready endpoints are hidden (`ignore empty_service`). */
-  readonly ignoreEmpty: boolean;
+  readonly ignoresEmptyServices: boolean;
   /** In these zones, a query for an unknown name is passed to the next plugin. The root zone "" covers all names. */
   readonly fallthrough: readonly string[];
 }
@@ -23,11 +23,11 @@ export interface KubernetesOptions extends AnswerOptions {
 export const DIRECTIVE_DEFAULTS: KubernetesOptions = {
   ...DEFAULT_OPTIONS,
   pods: "disabled",
-  podNames: false,
+  usesEndpointPodNames: false,
   namespaces: new Set(),
   labels: undefined,
   namespaceLabels: undefined,
   noEndpoints: false,
-  ignoreEmpty: false,
+  ignoresEmptyServices: false,
   fallthrough: [],
 };

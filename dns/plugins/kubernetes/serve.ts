@@ -20,8 +20,11 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 }
 
 /** Answers the names of the cluster. Source: CoreDNS plugin/kubernetes handler.go. */
-export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
-  const view = createZoneView(context.cluster, options);
+export function kubernetes(
+  options: KubernetesOptions,
+  context: Pick<SetupContext, "clusterZone" | "resolve">,
+): DnsPlugin {
+  const view = createZoneView(context.clusterZone, options);
   /**
    * Resolves each CNAME target through the whole plugin chain, and inserts the resulting records after the CNAME. If a
    * target cannot be resolved, the CNAME is returned alone, for the client to follow.
@@ -39,7 +42,7 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
         return [record, ...resolved[cnameIndexes.indexOf(i)].answers];
       }),
       tc: resolved.some(({ tc }) => tc),
-      fixed: found.fixed && resolved.every(({ fixed }) => fixed),
+      isCacheable: found.isCacheable && resolved.every(({ isCacheable }) => isCacheable),
     });
 
     const results = Array.from(targets.values(), (target) => context.resolve(nestedRequest(request, target)));
@@ -56,9 +59,9 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       if (found.rcode === RCODE.NXDOMAIN) {
         if (options.fallthrough.some((zone) => isInZone(request.name, zone))) return next(request);
         // Until the initial sync has finished, the name may exist without being known yet.
-        if (!view.synced) return { ...found, rcode: RCODE.SERVFAIL, by: "kubernetes" };
+        if (!view.synced) return { ...found, rcode: RCODE.SERVFAIL, answeredBy: "kubernetes" };
       }
-      const answer: DnsAnswer = { ...found, fixed: true, by: "kubernetes" };
+      const answer: DnsAnswer = { ...found, isCacheable: true, answeredBy: "kubernetes" };
       const targets = unresolvedCnames(request, found);
       return targets.size === 0 ? answer : resolveCnameTargets(request, answer, targets);
     },

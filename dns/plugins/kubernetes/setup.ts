@@ -81,7 +81,7 @@ function parseTtl(property: CorefileDirective): number {
 
 const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   pods: (property) => ({ pods: parsePodsMode(property) }),
-  endpoint_pod_names: (property) => ({ podNames: parseFlag(property) }),
+  endpoint_pod_names: (property) => ({ usesEndpointPodNames: parseFlag(property) }),
   namespaces: (property, { namespaces }) => ({ namespaces: new Set([...namespaces, ...requiredArgs(property)]) }),
   labels: (property) => ({ labels: parseLabelMatcher(property, "label selector") }),
   namespace_labels: (property) => ({ namespaceLabels: parseLabelMatcher(property, "namespace_label selector") }),
@@ -91,7 +91,7 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   ignore({ args: [value], line }) {
     if (value === undefined) return {};
     if (value !== "empty_service") throw new CorefileError(line, `unable to parse ignore value: '${value}'`);
-    return { ignoreEmpty: true };
+    return { ignoresEmptyServices: true };
   },
   startup_timeout(property) {
     // Validated but unused: the zone is synced before the first query.
@@ -125,7 +125,7 @@ export function kubernetesOptions(directive: CorefileDirective, zones: readonly 
 export const setup: PluginSetup = (directive, context, directives) => {
   requireOnce(directives);
   const options = kubernetesOptions(directive, context.block.zones);
-  const pods = context.pods ?? options.pods;
-  if (pods === "verified") context.followPods();
+  const pods = context.podsMode ?? options.pods;
+  if (pods === "verified") context.watchPods();
   return kubernetes({ ...options, pods }, context);
 };

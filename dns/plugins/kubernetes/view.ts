@@ -1,5 +1,5 @@
 import type { KubernetesOptions } from "./options.js";
-import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView } from "./zone.js";
+import type { ClusterZone, EndpointWithService, ZoneEndpoint, ZoneService, ZoneView } from "./zone.js";
 
 /**
  * Returns a view of the zone that applies a `kubernetes` directive's options. Its namespace and label filters hide the
@@ -7,8 +7,14 @@ import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView }
  * do not check that the namespace exists.
  */
 export function createZoneView(zone: ClusterZone, options: KubernetesOptions): ZoneView {
-  const { podNames, namespaces, labels, namespaceLabels, noEndpoints, ignoreEmpty } = options;
-  const unfiltered = !podNames && namespaces.size === 0 && !labels && !namespaceLabels && !noEndpoints && !ignoreEmpty;
+  const { usesEndpointPodNames, namespaces, labels, namespaceLabels, noEndpoints, ignoresEmptyServices } = options;
+  const unfiltered =
+    !usesEndpointPodNames &&
+    namespaces.size === 0 &&
+    !labels &&
+    !namespaceLabels &&
+    !noEndpoints &&
+    !ignoresEmptyServices;
   return unfiltered ? zone : new FilteredZoneView(zone, options);
 }
 
@@ -19,7 +25,7 @@ class FilteredZoneView implements ZoneView {
     private readonly zone: ClusterZone,
     private readonly options: KubernetesOptions,
   ) {
-    this.#hostField = options.podNames ? "podHost" : "host";
+    this.#hostField = options.usesEndpointPodNames ? "podHost" : "host";
   }
 
   get serial(): number {
@@ -50,16 +56,19 @@ class FilteredZoneView implements ZoneView {
   service(namespace: string, name: string): ZoneService | undefined {
     const service = this.zone.service(namespace, name);
     if (!service) return undefined;
-    const { labels: matchesLabels, ignoreEmpty } = this.options;
+    const { labels: matchesLabels, ignoresEmptyServices } = this.options;
     if (matchesLabels && !matchesLabels(service.labels)) return undefined;
-    if (ignoreEmpty && service.kind === "ClusterIP" && this.endpoints(namespace, name).length === 0) return undefined;
+    if (ignoresEmptyServices && service.kind === "ClusterIP" && this.endpoints(namespace, name).length === 0)
+      return undefined;
     return service;
   }
 
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[] {
     if (this.options.noEndpoints) return [];
     const endpoints = this.#filterByLabels(this.zone.endpoints(namespace, service, host, this.#hostField));
-    return this.options.podNames ? endpoints.map((endpoint) => ({ ...endpoint, host: endpoint.podHost })) : endpoints;
+    return this.options.usesEndpointPodNames
+      ? endpoints.map((endpoint) => ({ ...endpoint, host: endpoint.podHost }))
+      : endpoints;
   }
 
   servicesAt(address: string): readonly ZoneService[] {
@@ -68,7 +77,7 @@ class FilteredZoneView implements ZoneView {
     );
   }
 
-  endpointsAt(address: string): readonly PlacedEndpoint[] {
+  endpointsAt(address: string): readonly EndpointWithService[] {
     if (this.options.noEndpoints) return [];
     return this.#filterByLabels(this.zone.endpointsAt(address, this.#hostField)).filter((endpoint) =>
       this.#exposesNamespace(endpoint.namespace),
@@ -77,6 +86,6 @@ class FilteredZoneView implements ZoneView {
 
   hasPod(namespace: string, address: string): boolean {
     const { labels } = this.options;
-    return this.zone.podsAt(namespace, address).some((podLabels) => labels?.(podLabels) ?? true);
+    return this.zone.podLabelsAt(namespace, address).some((podLabels) => labels?.(podLabels) ?? true);
   }
 }

@@ -55,7 +55,7 @@ export interface ZoneView {
   /** Services with this cluster IP (in canonical form), in no particular order. */
   servicesAt(address: string): readonly ZoneService[];
   /** Ready endpoints with this address, each with its namespace and service. */
-  endpointsAt(address: string): readonly PlacedEndpoint[];
+  endpointsAt(address: string): readonly EndpointWithService[];
   /** Whether an unfinished pod in the namespace has this IP address. */
   hasPod(namespace: string, address: string): boolean;
   /** False until all initial objects are known. */
@@ -65,7 +65,7 @@ export interface ZoneView {
 }
 
 /** An endpoint with its namespace and Service. */
-export interface PlacedEndpoint {
+export interface EndpointWithService {
   readonly namespace: string;
   readonly service: string;
   readonly host: string;
@@ -377,8 +377,8 @@ export class ClusterZone implements ZoneView {
     return this.#services.listGroup(address);
   }
 
-  endpointsAt(address: string, hostField: "host" | "podHost" = "host"): readonly PlacedEndpoint[] {
-    const placed: PlacedEndpoint[] = [];
+  endpointsAt(address: string, hostField: "host" | "podHost" = "host"): readonly EndpointWithService[] {
+    const placed: EndpointWithService[] = [];
     for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
       // The endpoints of a slice that belongs to no Service have no DNS name.
       if (service === "") continue;
@@ -390,11 +390,11 @@ export class ClusterZone implements ZoneView {
   }
 
   hasPod(namespace: string, address: string): boolean {
-    return this.podsAt(namespace, address).length > 0;
+    return this.podLabelsAt(namespace, address).length > 0;
   }
 
   /** The labels of each pod with this address. */
-  podsAt(namespace: string, address: string): readonly ZoneLabels[] {
+  podLabelsAt(namespace: string, address: string): readonly ZoneLabels[] {
     return this.#pods.listGroup(`${namespace}/${address}`).map(({ labels }) => labels);
   }
 }

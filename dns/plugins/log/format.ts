@@ -4,12 +4,12 @@ import { rcodeName } from "../../wire/rcodes.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
-import { encode, MAX_MESSAGE } from "../../wire/write.js";
+import { encodeMessage, MAX_MESSAGE_BYTES } from "../../wire/write.js";
 
 /** CoreDNS's predefined log formats, `{common}` and `{combined}`. Source: CoreDNS plugin/log/log.go. */
-export const COMMON =
+export const COMMON_LOG_FORMAT =
   '{remote}:{port} - {>id} "{type} {class} {name} {proto} {size} {>do} {>bufsize}" {rcode} {>rflags} {rsize} {duration}';
-export const COMBINED = `${COMMON} "{>opcode}"`;
+export const COMBINED_LOG_FORMAT = `${COMMON_LOG_FORMAT} "{>opcode}"`;
 
 interface DnsLogEntry {
   readonly request: DnsRequest;
@@ -37,8 +37,10 @@ function formatFlags({ request, answer }: DnsLogEntry): string {
 /** Computes the size of the response without EDNS, name compression or truncation. */
 function responseSize({ request, answer }: DnsLogEntry): number {
   const { answers, authorities, additionals } = answer;
-  return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, NO_SIZE_LIMIT)
-    .length;
+  return encodeMessage(
+    { id: 0, flags: 0, question: request.question, answers, authorities, additionals },
+    NO_SIZE_LIMIT,
+  ).length;
 }
 
 /**
@@ -68,7 +70,11 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{>opcode}": ({ request }) => String(opcodeOf(request)),
   "{>do}": ({ request }) => String(wantsSignatures(request.edns)),
   "{>bufsize}": ({ request }) =>
-    String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_UDP_BUFFER_SIZE) : MAX_MESSAGE),
+    String(
+      request.transport.startsWith("udp")
+        ? Math.max(request.edns?.udpPayloadSize ?? 0, MIN_UDP_BUFFER_SIZE)
+        : MAX_MESSAGE_BYTES,
+    ),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
   "{rsize}": (entry) => String(responseSize(entry)),
   "{duration}": ({ durationMs }) => formatSeconds(durationMs),

@@ -2,7 +2,7 @@ import { type CorefileDirective, CorefileError } from "../../corefile/directive.
 import { blockProperties, requiredArgs } from "../../corefile/read.js";
 import { normalizeZone } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
-import { COMBINED, COMMON } from "./format.js";
+import { COMBINED_LOG_FORMAT, COMMON_LOG_FORMAT } from "./format.js";
 import { type DnsLogRule, log, type ResponseClass } from "./serve.js";
 
 const CLASSES: readonly string[] = ["all", "success", "denial", "error"] satisfies ResponseClass[];
@@ -21,7 +21,9 @@ function parseRules(directive: CorefileDirective): DnsLogRule[] {
   const last = args.at(-1) ?? "";
   // The last argument is a format if it contains a placeholder. A lone argument is always treated as a name.
   const hasFormat = args.length > 1 && last.includes("{");
-  const format = hasFormat ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
+  const format = hasFormat
+    ? last.replaceAll("{common}", COMMON_LOG_FORMAT).replaceAll("{combined}", COMBINED_LOG_FORMAT)
+    : COMMON_LOG_FORMAT;
   const names = hasFormat ? args.slice(0, -1) : args;
   const classes = blockProperties(directive).flatMap(parseClasses);
   return (names.length > 0 ? names : ["."]).map((name) => ({

@@ -1,7 +1,7 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
-import { pagePlugin, webAddress } from "../web.js";
+import { pagePlugin, parseWebAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = "localhost:9153";
 
@@ -16,7 +16,7 @@ function checkProperty(property: CorefileDirective): void {
  * Sets up `prometheus [ADDRESS]`, which serves /metrics. The API server exposes these metrics too. Source: CoreDNS
  * plugin/metrics.
  */
-export const setup: PluginSetup = (directive, { cluster, metrics }, directives) => {
+export const setup: PluginSetup = (directive, { clusterZone, metrics }, directives) => {
   requireOnce(directives);
   const [address = DEFAULT_ADDRESS] = expectArgs(directive, 0, 1);
   for (const property of blockProperties(directive)) checkProperty(property);
@@ -25,5 +25,5 @@ export const setup: PluginSetup = (directive, { cluster, metrics }, directives) 
     type: "text/plain; version=0.0.4; charset=utf-8",
     respond: () => ({ text: metrics.text() }),
   };
-  return pagePlugin("prometheus", cluster, webAddress(address, directive.line), page);
+  return pagePlugin("prometheus", clusterZone, parseWebAddress(address, directive.line), page);
 };

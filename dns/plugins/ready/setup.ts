@@ -1,7 +1,7 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
-import { pagePlugin, webAddress } from "../web.js";
+import { pagePlugin, parseWebAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = ":8181";
 const MONITOR_TYPES: readonly string[] = ["until-ready", "continuously"];
@@ -20,11 +20,12 @@ function checkMonitor(property: CorefileDirective): void {
  * Sets up `ready [ADDRESS] { monitor until-ready|continuously }`. /ready responds with OK, or names the plugin that is
  * not ready. Source: CoreDNS plugin/ready.
  */
-export const setup: PluginSetup = (directive, { cluster, block }, directives) => {
+export const setup: PluginSetup = (directive, { clusterZone, block }, directives) => {
   requireOnce(directives);
   const [address = DEFAULT_ADDRESS] = expectArgs(directive, 0, 1);
   for (const property of blockProperties(directive)) checkMonitor(property);
   const hasKubernetesPlugin = block.directives.some(({ name }) => name === "kubernetes");
-  const respond = () => (hasKubernetesPlugin && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });
-  return pagePlugin("ready", cluster, webAddress(address, directive.line), { path: "/ready", respond });
+  const respond = () =>
+    hasKubernetesPlugin && !clusterZone.synced ? { code: 503, text: "kubernetes" } : { text: "OK" };
+  return pagePlugin("ready", clusterZone, parseWebAddress(address, directive.line), { path: "/ready", respond });
 };

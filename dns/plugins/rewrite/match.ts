@@ -6,12 +6,12 @@ import { normalizeZone } from "../../corefile/zones.js";
 // match.
 
 /** Returns the new name, or undefined if the name does not match. */
-export type Replace = (name: string) => string | undefined;
+export type NameReplacer = (name: string) => string | undefined;
 
 const MAX_REGEXP_LENGTH = 10_000;
 
 /** Normalizes a name to lower case with a trailing dot. Source: CoreDNS plugin/normalize.go. */
-export const normalized = (name: string): string => `${normalizeZone(name)}.`;
+export const toFqdn = (name: string): string => `${normalizeZone(name)}.`;
 
 /**
  * Replaces the placeholders `{0}`, `{1}` and so on with a match's capture groups. Source: CoreDNS
@@ -45,7 +45,7 @@ export function parsePattern(from: string, to: string, line: number): RegExp {
 }
 
 /** Replaces the whole name if any part of it matches the pattern. */
-export const byPattern = (pattern: RegExp, to: string): Replace => {
+export const byPattern = (pattern: RegExp, to: string): NameReplacer => {
   return (name) => {
     const groups = pattern.exec(name);
     return groups ? substituteGroups(to, groups) : undefined;
@@ -57,14 +57,14 @@ export const byPattern = (pattern: RegExp, to: string): Replace => {
  * below it.
  */
 export const byZone =
-  (from: string, to: string): Replace =>
+  (from: string, to: string): NameReplacer =>
   (name) => {
     if (name === from) return to;
     return name.endsWith(`.${from}`) ? name.slice(0, -from.length) + to : undefined;
   };
 
 export const bySuffix =
-  (from: string, to: string): Replace =>
+  (from: string, to: string): NameReplacer =>
   (name) =>
     name.endsWith(from) ? name.slice(0, name.length - from.length) + to : undefined;
 
@@ -83,7 +83,7 @@ export const isMatchType = (word: string): word is NameMatch =>
   word === "regex" || Object.hasOwn(REPLACER_FACTORIES, word);
 
 /** Creates the function that rewrites names for a match type. Throws CorefileError for an invalid regex. */
-export const createReplacer = (match: NameMatch, from: string, to: string, line: number): Replace =>
+export const createReplacer = (match: NameMatch, from: string, to: string, line: number): NameReplacer =>
   match === "regex"
-    ? byPattern(parsePattern(from, to, line), normalized(to))
-    : REPLACER_FACTORIES[match](normalized(from), normalized(to));
+    ? byPattern(parsePattern(from, to, line), toFqdn(to))
+    : REPLACER_FACTORIES[match](toFqdn(from), toFqdn(to));

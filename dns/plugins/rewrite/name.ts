@@ -5,9 +5,9 @@ import {
   byZone,
   createReplacer,
   isMatchType,
-  normalized,
+  type NameReplacer,
   parsePattern,
-  type Replace,
+  toFqdn,
 } from "./match.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";
 
@@ -22,7 +22,7 @@ function parseResponseRule(match: string, kind: string, [from, to]: readonly str
   if (kind !== "name" && kind !== "value")
     throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
   if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
-  return { kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) };
+  return { kind, replace: byPattern(parsePattern(from, to, line), toFqdn(to)) };
 }
 
 /**
@@ -55,7 +55,7 @@ function parseAnswerRules(match: string, args: readonly string[], line: number):
   return { auto, responseRules };
 }
 
-const nameAndValueRules = (replace: Replace): ResponseRule[] => [
+const nameAndValueRules = (replace: NameReplacer): ResponseRule[] => [
   { kind: "name", replace },
   { kind: "value", replace },
 ];
@@ -80,7 +80,7 @@ export function parseNameRule(stop: boolean, args: readonly string[], line: numb
   // An exact match always restores the original name in the answer. With `answer auto`, a suffix match restores it with
   // the inverse rule, which does not depend on the query.
   const inverseSuffixRules =
-    match === "suffix" && answers.auto ? nameAndValueRules(bySuffix(normalized(to), normalized(from))) : [];
+    match === "suffix" && answers.auto ? nameAndValueRules(bySuffix(toFqdn(to), toFqdn(from))) : [];
   const restoresName = match === "exact" || (answers.auto && match !== "suffix");
   return {
     stop,

@@ -1,5 +1,5 @@
 import { type DnsAnswer, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "../../wire/records.js";
-import type { Replace } from "./match.js";
+import type { NameReplacer } from "./match.js";
 
 /** The question as rules see it: the name in lower case, with its trailing dot. */
 interface RewriteQuestion {
@@ -9,7 +9,7 @@ interface RewriteQuestion {
 
 /** A change to an answer. */
 export type ResponseRule =
-  | { readonly kind: "name" | "value"; readonly replace: Replace }
+  | { readonly kind: "name" | "value"; readonly replace: NameReplacer }
   | { readonly kind: "ttl"; readonly min: number; readonly max: number }
   | { readonly kind: "rcode"; readonly from: number; readonly to: number };
 
@@ -30,7 +30,7 @@ export interface RewriteRule {
 /**
  * Rewrites a name, or returns it unchanged if the rule does not match. The name and the result have no trailing dot.
  */
-function rewriteName(name: string, replace: Replace): string {
+function rewriteName(name: string, replace: NameReplacer): string {
   const text = replace(`${name}.`);
   return text === undefined ? name : withoutTrailingDot(text);
 }
@@ -39,7 +39,7 @@ function rewriteName(name: string, replace: Replace): string {
  * Rewrites the domain name in a record's data: its target, or a SOA record's primary server. Source: CoreDNS
  * plugin/rewrite/reverter.go getRecordValueForRewrite.
  */
-function withValue(data: RecordData, replace: Replace): RecordData {
+function withValue(data: RecordData, replace: NameReplacer): RecordData {
   if ("target" in data) return { ...data, target: rewriteName(data.target, replace) };
   return data.type === TYPE.SOA ? { ...data, primary: rewriteName(data.primary, replace) } : data;
 }

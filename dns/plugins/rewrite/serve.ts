@@ -40,7 +40,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
     if ("invalidName" in rewritten)
       return emptyAnswer(RCODE.SERVFAIL, {
         error: `invalid name after rewrite: ${rewritten.invalidName}`,
-        by: "rewrite",
+        answeredBy: "rewrite",
       });
     const { type, renamed, responseRules } = rewritten;
     if (!renamed && type === request.question.type && responseRules.length === 0) return next(request);

@@ -30,7 +30,7 @@ export interface Template {
 
 const TYPE_ANY = 255;
 
-const servfail = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, by: "template" });
+const servfail = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, answeredBy: "template" });
 
 function findLongestZone(name: string, zones: readonly string[]): string | undefined {
   let longest: string | undefined;
@@ -100,7 +100,15 @@ function renderAnswer(rule: Template, data: TemplateContext): DnsAnswer {
   const dependsOnClient = [...rule.answers, ...rule.additionals, ...rule.authorities].some(
     (text) => text.dependsOnClient,
   );
-  return { rcode: rule.rcode, aa: true, answers, authorities, additionals, fixed: !dependsOnClient, by: "template" };
+  return {
+    rcode: rule.rcode,
+    aa: true,
+    answers,
+    authorities,
+    additionals,
+    isCacheable: !dependsOnClient,
+    answeredBy: "template",
+  };
 }
 
 function answerFromTemplate(
@@ -124,7 +132,7 @@ function answerFromTemplate(
   return resolveCnames(rendered.answers, request, resolve).then((resolved) => ({
     ...rendered,
     ...resolved,
-    fixed: false,
+    isCacheable: false,
   }));
 }
 

@@ -82,10 +82,10 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
   return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, source: ".*" }] };
 }
 
-export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, directives) => {
+export const setup: PluginSetup = (_directive, { block, resolve, metrics, serverLabel }, directives) => {
   const templates = directives.map((directive) => parseTemplateDirective(directive, block.zones));
   const countMatch = (data: TemplateContext): void => {
-    const labels = { server, zone: data.Zone, view: "", class: data.Class, type: data.Type };
+    const labels = { server: serverLabel, zone: data.Zone, view: "", class: data.Class, type: data.Type };
     metrics.counter("coredns_template_matches_total", "Counter of template regex matches.", labels).value++;
   };
   return template(templates, resolve, countMatch);

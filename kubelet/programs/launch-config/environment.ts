@@ -1,11 +1,11 @@
 /** The environment variables of a container. Source: kubelet_pods.go makeEnvironmentVariables. */
 
-import { amountOf, type ResourceList } from "../../../api/kinds/resource-list.js";
+import { quantityOf, type ResourceList } from "../../../api/kinds/resource-list.js";
 import type { EnvVarSource, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
 import { isZeroQuantity } from "../../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../../client/api.js";
-import type { ConfigKind, Lookup } from "../../config.js";
-import { expand } from "./expand.js";
+import type { ConfigKind, ConfigLookup } from "../../config.js";
+import { expandReferences } from "./expand.js";
 import { podField, resourceField } from "./fields.js";
 import { serviceVariables } from "./services.js";
 import { type ContainerStart, snapshotLookup } from "./start.js";
@@ -13,7 +13,11 @@ import { type ContainerStart, snapshotLookup } from "./start.js";
 const decodeBase64 = (value: string): string => Buffer.from(value, "base64").toString();
 
 /** Returns the values of a ConfigMap or Secret as strings, excluding `binaryData`. */
-const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined): [key: string, value: string][] =>
+const readStringData = (
+  find: ConfigLookup,
+  kind: ConfigKind,
+  name: string | undefined,
+): [key: string, value: string][] =>
   Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
     key,
     kind === "Secret" ? decodeBase64(value) : value,
@@ -27,7 +31,7 @@ function defaultLimits({ spec }: Pod, node: Node | undefined): ResourceList {
   const allocatable: ResourceList = node?.status?.allocatable ?? {};
   const limits = { ...allocatable };
   for (const name of ["cpu", "memory"]) {
-    const podLimit = amountOf(spec.resources?.limits, name);
+    const podLimit = quantityOf(spec.resources?.limits, name);
     if (podLimit !== undefined && !isZeroQuantity(podLimit) && name in allocatable) limits[name] = podLimit;
   }
   return limits;
@@ -81,7 +85,7 @@ export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, str
 
   for (const { name, value, valueFrom: source } of env) {
     let text: string | undefined;
-    if (value) text = expand(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other));
+    if (value) text = expandReferences(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other));
     else if (source) text = valueFrom(start, source);
     else text = "";
     if (text !== undefined) containerEnv.set(name, text);

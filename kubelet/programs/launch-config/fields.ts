@@ -3,7 +3,7 @@
  * podFieldSelectorRuntimeValue.
  */
 
-import { amountOf, type SomeList } from "../../../api/kinds/resource-list.js";
+import { quantityOf, type ResourceListLike } from "../../../api/kinds/resource-list.js";
 import type { Container, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import { isZeroQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
@@ -77,15 +77,15 @@ const WITH_DEFAULT = new Set(["cpu", "memory", "ephemeral-storage"]);
 export function resourceField(
   { resource, divisor }: ResourceFieldSelector,
   { resources = {} }: Container,
-  defaults: SomeList,
+  defaults: ResourceListLike,
 ): string {
   // `resource` has the form `limits.cpu` or `requests.memory`.
   const dot = resource.indexOf(".");
   const list = resource.slice(0, dot) as "limits" | "requests";
   const name = resource.slice(dot + 1);
-  let amount = amountOf(resources[list], name) ?? "0";
+  let amount = quantityOf(resources[list], name) ?? "0";
   if (list === "limits" && WITH_DEFAULT.has(name) && isZeroQuantity(amount))
-    amount = amountOf(defaults, name) ?? amount;
+    amount = quantityOf(defaults, name) ?? amount;
   const unit = divisor === undefined || isZeroQuantity(divisor) ? "1" : divisor;
   const toNumber = name === "cpu" ? quantityMilliValue : quantityValue;
   return `${Math.ceil(toNumber(amount) / toNumber(unit))}`;

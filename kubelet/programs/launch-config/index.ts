@@ -10,7 +10,7 @@ import { canonicalImage } from "../../identity.js";
 import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
 import type { LaunchConfig, PodEnvironment } from "../types.js";
 import { buildEnvironment } from "./environment.js";
-import { expand } from "./expand.js";
+import { expandReferences } from "./expand.js";
 import { computeLimits } from "./limits.js";
 import { buildMounts } from "./mounts.js";
 import { computePodHostname, kernelHostname } from "./names.js";
@@ -41,7 +41,7 @@ function baseConfig(start: ContainerStart): LaunchConfig {
   const env = buildEnvironment(start);
   const podHostname = computePodHostname(pod, podEnv.dns.domain);
   const expandVariables = (words: readonly string[] = []): readonly string[] =>
-    words.map((word) => expand(word, (name) => env.get(name)));
+    words.map((word) => expandReferences(word, (name) => env.get(name)));
   const gpus = containerGPUs(pod, container, podEnv.node(), podEnv.deviceClaim);
   const sysctls = pod.spec.securityContext?.sysctls ?? [];
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
@@ -75,11 +75,11 @@ function baseConfig(start: ContainerStart): LaunchConfig {
 function resolvePidNamespace(
   { metadata, spec, status }: Pod,
   { id = "", role, spec: container }: ContainerRuntime,
-): LaunchConfig["processes"] {
-  if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", isPod: true };
+): LaunchConfig["pidNamespace"] {
+  if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", hasPauseProcess: true };
   const targetName = role === "ephemeral" ? container.targetContainerName : undefined;
   const target = status?.containerStatuses?.find(({ name }) => name === targetName);
-  return { name: target?.containerID ?? id, isPod: false };
+  return { name: target?.containerID ?? id, hasPauseProcess: false };
 }
 
 /**
@@ -94,7 +94,7 @@ export function buildLaunchConfig(
 ): LaunchConfig {
   return {
     ...baseConfig({ ...snapshot, podEnv, container }),
-    processes: resolvePidNamespace(podEnv.pod(), containerRuntime),
+    pidNamespace: resolvePidNamespace(podEnv.pod(), containerRuntime),
     // A resize can change the limits while the container runs.
     limits: () => computeLimits(podEnv.pod(), containerRuntime.spec, podEnv.node()),
   };

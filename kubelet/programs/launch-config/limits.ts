@@ -4,7 +4,7 @@
  */
 
 import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
-import { amountOf } from "../../../api/kinds/resource-list.js";
+import { quantityOf } from "../../../api/kinds/resource-list.js";
 import type { Container, ResourceRequirements } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../../client/api.js";
@@ -13,7 +13,7 @@ import type { Limits } from "../../../containers/container.js";
 type ResourceRequester = { readonly resources?: ResourceRequirements };
 
 const memoryRequest = ({ resources }: ResourceRequester): number =>
-  quantityValue(amountOf(resources?.requests, "memory") ?? "0");
+  quantityValue(quantityOf(resources?.requests, "memory") ?? "0");
 
 /**
  * Converts millicores to a CPU quota, in microseconds per 100 ms period. The minimum quota is 1000. Source:
@@ -61,14 +61,14 @@ function oomScoreAdjust({ spec, status }: Pod, container: Container, nodeMemoryB
 export function computeLimits(pod: Pod, container: Container, node: Node | undefined): Limits {
   const { requests, limits } = container.resources ?? {};
   const limit = (name: string): string | undefined =>
-    amountOf(limits, name) ?? amountOf(pod.spec.resources?.limits, name);
+    quantityOf(limits, name) ?? quantityOf(pod.spec.resources?.limits, name);
   const cpu = quantityMilliValue(limit("cpu") ?? "0");
-  const memory = quantityValue(limit("memory") ?? "0");
-  const cpuRequest = amountOf(requests, "cpu");
+  const memoryBytes = quantityValue(limit("memory") ?? "0");
+  const cpuRequest = quantityOf(requests, "cpu");
   return {
     cpuShares: milliCpuToShares(cpuRequest === undefined ? cpu : quantityMilliValue(cpuRequest)),
     ...(cpu > 0 ? { cpuQuota: milliCpuToQuota(cpu) } : {}),
-    ...(memory > 0 ? { memory } : {}),
+    ...(memoryBytes > 0 ? { memoryBytes } : {}),
     oomScoreAdj: oomScoreAdjust(pod, container, quantityValue(node?.status?.capacity?.memory ?? "0")),
   };
 }

@@ -1,6 +1,6 @@
 /** Computes the size limit of a memory-backed emptyDir. Source: pkg/volume/emptydir calculateEmptyDirMemorySize. */
 
-import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
+import { aggregateContainerResources } from "../../../api/kinds/core/pod/requirements.js";
 import type { Container, EmptyDirVolumeSource } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../../api/machinery/quantity.js";
 import type { Node, Pod } from "../../../client/api.js";
@@ -17,7 +17,7 @@ function podMemoryLimit({ spec }: Pod): number | undefined {
   if (podLimit > 0) return podLimit;
   if ([...(spec.initContainers ?? []), ...spec.containers].some((container) => limitOf(container) === 0))
     return undefined;
-  return quantityValue(aggregateContainers(spec, "limits").memory);
+  return quantityValue(aggregateContainerResources(spec, "limits").memory);
 }
 
 /** Returns the size limit of a memory-backed emptyDir in bytes, or undefined if it is unlimited. */

@@ -38,7 +38,12 @@ function mountSourceKind(
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
   // Only the paths of the files matter here, so certificates can be empty, and dependencies need not be tracked.
-  const sources = { podEnv, pem: () => "", find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
+  const sources = {
+    podEnv,
+    pem: () => "",
+    configObject: podEnv.configObject.bind(podEnv),
+    metadata: () => podEnv.pod().metadata,
+  };
   const files = buildVolumeFiles(volume, sources, (get) => get());
   if (!files) return undefined;
   // If the subPath does not exist in the volume, the kubelet creates it as a directory.
@@ -89,13 +94,13 @@ export function validateMountpoints(
   pod: Pod,
   container: Container,
   podEnv: PodEnvironment,
-  { kindAt }: Pick<Containers, "kindAt">,
+  { imageFileKind }: Pick<Containers, "imageFileKind">,
 ): string | undefined {
   for (const [mountIndex, mount] of (container.volumeMounts ?? []).entries()) {
     // Skip the service account token's mount to save time. Nearly every pod has it, and no image has files at its path.
     if (mount.mountPath === TOKEN_MOUNT) continue;
     const path = normalizePath(mount.mountPath ?? "");
-    const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);
+    const kindInImage = imageFileKind(canonicalImage(container.image ?? ""), path);
     if (!kindInImage) continue;
     const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
     if (!volume) continue;

@@ -4,7 +4,7 @@ import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
 import type { Mount } from "../../../containers/container.js";
-import { expand } from "./expand.js";
+import { expandReferences } from "./expand.js";
 import { normalizePath } from "./folders.js";
 import { buildHostsFile } from "./hosts.js";
 import { kernelHostname, type PodHostname } from "./names.js";
@@ -18,7 +18,7 @@ const isReadOnly = (volume: Volume): boolean =>
   Object.values(volume).some((source) => (source as { readOnly?: boolean }).readOnly === true);
 
 const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
-  subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
+  subPathExpr ? expandReferences(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
 
 /**
  * Returns an error message if the mount's `subPath` or `subPathExpr` is invalid.
@@ -27,7 +27,7 @@ const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<
 export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   const missing = new Set<string>();
   // Expand only to collect the variables that are unset or empty.
-  expand(mount.subPathExpr ?? "", (name) => {
+  expandReferences(mount.subPathExpr ?? "", (name) => {
     if (!env.get(name)) missing.add(name);
     return "";
   });

@@ -2,7 +2,7 @@
 import type { Node } from "../../../client/api.js";
 import type { InitialFile } from "../../../containers/container.js";
 import { nodeHosts } from "./hosts.js";
-import { nodeResolver } from "./resolver.js";
+import { nodeResolvConf } from "./resolver.js";
 
 const FOLDERS = [
   "bin",
@@ -60,7 +60,7 @@ const PROCESSES: Readonly<Record<number, string>> = {
   390: "kube-proxy",
 };
 
-export function nodeDisk(
+export function nodeDiskFiles(
   name: string | undefined,
   address: string | undefined,
   node: Node | undefined,
@@ -74,7 +74,7 @@ export function nodeDisk(
     "machine-id": `${machineID}\n`,
     "os-release": `PRETTY_NAME=${JSON.stringify(osImage)}\nNAME=${JSON.stringify(osImage)}\nID=linux\n`,
     passwd: "root:x:0:0:root:/root:/bin/bash\n",
-    "resolv.conf": nodeResolver(),
+    "resolv.conf": nodeResolvConf(),
     timezone: "Etc/UTC\n",
   };
   return [

@@ -12,7 +12,7 @@ import type {
 import type { ObjectMeta, Pod } from "../../../client/api.js";
 import type { VolumeFile } from "../../../containers/container.js";
 import { type ProjectionEntry, projectionId } from "../../certificates/sources.js";
-import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
+import type { ConfigKind, ConfigLookup, ConfigObject } from "../../config.js";
 import type { PodEnvironment } from "../types.js";
 import { metadataField, resourceField } from "./fields.js";
 import type { DependencyReader } from "./live-files.js";
@@ -21,10 +21,10 @@ import type { DependencyReader } from "./live-files.js";
  * The inputs from which a volume's files are built. They show either the current state, or the state when the container
  * started.
  */
-export interface Sources {
+export interface VolumeFileSources {
   readonly podEnv: PodEnvironment;
   /** Finds a ConfigMap or Secret. */
-  readonly find: Lookup;
+  readonly configObject: ConfigLookup;
   /** Returns the pod's metadata. */
   metadata(): ObjectMeta;
   /** Returns the PEM text of a projected trust bundle or pod certificate. */
@@ -63,7 +63,7 @@ function objectFiles(
 }
 
 function downwardApiFile(
-  { podEnv, metadata }: Sources,
+  { podEnv, metadata }: VolumeFileSources,
   read: DependencyReader,
   { path, fieldRef, resourceFieldRef, mode }: DownwardAPIVolumeFile,
   defaultMode: number,
@@ -123,14 +123,14 @@ function certificateFiles(
  */
 export function buildVolumeFiles(
   volume: Volume,
-  sources: Sources,
+  sources: VolumeFileSources,
   read: DependencyReader,
 ): readonly VolumeFile[] | undefined {
-  const { podEnv, find } = sources;
+  const { podEnv, configObject } = sources;
   const { configMap, secret, downwardAPI, projected } = volume;
   const mode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode ?? DEFAULT_MODE;
   const projectObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
-    const object = read(() => find(kind, source.name ?? ""));
+    const object = read(() => configObject(kind, source.name ?? ""));
     if (object) return objectFiles(decodeContents(kind, object), source, mode);
     return source.optional ? [] : undefined;
   };
@@ -140,7 +140,7 @@ export function buildVolumeFiles(
     audience,
     expirationSeconds = DEFAULT_TOKEN_LIFETIME_SECONDS,
   }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
-    const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
+    const content = read(() => podEnv.getToken?.(audience || undefined, expirationSeconds));
     return content === undefined ? [] : [credentialFile(podEnv.pod(), path, content, mode)];
   };
 

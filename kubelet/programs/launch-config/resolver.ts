@@ -45,7 +45,7 @@ function formatResolvConf({ servers, searches, options }: DNSConfig): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-export const nodeResolver = (): string => formatResolvConf(NODE);
+export const nodeResolvConf = (): string => formatResolvConf(NODE);
 
 const mergeUnique = (first: readonly string[], second: readonly string[]): string[] => [
   ...new Set([...first, ...second]),

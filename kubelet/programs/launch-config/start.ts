@@ -6,9 +6,9 @@
 import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
 import { certificateSourcesOf } from "../../certificates/sources.js";
-import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
+import type { ConfigKind, ConfigLookup, ConfigObject } from "../../config.js";
 import type { StoredService } from "../../endpoints.js";
-import { ROOT_CA } from "../../volume-manager/volumes.js";
+import { ROOT_CA_CONFIG_MAP } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";
 import { type EnvFileValue, readEnvFileValue } from "./env-file.js";
 import { emptyDirFolder } from "./folders.js";
@@ -54,7 +54,7 @@ function* listVolumeSources({ configMap, secret, projected }: Volume): Generator
   if (secret) yield ["Secret", secret.secretName];
   for (const source of projected?.sources ?? []) {
     // Skip the root CA ConfigMap, which never changes and is mounted by nearly every pod.
-    if (source.configMap && source.configMap.name !== ROOT_CA) yield ["ConfigMap", source.configMap.name];
+    if (source.configMap && source.configMap.name !== ROOT_CA_CONFIG_MAP) yield ["ConfigMap", source.configMap.name];
     if (source.secret) yield ["Secret", source.secret.name];
   }
 }
@@ -96,7 +96,7 @@ function pemsOf(pod: Pod, { certificates }: PodEnvironment): StartSnapshot["pems
 
 export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnvironment): StartSnapshot {
   const objects = [...listConfigSources(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
-    const object = podEnv.object(kind, name);
+    const object = podEnv.configObject(kind, name);
     return object ? [[`${kind}/${name}`, object]] : [];
   });
   return {
@@ -110,6 +110,6 @@ export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnv
 
 /** Finds ConfigMaps and Secrets as they were at the container's start. */
 export const snapshotLookup =
-  ({ objects, podEnv }: ContainerStart): Lookup =>
+  ({ objects, podEnv }: ContainerStart): ConfigLookup =>
   (kind, name) =>
-    name === ROOT_CA ? podEnv.object(kind, name) : objects?.get(`${kind}/${name}`);
+    name === ROOT_CA_CONFIG_MAP ? podEnv.configObject(kind, name) : objects?.get(`${kind}/${name}`);

@@ -9,8 +9,8 @@ import { claimOf } from "../../volume-manager/volumes.js";
 import { emptyDirFolder, nodeFolder } from "./folders.js";
 import { liveFiles } from "./live-files.js";
 import { tmpfsSize } from "./memory.js";
-import { nodeDisk } from "./node-disk.js";
-import { buildVolumeFiles, type Sources } from "./payload.js";
+import { nodeDiskFiles } from "./node-disk.js";
+import { buildVolumeFiles, type VolumeFileSources } from "./payload.js";
 import { type ContainerStart, snapshotLookup } from "./start.js";
 
 /** The mode of a new file system's root: without an fsGroup, only root can write there. */
@@ -33,7 +33,7 @@ function hostPathSource(
     spec: { nodeName = "" },
     status,
   } = podEnv.pod();
-  const initialNodeFiles = () => nodeDisk(nodeName, status?.hostIP, podEnv.node());
+  const initialNodeFiles = () => nodeDiskFiles(nodeName, status?.hostIP, podEnv.node());
   return {
     kind: "folder",
     folder: nodeFolder(podEnv, nodeName, path),
@@ -71,15 +71,15 @@ function generatedFilesSource(
   receivesUpdates: boolean,
 ): VolumeSource {
   const { podEnv } = start;
-  const sourcesAtStart: Sources = {
+  const sourcesAtStart: VolumeFileSources = {
     podEnv,
-    find: snapshotLookup(start),
+    configObject: snapshotLookup(start),
     pem: ([id]) => start.pems?.get(id),
     metadata: () => start.metadata ?? podEnv.pod().metadata,
   };
-  const currentSources: Sources = {
+  const currentSources: VolumeFileSources = {
     podEnv,
-    find: (kind, name) => podEnv.mounted(kind, name),
+    configObject: (kind, name) => podEnv.mountedConfigObject(kind, name),
     pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
     metadata: () => podEnv.pod().metadata,
   };

@@ -1,6 +1,6 @@
 /**
  * Finds the columns of a class list that contain the names: by English or Korean headings (`findByHeading`), by the
- * cells' contents (`findByContent`) or by the user's choice (`findChosen`). Pure.
+ * cells' contents (`findByContent`) or by the user's choice (`findChosenColumns`). Pure.
  */
 import type { ListRow } from "./rows.js";
 
@@ -184,7 +184,7 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
 }
 
 /** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */
-export function findChosen(rows: readonly ListRow[], wanted: readonly string[]): NameColumns | undefined {
+export function findChosenColumns(rows: readonly ListRow[], wanted: readonly string[]): NameColumns | undefined {
   const isNumber = (selector: string): boolean => /^\d+$/.test(selector);
   if (wanted.every(isNumber)) {
     const columns = wanted.map((selector) => Number(selector) - 1);

@@ -8,7 +8,7 @@ import { UserError } from "../../../client/user-error.js";
 interface ListText {
   readonly text: string;
   /** The code page, if the file is not Unicode. */
-  readonly guessed?: string;
+  readonly guessedCodePage?: string;
 }
 
 /** The first bytes of an .xls file. Newer workbooks are zip archives. */
@@ -26,7 +26,7 @@ function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
   // Require two adjacent Hangul syllables, and that at least 80% of the non-ASCII letters are Hangul.
   const isHangul =
     /[가-힣]{2}/.test(text) && countMatches(text, /[가-힣]/g) >= 0.8 * countMatches(text, /(?=\p{L})\P{ASCII}/gu);
-  return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessed: "CP949" } : undefined;
+  return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessedCodePage: "CP949" } : undefined;
 }
 
 /**
@@ -41,7 +41,7 @@ function tryDecodeWestern(bytes: Uint8Array): ListText | undefined {
   // Signs of another encoding: a control character or symbol, three accented letters in a row, or two with no ASCII
   // letter beside them.
   const isLatin = !/[\x80-\x9f\xa1-\xbf]|[À-ÿ]{3}|(?<![a-z])[À-ÿ]{2}(?![a-z])/i.test(text);
-  return isLatin ? { text, guessed: "Windows-1252" } : undefined;
+  return isLatin ? { text, guessedCodePage: "Windows-1252" } : undefined;
 }
 
 /** Decodes a class list. Throws a descriptive error for a workbook or an unknown encoding. */

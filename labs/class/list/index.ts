@@ -1,6 +1,13 @@
 /** Reads the names in a class list: one on each line, or a table that a spreadsheet has saved. Pure. */
 import { UserError } from "../../../client/user-error.js";
-import { findByContent, findByHeading, findChosen, hasLetters, type NameColumns, normalizeHeading } from "./columns.js";
+import {
+  findByContent,
+  findByHeading,
+  findChosenColumns,
+  hasLetters,
+  type NameColumns,
+  normalizeHeading,
+} from "./columns.js";
 import { type ListRow, parseRows } from "./rows.js";
 
 interface ClassList {
@@ -94,7 +101,7 @@ function splitRows(text: string, file: string, hasChosenColumns: boolean): reado
  */
 export function readClassList(text: string, file: string, wanted?: readonly string[]): ClassList {
   const rows = withoutTitle(splitRows(text, file, wanted !== undefined));
-  const nameColumns = wanted ? findChosen(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));
+  const nameColumns = wanted ? findChosenColumns(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));
   if (!nameColumns) {
     const row = rows[findByHeading(rows)?.headerIndex ?? 0] ?? [];
     const columns = row.map((cell, i) => `${i + 1} (${cell})`).join(", ");

@@ -33,7 +33,7 @@ function countsThreadsPerNamespace(kernelRelease: string): boolean {
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,
-  { owner, learner }: SandboxNamespaces,
+  { ownerPid, learnerPid }: SandboxNamespaces,
   kernelRelease: string,
 ): readonly string[] {
   const limits = Object.entries({
@@ -44,13 +44,13 @@ export function sandboxCommandLine(
     ...[setpriv, "--no-new-privs"],
     ...[prlimit, ...limits],
     // Join the owner's user namespace, which grants permission to join the other namespaces.
-    ...[nsenter, `--target=${owner}`, "--user", "--pid", "--no-fork", "--preserve-credentials"],
+    ...[nsenter, `--target=${ownerPid}`, "--user", "--pid", "--no-fork", "--preserve-credentials"],
     // `unshare` stays outside the sandbox to wait for kubectl, even after Ctrl-C.
     ...[unshare, "--fork", "--kill-child"],
     // Join the learner's namespaces, which drops all capabilities.
     ...[
       nsenter,
-      `--target=${learner}`,
+      `--target=${learnerPid}`,
       "--user",
       "--mount",
       "--net",

@@ -4,7 +4,7 @@ export interface MarkedOutput {
   /** What the command has written. */
   readonly bytes: Uint8Array;
   /** The exit code, set once the command has ended. */
-  readonly code?: number;
+  readonly exitCode?: number;
 }
 
 /**
@@ -26,6 +26,6 @@ export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutp
     pending = buffered.subarray(markIndex);
     const bytes = buffered.subarray(0, markIndex);
     const [, code] = /^(\d+);/.exec(tail.slice(mark.length)) ?? [];
-    return code === undefined ? { bytes } : { bytes, code: Number(code) };
+    return code === undefined ? { bytes } : { bytes, exitCode: Number(code) };
   };
 }

@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { findTools, type SandboxTools } from "../../../testing/namespaces/tools.js";
 import { createCommandSlots } from "./command-slots.js";
 import { createSandbox } from "./sandbox.js";
@@ -21,11 +21,11 @@ async function areUserNamespacesRestricted(): Promise<boolean> {
 
 /** Runs kubectl once as a learner would. Returns an explanation if that fails. */
 async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
   const createSlots = createCommandSlots();
   const sandbox = createSandbox(tools, { kubectl, home: { source: folder, path: "/home" }, ports: {} }, createSlots());
   try {
-    const child = await sandbox.run({ args: ["version", "--client"], folder: "/", env: {} });
+    const child = await sandbox.run({ args: ["version", "--client"], cwd: "/", env: {} });
     const [stderr, code] = await Promise.all([
       child.stderr ? text(child.stderr) : "",
       child.exited,
@@ -43,14 +43,14 @@ async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<strin
     return `this machine does not allow you to create namespaces${remedy} (${(error as Error).message})`;
   } finally {
     await sandbox.close();
-    await removeFolder(folder);
+    await removeTemporaryFolder(folder);
   }
 }
 
 type SandboxFactory = (options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>;
 
 /** Returns a sandbox factory, or a message that explains why this machine does not support sandboxes. */
-export async function sandboxFor(kubectl: string): Promise<SandboxFactory | string> {
+export async function createSandboxFactory(kubectl: string): Promise<SandboxFactory | string> {
   if (process.platform !== "linux") return "only Linux can isolate learners' commands from your files";
   const tools = findTools(["setpriv", "prlimit", "umount", "ip"]);
   if (typeof tools === "string") return `these programs are missing: ${tools}. Install util-linux and iproute2`;

@@ -8,9 +8,9 @@ import type { SandboxOptions } from "./types.js";
 
 export interface SandboxNamespaces {
   /** The PID of a process with all capabilities in the namespaces. Learners' commands never get these capabilities. */
-  readonly owner: number;
+  readonly ownerPid: number;
   /** The PID of a process that has no capabilities in the namespaces. */
-  readonly learner: number;
+  readonly learnerPid: number;
   readonly ended: Promise<void>;
   close(): Promise<void>;
 }
@@ -65,7 +65,7 @@ export async function openNamespaces(
   { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">,
 ): Promise<SandboxNamespaces> {
   const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
-  const { line, ended, close } = await startNamespaceHolder([
+  const { firstOutputLine, ended, close } = await startNamespaceHolder([
     unshare,
     ...namespaces,
     "sh",
@@ -77,6 +77,6 @@ export async function openNamespaces(
     home.path,
   ]);
   // The script prints the two PIDs when the sandbox is ready.
-  const [owner = 0, learner = 0] = line.split(" ").map(Number);
-  return { owner, learner, ended, close };
+  const [owner = 0, learner = 0] = firstOutputLine.split(" ").map(Number);
+  return { ownerPid: owner, learnerPid: learner, ended, close };
 }

@@ -37,11 +37,11 @@ async function open(
   { ports, checkKubeconfig, ...options }: SandboxOptions,
 ): Promise<OpenedSandbox> {
   const namespaces = await openNamespaces(tools, options);
-  const broker = createSocketBroker(tools, namespaces.owner);
+  const broker = createSocketBroker(tools, namespaces.ownerPid);
   try {
     // `owner` is the PID of a process in the sandbox. No command has run yet, so the path cannot contain a learner's
     // symlink.
-    if (checkKubeconfig) writeFileSync(`/proc/${namespaces.owner}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
+    if (checkKubeconfig) writeFileSync(`/proc/${namespaces.ownerPid}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
 
     const portHandlers = Object.entries(ports);
     const servers = await Promise.all(portHandlers.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
@@ -78,11 +78,11 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
   }
 
   /** Starts a command in the sandbox. `nice` is its scheduling priority, and applies only if it has no terminal. */
-  async function start({ args, folder, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
+  async function start({ args, cwd, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
     opened ??= startOpening();
     const { namespaces } = await opened;
     // Pass the working directory by file descriptor, so that the host never follows a learner's symlinks.
-    const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
+    const descriptor = openFolder(`/proc/${namespaces.ownerPid}/root`, cwd);
     const command = {
       argv: [...sandboxCommandLine(tools, namespaces, kernelRelease()), ...args],
       cwd: `/proc/${process.pid}/fd/${descriptor}`,

@@ -49,13 +49,13 @@ export async function startOnTerminal({ argv, cwd, env }: SandboxStart, size: Wi
       resolve(code);
     };
     pty.onData((chunk) => {
-      const { bytes, code } = findEndMark(chunk as unknown as Uint8Array);
+      const { bytes, exitCode } = findEndMark(chunk as unknown as Uint8Array);
       if (bytes.length > 0) {
         const hasRoom = stdout.push(bytes);
         if (!hasRoom) setPaused(true);
       }
-      if (code === undefined) return;
-      end(code);
+      if (exitCode === undefined) return;
+      end(exitCode);
       // All output has been read, so the wrapper shell no longer needs to keep the terminal open.
       signalAll([pty.pid], "SIGKILL");
     });

@@ -9,7 +9,7 @@ export interface SandboxedCommand {
    * The working directory, which has the same path in the sandbox and the learner's shell. Falls back to `/` if it does
    * not exist.
    */
-  readonly folder: string;
+  readonly cwd: string;
   /** Environment variables such as HOME and KUBECONFIG. The sandbox drops variables that kubectl does not use. */
   readonly env: Readonly<Record<string, string>>;
   /** If set, kubectl runs on a terminal of this size instead of with pipes. */

@@ -120,7 +120,7 @@ export const createKubectlProgram =
     const childPromise = host.sandbox().then((sandbox) =>
       sandbox.run({
         args,
-        folder: isBelow(home, process.files.folder) ? process.files.folder : home,
+        cwd: isBelow(home, process.files.folder) ? process.files.folder : home,
         env: { ...Object.fromEntries(process.env), ...editorSession.env },
         ...(hasTerminal ? { terminal: { columns: terminal.columns, rows: terminal.rows } } : {}),
       }),

@@ -7,7 +7,7 @@ import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { UserError } from "../../../client/user-error.js";
 import type { Cluster } from "../../../cluster/index.js";
 import type { Containers, RunningContainer, Sink } from "../../../containers/container.js";
-import { quote } from "../../../testing/process/shell-quote.js";
+import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
 import type { LearnerName } from "../names.js";
 import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
 import { createEditorBridge } from "./editor.js";
@@ -22,7 +22,7 @@ export interface LaptopOwner {
   readonly learner: LearnerName;
   readonly cluster: Pick<Cluster, "url" | "port" | "ca" | "token" | "why">;
   /** The folder with the files of the lab. */
-  readonly files: string;
+  readonly labFilesFolder: string;
   /** Returns the language in which the learner reads the page. */
   language(): string;
   /** Brings the cluster back to the beginning of the step. */
@@ -77,11 +77,11 @@ complete -o default -F __start_kubectl kubectl k
 `;
 
 /** Builds a script that writes the kubeconfig to `<folder>/config`, unless a non-empty file is already there. */
-const restoreScript = (folder: string, kubeconfig: string): string => `folder=${quote(folder)}
+const restoreScript = (folder: string, kubeconfig: string): string => `folder=${quoteForHostShell(folder)}
 if [ -f "$folder/config" ] && [ -s "$folder/config" ]; then exit 0; fi
 mkdir -p "$folder"
 rm -f "$folder/config"
-printf %s ${quote(kubeconfig)} > "$folder/config"
+printf %s ${quoteForHostShell(kubeconfig)} > "$folder/config"
 chmod 600 "$folder/config"
 `;
 
@@ -109,7 +109,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let container: Promise<RunningContainer> | undefined;
 
   async function startContainer(): Promise<RunningContainer> {
-    await makeHome({ folder, files: owner.files, kubeconfig });
+    await makeHome({ folder, labFilesFolder: owner.labFilesFolder, kubeconfig });
     return containers.start({
       image: "laptop",
       env: new Map(Object.entries({ USER: learner.id, TERM: "xterm-256color", LANG: "C.UTF-8" })),
@@ -150,8 +150,8 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     async restoreKubeconfig() {
       container ??= startContainer();
       // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
-      const { code, stderr } = await runScript(await container, restoreScript(`${home}/.kube`, kubeconfig));
-      if (code !== 0)
+      const { exitCode, stderr } = await runScript(await container, restoreScript(`${home}/.kube`, kubeconfig));
+      if (exitCode !== 0)
         throw new UserError(`the step was reset, but ~/.kube/config could not be restored: ${stderr.trim()}`);
     },
     async connect(port) {

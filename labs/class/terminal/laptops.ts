@@ -7,8 +7,8 @@ import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
-import { quote } from "../../../testing/process/shell-quote.js";
-import { attachShell, type Terminals } from "../../../ui/server/terminal.js";
+import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
+import { attachShell, type TerminalSocketHandler } from "../../../ui/server/terminal.js";
 import type { ScriptResult } from "../../engine/commands.js";
 import type { LearnerHome } from "../../engine/home.js";
 import { CHECK_KUBECONFIG } from "../sandbox/types.js";
@@ -21,7 +21,7 @@ import { findUnsupported } from "./unsupported.js";
 
 interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
   /** The terminals shown on the learner's page. */
-  readonly terminals: Terminals;
+  readonly terminals: TerminalSocketHandler;
   readonly home: LearnerHome;
   /** Runs a script as the learner would in a terminal. */
   run(script: string): Promise<ScriptResult>;
@@ -41,7 +41,7 @@ const MAX_TERMINALS = 10;
  */
 const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefined>>): LearnerHome => ({
   findUnsupported(script) {
-    const reason = unsupported.get(script) ?? findUnsupported(script, laptop.owner.files);
+    const reason = unsupported.get(script) ?? findUnsupported(script, laptop.owner.labFilesFolder);
     unsupported.set(script, reason);
     return reason;
   },
@@ -50,14 +50,14 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
   },
   async writeFile(name, content, mode) {
     // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
-    const file = quote(`./${name}`);
+    const file = quoteForHostShell(`./${name}`);
     const script = `mkdir -p "$(dirname ${file})"; rm -f ${file}; cat > ${file}; chmod ${mode.toString(8)} ${file}`;
     await runScript(await laptop.container(), script, { input: content });
   },
 });
 
 /** Creates the handler that opens a shell on the laptop for each WebSocket connection from the learner's page. */
-function createTerminals(laptop: Laptop): Terminals {
+function createTerminals(laptop: Laptop): TerminalSocketHandler {
   let terminalCount = 0;
   return (socket) => {
     if (terminalCount === MAX_TERMINALS) {
@@ -90,16 +90,16 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
   // All learners share one runtime, so that their programs are scheduled fairly.
   const containers = createContainers({
-    time: systemClock,
-    memory: DEFAULT_PROGRAM_MEMORY,
-    state: path.dirname(folder),
+    clock: systemClock,
+    memoryLimitBytes: DEFAULT_PROGRAM_MEMORY,
+    stateFolder: path.dirname(folder),
     // Every DNS query fails.
     ask: async (question) => nxdomain(question),
     // A laptop may connect only to its own address.
-    lets: (from, to) => from === to.address,
+    isAllowedByPolicy: (from, to) => from === to.address,
     // If no simulated program listens on a port, connect to the API server or to a port-forward in the sandbox.
-    beyond: async (address, port) => laptops.get(address)?.connect(port),
-    laptop: {
+    connectExternal: async (address, port) => laptops.get(address)?.connect(port),
+    laptopCommands: {
       kubectl: createKubectlProgram(laptopOf),
       mockube: createMockubeProgram((process) => laptopOf(process).owner),
     },

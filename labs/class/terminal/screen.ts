@@ -91,7 +91,7 @@ export function openShell(container: RunningContainer, command: readonly string[
       else shell = startShell({ columns, rows });
     },
     kill() {
-      shell?.end();
+      shell?.disconnect();
       stdout.destroy();
     },
   };

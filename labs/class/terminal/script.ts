@@ -22,7 +22,7 @@ function createCollector(onOverflow: () => void) {
 interface TerminalScriptOptions {
   readonly shell?: "sh" | "bash";
   readonly input?: Buffer;
-  readonly limitMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -32,7 +32,7 @@ interface TerminalScriptOptions {
 export async function runScript(
   container: RunningContainer,
   script: string,
-  { shell = "sh", input, limitMs = SCRIPT_TIMEOUT_MS }: TerminalScriptOptions = {},
+  { shell = "sh", input, timeoutMs = SCRIPT_TIMEOUT_MS }: TerminalScriptOptions = {},
 ): Promise<ScriptResult> {
   let killReason = "";
   function kill(reason: string): void {
@@ -44,8 +44,8 @@ export async function runScript(
   const stderr = createCollector(() => kill(TOO_MUCH_OUTPUT));
   const streams = { stdin: input && Readable.from(input), stdout: stdout.stream, stderr: stderr.stream };
   const command = container.exec([shell, "-e", "-c", script], streams);
-  const timer = setTimeout(() => kill(timeoutMessage(limitMs)), limitMs);
-  const code = await command.exited;
+  const timer = setTimeout(() => kill(timeoutMessage(timeoutMs)), timeoutMs);
+  const exitCode = await command.exited;
   clearTimeout(timer);
-  return { code, stdout: stdout.text(), stderr: stderr.text() + killReason, timedOut: killReason !== "" };
+  return { exitCode, stdout: stdout.text(), stderr: stderr.text() + killReason, timedOut: killReason !== "" };
 }

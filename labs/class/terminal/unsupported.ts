@@ -5,7 +5,7 @@
 import path from "node:path";
 import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
-import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { listPrograms } from "../../../containers/images/classify.js";
 import { laptopImage } from "../../../containers/images/laptop.js";
 import { isNotSimulatedError, unsimulatedStub } from "../../../containers/kernel/unsimulated.js";
@@ -47,17 +47,17 @@ function findMissingProgram(script: string): string | undefined {
 }
 
 /** Runs a script on a copy of the lab's files, with a kubectl that does nothing. Returns its error output. */
-async function dryRun(script: string, files: string): Promise<string> {
-  const state = temporaryFolder();
+async function dryRun(script: string, labFilesFolder: string): Promise<string> {
+  const stateFolder = createTemporaryFolder();
   try {
-    const folder = path.join(state, "homes", "dry-run");
-    await makeHome({ folder, files, kubeconfig: "" });
+    const folder = path.join(stateFolder, "homes", "dry-run");
+    await makeHome({ folder, labFilesFolder, kubeconfig: "" });
     const containers = createContainers({
-      time: systemClock,
-      memory: DEFAULT_PROGRAM_MEMORY,
-      state,
+      clock: systemClock,
+      memoryLimitBytes: DEFAULT_PROGRAM_MEMORY,
+      stateFolder,
       ask: async (question) => nxdomain(question),
-      laptop: DRY_RUN_PROGRAMS,
+      laptopCommands: DRY_RUN_PROGRAMS,
     });
     const container = await containers.start({
       image: "laptop",
@@ -70,11 +70,11 @@ async function dryRun(script: string, files: string): Promise<string> {
       stdout: DISCARD,
       stderr: DISCARD,
     });
-    const { stderr } = await runScript(container, `set +e; ${script}`, { limitMs: DRY_RUN_MS });
+    const { stderr } = await runScript(container, `set +e; ${script}`, { timeoutMs: DRY_RUN_MS });
     container.kill();
     return stderr;
   } finally {
-    await removeFolder(state);
+    await removeTemporaryFolder(stateFolder);
   }
 }
 

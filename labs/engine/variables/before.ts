@@ -35,7 +35,7 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   // Use one field manager per step, so that one exam task's apply does not remove another's records.
   const route = `${CONFIG_MAP_PATH}?fieldManager=mockube-lab-${step}&force=true`;
-  await requireSuccess(api.ask("PATCH", route, object, "application/apply-patch+yaml"));
+  await requireSuccess(api.request("PATCH", route, object, "application/apply-patch+yaml"));
 }
 
 /**
@@ -43,6 +43,6 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
  * release wrote none.
  */
 export async function savedUids(api: ClusterApi, step: number, getArgs: string): Promise<string[] | undefined> {
-  const { body } = await api.ask("GET", CONFIG_MAP_PATH);
+  const { body } = await api.request("GET", CONFIG_MAP_PATH);
   return body.data?.[keyOf(step, getArgs)]?.split(" ").filter(Boolean);
 }

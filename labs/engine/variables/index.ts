@@ -34,7 +34,7 @@ const PATHS = {
 async function list<T = ApiObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[], namespace?: string): Promise<T[]> {
   const lists = kinds.map(async (kind) => {
     const [root, resource] = PATHS[kind];
-    const { body } = await api.ask("GET", `/${root}${namespace ? `/namespaces/${namespace}` : ""}/${resource}`);
+    const { body } = await api.request("GET", `/${root}${namespace ? `/namespaces/${namespace}` : ""}/${resource}`);
     return (body.items ?? []).map((item: object) => ({ kind, ...item }));
   });
   return (await Promise.all(lists)).flat();
@@ -100,7 +100,7 @@ export function dailyTime(text: string): string {
   return new Date(firstRun).toISOString().slice(11, 16);
 }
 
-export const VARIABLES: Readonly<Record<string, (object: ApiObject, api: ClusterApi) => unknown>> = {
+export const CHECK_VARIABLES: Readonly<Record<string, (object: ApiObject, api: ClusterApi) => unknown>> = {
   pods: listPods,
   rolledOut: async (object, api) => isRolledOut(object as CheckedWorkload, await listPods(object, api)),
   backend,

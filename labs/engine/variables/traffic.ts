@@ -79,7 +79,7 @@ const createPeer = (
     name: pod?.metadata.name ?? "",
     nodeAddress: undefined,
     namespaceLabels: labelsByNamespace.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
-    port: (name, protocol) => pod && namedPort(pod, name, protocol),
+    findNamedPort: (name, protocol) => pod && namedPort(pod, name, protocol),
   },
 });
 

@@ -5,7 +5,7 @@ import { access, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { splitLabels, TYPE } from "../../../dns/wire/records.js";
-import { encode } from "../../../dns/wire/write.js";
+import { encodeMessage } from "../../../dns/wire/write.js";
 import { freePort, pause, terminate } from "../server.js";
 
 const TIMEOUT_MS = 30_000;
@@ -21,8 +21,13 @@ export async function assertExecutable(program: string): Promise<void> {
 /** Sends one query over UDP; undefined if there is no answer in time. */
 export function queryDns(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
   const socket = createSocket("udp4");
-  const query = encode(
-    { id, flags: 0x0100, question: { labels: splitLabels(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } },
+  const query = encodeMessage(
+    {
+      id,
+      flags: 0x0100,
+      question: { labels: splitLabels(name), type, class: 1 },
+      edns: { udpPayloadSize: 4096, ttl: 0 },
+    },
     65_535,
   );
   return new Promise((resolve) => {

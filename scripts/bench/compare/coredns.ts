@@ -5,7 +5,7 @@ import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/random.js";
 import type { DnsReply } from "../../../dns/wire/read.js";
 import { type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
-import { recordText } from "../../../dns/wire/text.js";
+import { formatRecord } from "../../../dns/wire/text.js";
 import { typeName } from "../../../dns/wire/types.js";
 import { assertExecutable, queryDns, startCoreDns } from "./coredns-process.js";
 import { NAMESPACES, namesOf } from "./names.js";
@@ -42,7 +42,7 @@ const MARKER = "marker.default.svc.cluster.local";
 
 /** Leaves out the serial, which is the time when each server last saw a change. */
 const lineOf = (record: ResourceRecord): string =>
-  recordText(record.data.type === TYPE.SOA ? { ...record, data: { ...record.data, serial: 0 } } : record);
+  formatRecord(record.data.type === TYPE.SOA ? { ...record, data: { ...record.data, serial: 0 } } : record);
 
 /** An answer in one line, with sorted records, because their order does not matter. */
 function formatReply(reply: DnsReply | undefined): string {

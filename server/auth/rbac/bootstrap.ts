@@ -5,24 +5,24 @@ import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { RBAC_GROUP } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
 import { reconcilePolicy } from "../../../api/kinds/rbac/policy/reconcile.js";
-import { serverContext } from "../../bootstrap/context.js";
+import { bootstrapRequestContext } from "../../bootstrap/context.js";
 import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";
-import { decodeEntry, timestamp } from "../../pipeline/objects.js";
+import { decodeEntry, formatTimestamp } from "../../pipeline/objects.js";
 import { put } from "../../pipeline/put.js";
-import { seed } from "../../pipeline/seed.js";
+import { seedObject } from "../../pipeline/seed.js";
 import type { Services } from "../../pipeline/types.js";
 
 const API_VERSION = `${RBAC_GROUP}/v1`;
 
-const CONTEXT = serverContext("kube-apiserver");
+const CONTEXT = bootstrapRequestContext("kube-apiserver");
 
 /**
  * Creates or reconciles the default roles and bindings. A new cluster gets them in one commit, which halves startup
  * time. With `aggregate`, aggregated roles are filled in here instead of by the controller. `extraRoles` are
  * ClusterRoles that other components create at the same time. Source: pkg/registry/rbac/rest EnsureRBACPolicy.
  */
-export async function ensurePolicy(
+export async function ensureRbacPolicy(
   services: Services,
   aggregate: boolean,
   extraRoles: readonly RbacObject[] = [],
@@ -71,7 +71,7 @@ function storedFields({ subjects, roleRef, rules, aggregationRule }: RbacObject)
 }
 
 function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {
-  const time = timestamp(services.now());
+  const time = formatTimestamp(services.now());
   const { name, namespace, labels, annotations } = object.metadata;
   const stored: RbacObject = {
     metadata: {
@@ -85,7 +85,7 @@ function writeNew(services: Services, key: string, object: RbacObject, aggregate
     },
     ...storedFields(object),
   };
-  return seed(services, key, stored);
+  return seedObject(services, key, stored);
 }
 
 /**

@@ -13,7 +13,7 @@ import {
   type AuthorizationAttributes,
   type AuthorizationDecision,
   type Authorizer,
-  aggregate,
+  aggregateMessages,
   isNonResourceRequest,
   type UserRules,
 } from "../authorizer.js";
@@ -38,7 +38,7 @@ export function rbacAuthorizer(store: Store): Authorizer {
     isWatching = true;
     const onEvents = (): void => cache.clear();
     for (const kind of [role, roleBinding, clusterRole, clusterRoleBinding])
-      store.watch({ prefix: storagePrefix(kind), after: store.revision, onEvents });
+      store.watch({ prefix: storagePrefix(kind), afterRevision: store.revision, onEvents });
   };
   const cached = (key: string, find: () => readonly ResolvedRule[]): readonly ResolvedRule[] => {
     let rules = cache.get(key);
@@ -60,7 +60,7 @@ export function rbacAuthorizer(store: Store): Authorizer {
 }
 
 /** Creates the authorizer for use during a write, whose store view may contain uncommitted roles. */
-const createUncachedAuthorizer: Authorizer["on"] = (view) =>
+const createUncachedAuthorizer: Authorizer["withStoreView"] = (view) =>
   createRuleAuthorizer((user, namespace) => [
     clusterRules(view, user),
     namespace ? namespaceRules(view, user, namespace) : [],
@@ -84,12 +84,12 @@ function decide(attributes: AuthorizationAttributes, resolveRules: RbacRuleResol
         return { allowed: true, reason: `RBAC: allowed by ${describeBinding(resolved)}` };
     }
   }
-  return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
+  return { allowed: false, reason: errors.length ? `RBAC: ${aggregateMessages(errors)}` : "" };
 }
 
-function createRuleAuthorizer(resolveRules: RbacRuleResolver, forStoreView?: Authorizer["on"]): Authorizer {
+function createRuleAuthorizer(resolveRules: RbacRuleResolver, forStoreView?: Authorizer["withStoreView"]): Authorizer {
   return {
-    on: forStoreView,
+    withStoreView: forStoreView,
     authorize: (attributes) => decide(attributes, resolveRules),
     rulesFor(user, namespace): UserRules {
       const effectiveRules = resolveRules(user, namespace).flat();

@@ -4,7 +4,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Node, Pod, Secret, ServiceAccount } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { reject } from "../authenticator.js";
+import { rejectCredentials } from "../authenticator.js";
 
 interface TokenReference {
   readonly name?: string;
@@ -109,9 +109,11 @@ const LEEWAY_SECONDS = 60;
 
 function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
   const nowSeconds = now / 1000;
-  if (nbf !== undefined && nowSeconds + LEEWAY_SECONDS < nbf) reject("service account token is not valid yet");
-  if (exp !== undefined && nowSeconds - LEEWAY_SECONDS > exp) reject("service account token has expired");
-  if (iat !== undefined && nowSeconds + LEEWAY_SECONDS < iat) reject("service account token is issued in the future");
+  if (nbf !== undefined && nowSeconds + LEEWAY_SECONDS < nbf)
+    rejectCredentials("service account token is not valid yet");
+  if (exp !== undefined && nowSeconds - LEEWAY_SECONDS > exp) rejectCredentials("service account token has expired");
+  if (iat !== undefined && nowSeconds + LEEWAY_SECONDS < iat)
+    rejectCredentials("service account token is issued in the future");
 }
 
 const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject, now: number): boolean =>
@@ -119,11 +121,13 @@ const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject, now: number):
 
 /** Throws unless the object that a token is bound to still exists, and has the UID that the token names. */
 function checkBoundObject(kindName: string, ref: TokenReference, object: ApiObject | undefined, now: number): void {
-  if (!object) reject("service account token has been invalidated");
+  if (!object) rejectCredentials("service account token has been invalidated");
   const { uid } = object.metadata;
   if (uid !== ref.uid)
-    reject(`${kindName} UID (${uid}) does not match service account ${kindName} ref claim (${ref.uid ?? ""})`);
-  if (isDeleted(object, now)) reject("service account token has been invalidated");
+    rejectCredentials(
+      `${kindName} UID (${uid}) does not match service account ${kindName} ref claim (${ref.uid ?? ""})`,
+    );
+  if (isDeleted(object, now)) rejectCredentials("service account token has been invalidated");
 }
 
 /**
@@ -134,11 +138,14 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
 
-  const name = serviceaccount.name || reject("resource name may not be empty");
-  const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);
+  const name = serviceaccount.name || rejectCredentials("resource name may not be empty");
+  const account =
+    find("serviceaccounts", namespace, name) ?? rejectCredentials(`serviceaccounts ${quote(name)} not found`);
   if (account.metadata.uid !== serviceaccount.uid)
-    reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
-  if (isDeleted(account, now)) reject(`service account ${namespace}/${name} has been deleted`);
+    rejectCredentials(
+      `service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`,
+    );
+  if (isDeleted(account, now)) rejectCredentials(`service account ${namespace}/${name} has been deleted`);
 
   if (secret) checkBoundObject("secret", secret, find("secrets", namespace, secret.name ?? ""), now);
   if (pod) checkBoundObject("pod", pod, find("pods", namespace, pod.name ?? ""), now);

@@ -31,7 +31,7 @@ export interface TokenOptions {
   /** Overrides the URL of the public keys in the OpenID discovery document. */
   readonly jwksUri?: string;
   /** Records the use of legacy tokens, which are stored in Secrets. */
-  readonly track?: TokenTracker;
+  readonly trackLegacyToken?: TokenTracker;
 }
 
 interface TokenGrant {
@@ -59,11 +59,11 @@ export interface ServiceAccountTokens extends TokenIssuer {
   /**
    * Issues a pod-bound token, as a kubelet requests it. Returns undefined if the pod or its service account is gone.
    */
-  forPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
+  issueForPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
   /** Issues a legacy token to store in a Secret. */
-  forSecret(account: ApiObject, secret: ApiObject): string;
+  issueForSecret(account: ApiObject, secret: ApiObject): string;
   /** The OpenID discovery documents for the server at `address`. Undefined unless the issuer is an https URL. */
-  documents(address: string): OpenIdDocuments | undefined;
+  openIdDocuments(address: string): OpenIdDocuments | undefined;
 }
 
 const KINDS: { readonly [R in keyof TokenObjects]: Kind<TokenObjects[R]> } = {
@@ -106,7 +106,7 @@ export function createTokens({
   audiences,
   keys,
   jwksUri,
-  track,
+  trackLegacyToken,
 }: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
   const grant: ServiceAccountTokens["grant"] = (
@@ -134,17 +134,24 @@ export function createTokens({
   return {
     issuers,
     audiences,
-    authenticate: serviceAccountTokenAuthenticator({ issuers, audiences, keys: keys.public, find, now, track }),
+    authenticate: serviceAccountTokenAuthenticator({
+      issuers,
+      audiences,
+      keys: keys.public,
+      find,
+      now,
+      trackLegacyToken,
+    }),
     grant,
-    forSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret), keys.signing()),
-    forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
+    issueForSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret), keys.signing()),
+    issueForPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const storedPod = find("pods", namespace, name);
       const account = storedPod && find("serviceaccounts", namespace, storedPod.spec.serviceAccountName ?? "");
       if (!account || storedPod.metadata.uid !== uid) return undefined;
       const bound = { pod: storedPod, node: getPodNode(storedPod, (nodeName) => find("nodes", "", nodeName)) };
       return grant(account, bound, { audiences: audience ? [audience] : audiences, seconds, now: now() }).token;
     },
-    documents(address) {
+    openIdDocuments(address) {
       if (!isDiscoverable(issuers[0])) return undefined;
       if (cachedDocuments?.address !== address) {
         const texts = openIdDocuments({ issuer: issuers[0], jwksUri, address, keys: keys.public() });

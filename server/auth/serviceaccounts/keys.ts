@@ -76,7 +76,7 @@ const PRIVATE_KEY_LABELS = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
  * Parses the first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source:
  * keyutil.ParsePrivateKeyPEM.
  */
-export function signingKey(text: string): SigningKey {
+export function parseSigningKey(text: string): SigningKey {
   for (const { label, pem } of parsePemBlocks(text)) {
     const key = PRIVATE_KEY_LABELS.includes(label) ? tryParseKey(() => createPrivateKey(pem)) : undefined;
     if (!key) continue;
@@ -93,7 +93,7 @@ export function signingKey(text: string): SigningKey {
  * Parses all keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source:
  * keyutil.ParsePublicKeysPEM.
  */
-export function publicKeys(text: string): PublicKey[] {
+export function parsePublicKeys(text: string): PublicKey[] {
   const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
     const key = tryParseKey(() => createPublicKey(pem));
     // Upstream reads public keys only in PKIX format, and EC private keys only as `EC PRIVATE KEY`. So ignore RSA

@@ -2,7 +2,7 @@
 import { timingSafeEqual } from "node:crypto";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { type AuthenticationRequest, type MaybePromise, reject } from "../authenticator.js";
+import { type AuthenticationRequest, type MaybePromise, rejectCredentials } from "../authenticator.js";
 import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 
 /** The fixed issuer of Secret-based tokens. */
@@ -40,19 +40,22 @@ export type TokenTracker = (secret: ApiObject, labels: Readonly<Record<string, s
 
 export interface SecretTokenOptions {
   readonly find: ObjectFinder;
-  readonly track?: TokenTracker;
+  readonly trackLegacyToken?: TokenTracker;
 }
 
 /** Returns the Secret and the ServiceAccount that a token names. Throws if a claim is missing or inconsistent. */
 function parseSecretClaims(claims: SecretClaims): { namespace: string; secretName: string; name: string; uid: string } {
-  const sub = claims.sub || reject("sub claim is missing");
-  const namespace = claims["kubernetes.io/serviceaccount/namespace"] || reject("namespace claim is missing");
-  const secretName = claims["kubernetes.io/serviceaccount/secret.name"] || reject("secretName claim is missing");
+  const sub = claims.sub || rejectCredentials("sub claim is missing");
+  const namespace = claims["kubernetes.io/serviceaccount/namespace"] || rejectCredentials("namespace claim is missing");
+  const secretName =
+    claims["kubernetes.io/serviceaccount/secret.name"] || rejectCredentials("secretName claim is missing");
   const name =
-    claims["kubernetes.io/serviceaccount/service-account.name"] || reject("serviceAccountName claim is missing");
+    claims["kubernetes.io/serviceaccount/service-account.name"] ||
+    rejectCredentials("serviceAccountName claim is missing");
   const uid =
-    claims["kubernetes.io/serviceaccount/service-account.uid"] || reject("serviceAccountUID claim is missing");
-  if (sub !== subjectOf(namespace, name)) reject("sub claim is invalid");
+    claims["kubernetes.io/serviceaccount/service-account.uid"] ||
+    rejectCredentials("serviceAccountUID claim is missing");
+  if (sub !== subjectOf(namespace, name)) rejectCredentials("sub claim is invalid");
   return { namespace, secretName, name, uid };
 }
 
@@ -65,37 +68,37 @@ const formatDay = (time: number): string => new Date(time).toISOString().slice(0
 export function validateSecretToken(
   claims: SecretClaims,
   token: string,
-  { find, track }: SecretTokenOptions,
+  { find, trackLegacyToken }: SecretTokenOptions,
   now: number,
-  annotate: AuthenticationRequest["note"],
+  annotate: AuthenticationRequest["annotateAudit"],
 ): MaybePromise<UserInfo> {
   const { namespace, secretName, name, uid } = parseSecretClaims(claims);
 
   const secret = find("secrets", namespace, secretName);
-  if (!secret || secret.metadata.deletionTimestamp) reject("Token has been invalidated");
+  if (!secret || secret.metadata.deletionTimestamp) rejectCredentials("Token has been invalidated");
   const stored = Buffer.from(secret.data?.token ?? "", "base64");
   const presented = Buffer.from(token);
   if (stored.length !== presented.length || !timingSafeEqual(stored, presented))
-    reject("Token does not match server's copy");
+    rejectCredentials("Token does not match server's copy");
 
-  const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts "${name}" not found`);
-  if (account.metadata.deletionTimestamp) reject(`ServiceAccount ${namespace}/${name} has been deleted`);
+  const account = find("serviceaccounts", namespace, name) ?? rejectCredentials(`serviceaccounts "${name}" not found`);
+  if (account.metadata.deletionTimestamp) rejectCredentials(`ServiceAccount ${namespace}/${name} has been deleted`);
   if (account.metadata.uid !== uid)
-    reject(`ServiceAccount UID (${account.metadata.uid}) does not match claim (${uid})`);
+    rejectCredentials(`ServiceAccount UID (${account.metadata.uid}) does not match claim (${uid})`);
 
   /** Sets the Secret's last-used label to today unless it is already current, and then calls `next`. */
   const recordUseThen = <T>(next: () => T): MaybePromise<T> => {
     const today = formatDay(now);
     const tomorrow = formatDay(now + DAY_MS);
     const lastUsedDay = secret.metadata.labels?.[LAST_USED];
-    if (!track || lastUsedDay === today || lastUsedDay === tomorrow) return next();
-    return track(secret, { [LAST_USED]: today }).then(next);
+    if (!trackLegacyToken || lastUsedDay === today || lastUsedDay === tomorrow) return next();
+    return trackLegacyToken(secret, { [LAST_USED]: today }).then(next);
   };
 
   if (secret.metadata.labels?.[INVALID_SINCE]) {
     annotate?.("authentication.k8s.io/legacy-token-invalidated", `${secretName}/${namespace}`);
     return recordUseThen(() =>
-      reject(
+      rejectCredentials(
         `the token in secret ${namespace}/${secretName} for service account ${namespace}/${name} has been marked invalid. Use tokens from the TokenRequest API or manually created secret-based tokens, or remove the '${INVALID_SINCE}' label from the secret to temporarily allow use of this token`,
       ),
     );

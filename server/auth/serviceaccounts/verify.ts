@@ -51,7 +51,7 @@ interface SignedToken {
    * Validates the token's claims at `time`, and returns its user. Throws InvalidCredentialsError if they no longer
    * hold.
    */
-  resolveUser(time: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
+  resolveUser(time: number, annotate: AuthenticationRequest["annotateAudit"]): MaybePromise<UserInfo>;
 }
 
 /** Whether the text is unpadded base64url, whose length is never 1 modulo 4. */
@@ -152,7 +152,7 @@ export function serviceAccountTokenAuthenticator({
   const validate = (
     { sub = "", aud, resolveUser }: SignedToken,
     requestedAudiences: readonly string[],
-    annotate: AuthenticationRequest["note"],
+    annotate: AuthenticationRequest["annotateAudit"],
   ): MaybePromise<TokenAuthResult> => {
     if (aud.length === 0) annotate?.("authentication.k8s.io/legacy-token", sub);
     const tokenAudiences = aud.length > 0 ? aud : apiAudiences;

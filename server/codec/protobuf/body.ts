@@ -7,7 +7,7 @@ import type { KindSchema } from "../../../api/kinds/schema/schema.js";
 import { decodeValue } from "../decode.js";
 import { DecodeError } from "../errors.js";
 import { decodeMessage } from "./decode.js";
-import { unwrap } from "./envelope.js";
+import { unwrapEnvelope } from "./envelope.js";
 
 /** A protobuf request body whose envelope has been parsed. */
 interface ProtobufBody {
@@ -26,7 +26,7 @@ function splitApiVersion(apiVersion: string): [group: string, version: string] {
 
 /** Parses a body's envelope. Throws a DecodeError without a message prefix. */
 export function protobufBody(body: Buffer): ProtobufBody {
-  const { apiVersion, kind, raw } = unwrap(body);
+  const { apiVersion, kind, raw } = unwrapEnvelope(body);
   const [group, version] = splitApiVersion(apiVersion);
   return {
     gvk: { group, version, kind },

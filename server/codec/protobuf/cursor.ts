@@ -1,7 +1,7 @@
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 import { DecodeError } from "../errors.js";
 
-export const eof = (): DecodeError => new DecodeError("unexpected EOF");
+export const unexpectedEofError = (): DecodeError => new DecodeError("unexpected EOF");
 
 /** Strings up to this many bytes are decoded in a JavaScript loop. For longer ones, `Buffer.toString` is faster. */
 const MAX_SHORT_STRING = 16;
@@ -40,11 +40,11 @@ export class ProtobufCursor extends BinaryReader {
       if (this.pos - start > 4) {
         const wideValue = BigInt.asIntN(64, this.readWideVarint(start));
         if (wideValue < 0n) throw new DecodeError("proto: negative length found during unmarshaling");
-        if (wideValue > BigInt(this.end - this.pos)) throw eof();
+        if (wideValue > BigInt(this.end - this.pos)) throw unexpectedEofError();
         length = Number(wideValue);
       }
     }
-    if (length > this.end - this.pos) throw eof();
+    if (length > this.end - this.pos) throw unexpectedEofError();
     return length;
   }
 
@@ -57,7 +57,7 @@ export class ProtobufCursor extends BinaryReader {
   }
 
   /** Reads a length-prefixed UTF-8 string. */
-  text(): string {
+  readString(): string {
     const length = this.length();
     const start = this.pos;
     const end = start + length;
@@ -81,7 +81,7 @@ export class ProtobufCursor extends BinaryReader {
     const end = this.pos + length;
     this.end = end;
     const value = read();
-    if (this.pos > end) throw eof();
+    if (this.pos > end) throw unexpectedEofError();
     this.end = outer;
     return value;
   }

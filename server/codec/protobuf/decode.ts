@@ -4,7 +4,7 @@ import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
-import { eof, ProtobufCursor } from "./cursor.js";
+import { ProtobufCursor, unexpectedEofError } from "./cursor.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
 import { type ProtobufFieldVisitor, readSpecial, type SpecialReader } from "./specials.js";
 
@@ -45,7 +45,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
   reader.pos = start;
   let depth = 0;
   do {
-    if (reader.pos >= reader.end) throw eof();
+    if (reader.pos >= reader.end) throw unexpectedEofError();
     const { wireType } = readTag(reader);
     switch (wireType) {
       case WireType.Varint:
@@ -70,7 +70,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
       default:
         throw new DecodeError(`proto: illegal wireType ${wireType}`);
     }
-    if (reader.pos > reader.end) throw eof();
+    if (reader.pos > reader.end) throw unexpectedEofError();
   } while (depth > 0);
 }
 
@@ -103,7 +103,7 @@ const SCALAR_WIRE_TYPES: Readonly<Record<GoScalar, WireType>> = {
 function readScalar(reader: ProtobufCursor, name: GoScalar): unknown {
   switch (name) {
     case "string":
-      return reader.text();
+      return reader.readString();
     case "bytes":
       return reader.readLengthDelimited().toString("base64");
     case "bool":
@@ -127,8 +127,8 @@ function exactInt(value: bigint | string | number): number | bigint {
 }
 
 const SPECIALS: SpecialReader = {
-  fields: forEachField,
-  message: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
+  readFields: forEachField,
+  readMessage: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
 };
 
 const getWireType = (type: TypeRef): WireType =>
@@ -174,7 +174,7 @@ function readMapEntry(reader: ProtobufCursor, valueType: TypeRef, target: Decode
   // Wire types in map entries are not checked.
   while (reader.pos < reader.end) {
     const { fieldNumber, start } = readTag(reader);
-    if (fieldNumber === 1) key = reader.text();
+    if (fieldNumber === 1) key = reader.readString();
     else if (fieldNumber === 2) value = readValue(reader, valueType, value);
     else skipField(reader, start);
   }
@@ -259,7 +259,7 @@ export function withGoErrors<T>(read: () => T): T {
   } catch (error) {
     if (error instanceof DecodeError) throw error;
     if (error instanceof Error && /varint/.test(error.message)) throw new DecodeError("proto: integer overflow");
-    if (error instanceof RangeError) throw eof();
+    if (error instanceof RangeError) throw unexpectedEofError();
     throw error;
   }
 }

@@ -37,7 +37,7 @@ export interface RuntimeUnknown {
  * Wraps an encoded message in an envelope. The envelope's content type and content encoding are written as empty
  * fields.
  */
-export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
+export function wrapInEnvelope(apiVersion: string, kind: string, message: Uint8Array): Buffer {
   const head = envelopeHeader(apiVersion, kind);
   const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + TRAILER_BYTES);
   result.set(head);
@@ -70,10 +70,10 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
 /** Returns the length of an envelope with a message of this length. */
 export const wrappedLength = (apiVersion: string, kind: string, message: number): number =>
   // Measure an envelope with an empty message, then substitute the size of the actual message's field.
-  wrap(apiVersion, kind, EMPTY_BUFFER).length - EMPTY_FIELD_BYTES + fieldLength(message);
+  wrapInEnvelope(apiVersion, kind, EMPTY_BUFFER).length - EMPTY_FIELD_BYTES + fieldLength(message);
 
 /** Opens an envelope. Throws DecodeError. */
-export function unwrap(body: Buffer): RuntimeUnknown {
+export function unwrapEnvelope(body: Buffer): RuntimeUnknown {
   if (body.length === 0) throw new DecodeError("empty data");
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
@@ -106,17 +106,17 @@ function readTypeMeta(reader: ProtobufCursor, target: { apiVersion: string; kind
   readFields(reader, "TypeMeta", (fieldNumber, expectWireType) => {
     if (fieldNumber === TYPE_META_FIELD.apiVersion) {
       expectWireType(WireType.LengthDelimited, "APIVersion");
-      target.apiVersion = reader.text();
+      target.apiVersion = reader.readString();
     } else if (fieldNumber === TYPE_META_FIELD.kind) {
       expectWireType(WireType.LengthDelimited, "Kind");
-      target.kind = reader.text();
+      target.kind = reader.readString();
     } else return false;
     return true;
   });
 }
 
 /** Encodes a message as an item of a list. */
-export function listItem(message: Uint8Array): Buffer {
+export function encodeListItem(message: Uint8Array): Buffer {
   const result = Buffer.allocUnsafe(fieldLength(message.length));
   const contentStart = writeTagAndLength(result, 0, LIST_FIELD.items, message.length);
   result.set(message, contentStart);
@@ -148,7 +148,7 @@ export function listEnvelope(
   let length = fieldLength(metadata.length);
   for (const item of items) length += fieldLength(item.length);
 
-  const empty = wrap(apiVersion, kind, EMPTY_BUFFER);
+  const empty = wrapInEnvelope(apiVersion, kind, EMPTY_BUFFER);
   // Take the part of the empty envelope that precedes its message field.
   const header = empty.subarray(0, empty.length - TRAILER_BYTES - EMPTY_FIELD_BYTES);
 

@@ -1,5 +1,5 @@
 /** Builds protobuf message descriptors from the generated schema. Embedded structs become nested messages. */
-import { bareName, mustStruct } from "../../../api/kinds/schema/index.js";
+import { requireStructFact, unqualifiedTypeName } from "../../../api/kinds/schema/index.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 
 /** A field that holds a value of the object. */
@@ -39,7 +39,7 @@ const messages = new Map<string, ProtobufMessage>();
 export function getMessageDescriptor(struct: string): ProtobufMessage | undefined {
   let message = messages.get(struct);
   if (!message) {
-    const fact = mustStruct(struct);
+    const fact = requireStructFact(struct);
     if (!fact.proto) return undefined;
     message = buildDescriptor(fact.go, fact.fields, 0);
     messages.set(struct, message);
@@ -53,7 +53,7 @@ function embeddedStructName(fields: readonly FieldFact[], depth: number): string
     // A field that is embedded only one level deep has no `inlineGo`. Fall back to `inlineOf`, which names this struct
     // only if the field is declared directly in it.
     const isDeclaredHere = inlineProto?.length === depth + 1;
-    const name = inlineGo?.[depth] ?? (isDeclaredHere ? bareName(inlineOf ?? "") : undefined);
+    const name = inlineGo?.[depth] ?? (isDeclaredHere ? unqualifiedTypeName(inlineOf ?? "") : undefined);
     if (name) return name;
   }
   return "";

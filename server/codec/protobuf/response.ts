@@ -1,10 +1,10 @@
 /** Encodes objects, lists and watch events as protobuf responses. Each stored object is encoded only once. */
 import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
-import { gvkType, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
+import { findDefinitionName, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../../api/kinds/schema/schema.js";
 import type { KeyValue } from "../../../storage/store.js";
 import type { ListFrame } from "../encode.js";
-import { listEnvelope, listItem, wrap, wrappedLength } from "./envelope.js";
+import { encodeListItem, listEnvelope, wrapInEnvelope, wrappedLength } from "./envelope.js";
 import { encodeMessage, measureMessage } from "./members.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta";
@@ -34,7 +34,8 @@ function findStructName(apiVersion: string, kind: string): string | undefined {
   if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
   // Default to v1, because the discovery documents of the legacy API have no apiVersion. Source: discovery
   // stripVersionEncoder
-  const name = group === "meta.k8s.io" ? `${META}.${version}.${kind}` : gvkType(group, version || "v1", kind);
+  const name =
+    group === "meta.k8s.io" ? `${META}.${version}.${kind}` : findDefinitionName(group, version || "v1", kind);
   return name && structFact(name)?.proto ? name : undefined;
 }
 
@@ -48,7 +49,7 @@ export function encodeProtobuf(
 ): Buffer | undefined {
   const { apiVersion = "", kind = "" } = object;
   const struct = schema && hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
-  return struct ? wrap(apiVersion, kind, encodeMessage(struct, object)) : undefined;
+  return struct ? wrapInEnvelope(apiVersion, kind, encodeMessage(struct, object)) : undefined;
 }
 
 /**
@@ -66,10 +67,10 @@ export function measureProtobuf(
 
 /** Encodes a stored object with its envelope. */
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
-  wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
+  wrapInEnvelope(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
 /** Encodes a stored object and caches the result, so that a later list response can be built quickly. */
-export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
+export const cacheEncodedEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
   void entryMessage(entry, kind, decodeEntry);
 
 /** Encodes a list of stored objects as separate framing and item buffers. `metadata` is the ListMeta. */
@@ -78,7 +79,7 @@ export function encodeList(
   metadata: object,
   entries: readonly KeyValue[],
   decodeEntry: EntryDecoder,
-): ListFrame & { item(entry: KeyValue): Buffer } {
+): ListFrame & { encodeItem(entry: KeyValue): Buffer } {
   const messages = entries.map((entry) => entryMessage(entry, kind, decodeEntry));
   const frame = listEnvelope(
     apiVersionOf(kind),
@@ -86,7 +87,7 @@ export function encodeList(
     encodeMessage(LIST_META, metadata),
     messages,
   );
-  return { ...frame, item: (entry) => listItem(entryMessage(entry, kind, decodeEntry)) };
+  return { ...frame, encodeItem: (entry) => encodeListItem(entryMessage(entry, kind, decodeEntry)) };
 }
 
 export { watchFrame } from "./envelope.js";

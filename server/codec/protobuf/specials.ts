@@ -2,9 +2,9 @@
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoSpecial } from "../../../api/kinds/schema/types.js";
 import { formatDuration, parseDuration } from "../../../api/kinds/time.js";
-import { expectedMessage } from "../../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../api/machinery/engine-errors.js";
 import { canonicalQuantity } from "../../../api/machinery/quantity.js";
-import { rawJson } from "../decode.js";
+import { parseRawJson } from "../decode.js";
 import { stringify } from "../encode.js";
 import { DecodeError } from "../errors.js";
 import type { ProtobufCursor } from "./cursor.js";
@@ -125,9 +125,9 @@ export type ProtobufFieldVisitor = (
 /** The decoder functions that `readSpecial` depends on. */
 export interface SpecialReader {
   /** Calls `read` for each field of a message. */
-  fields(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void;
+  readFields(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void;
   /** Reads a nested message of the named struct into `target`. */
-  message(reader: ProtobufCursor, struct: string, target: Record<string, unknown>): void;
+  readMessage(reader: ProtobufCursor, struct: string, target: Record<string, unknown>): void;
 }
 
 /** Parses the JSON embedded in a bytes field. */
@@ -135,9 +135,9 @@ function parseRaw(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined;
   const text = bytes.toString("utf8");
   try {
-    return rawJson(text);
+    return parseRawJson(text);
   } catch (error) {
-    throw new DecodeError(`embedded content is not JSON: ${expectedMessage(error)}`);
+    throw new DecodeError(`embedded content is not JSON: ${messageOrRethrow(error)}`);
   }
 }
 
@@ -156,7 +156,7 @@ function parseQuantity(text: string): string {
   try {
     return canonicalQuantity(text);
   } catch (error) {
-    throw new DecodeError(expectedMessage(error));
+    throw new DecodeError(messageOrRethrow(error));
   }
 }
 
@@ -190,7 +190,7 @@ function readTime(name: "Time" | "MicroTime", reader: ProtobufCursor, decoder: S
   if (reader.pos === reader.end) return undefined;
   let seconds = 0;
   let nanos = 0;
-  decoder.fields(reader, "Timestamp", (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, "Timestamp", (fieldNumber, expectWireType) => {
     if (fieldNumber === 1) {
       expectWireType(WireType.Varint, "Seconds");
       seconds = Number(reader.int64());
@@ -212,7 +212,7 @@ function readTime(name: "Time" | "MicroTime", reader: ProtobufCursor, decoder: S
 
 function readDuration(reader: ProtobufCursor, decoder: SpecialReader): string {
   let nanos = 0;
-  decoder.fields(reader, "Duration", (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, "Duration", (fieldNumber, expectWireType) => {
     if (fieldNumber !== 1) return false;
     expectWireType(WireType.Varint, "Duration");
     nanos = Number(reader.int64());
@@ -223,10 +223,10 @@ function readDuration(reader: ProtobufCursor, decoder: SpecialReader): string {
 
 function readQuantity(reader: ProtobufCursor, decoder: SpecialReader): string | undefined {
   let text: string | undefined;
-  decoder.fields(reader, "Quantity", (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, "Quantity", (fieldNumber, expectWireType) => {
     if (fieldNumber !== 1) return false;
     expectWireType(WireType.LengthDelimited, "String_");
-    text = parseQuantity(reader.text());
+    text = parseQuantity(reader.readString());
     return true;
   });
   return text;
@@ -236,7 +236,7 @@ function readIntOrString(reader: ProtobufCursor, decoder: SpecialReader): number
   let isString = false;
   let number = 0;
   let text = "";
-  decoder.fields(reader, "IntOrString", (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, "IntOrString", (fieldNumber, expectWireType) => {
     if (fieldNumber === 1) {
       expectWireType(WireType.Varint, "Type");
       isString = Number(reader.int64()) === 1;
@@ -245,7 +245,7 @@ function readIntOrString(reader: ProtobufCursor, decoder: SpecialReader): number
       number = reader.int32();
     } else if (fieldNumber === 3) {
       expectWireType(WireType.LengthDelimited, "StrVal");
-      text = reader.text();
+      text = reader.readString();
     } else return false;
     return true;
   });
@@ -254,7 +254,7 @@ function readIntOrString(reader: ProtobufCursor, decoder: SpecialReader): number
 
 function readRawJson(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let value: unknown;
-  decoder.fields(reader, name, (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, name, (fieldNumber, expectWireType) => {
     if (fieldNumber !== 1) return false;
     expectWireType(WireType.LengthDelimited, "Raw");
     value = parseRaw(reader.readLengthDelimited());
@@ -266,14 +266,14 @@ function readRawJson(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialRe
 function readSchemaOrBool(reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let allows = false;
   let schema: Record<string, unknown> | undefined;
-  decoder.fields(reader, "JSONSchemaPropsOrBool", (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, "JSONSchemaPropsOrBool", (fieldNumber, expectWireType) => {
     if (fieldNumber === 1) {
       expectWireType(WireType.Varint, "Allows");
       allows = reader.bool();
     } else if (fieldNumber === 2) {
       expectWireType(WireType.LengthDelimited, "Schema");
       schema ??= {};
-      decoder.message(reader, SCHEMA, schema);
+      decoder.readMessage(reader, SCHEMA, schema);
     } else return false;
     return true;
   });
@@ -285,17 +285,17 @@ function readSchemaOrList(name: GoSpecial, reader: ProtobufCursor, decoder: Spec
   let schema: Record<string, unknown> | undefined;
   let list: unknown[] | undefined;
   const readSchema = (target: Record<string, unknown>): Record<string, unknown> => {
-    decoder.message(reader, SCHEMA, target);
+    decoder.readMessage(reader, SCHEMA, target);
     return target;
   };
-  decoder.fields(reader, name, (fieldNumber, expectWireType) => {
+  decoder.readFields(reader, name, (fieldNumber, expectWireType) => {
     if (fieldNumber === 1) {
       expectWireType(WireType.LengthDelimited, "Schema");
       schema = readSchema(schema ?? {});
     } else if (fieldNumber === 2) {
       expectWireType(WireType.LengthDelimited, name === "JSONSchemaPropsOrArray" ? "JSONSchemas" : "Property");
       list ??= [];
-      list.push(name === "JSONSchemaPropsOrArray" ? readSchema({}) : reader.text());
+      list.push(name === "JSONSchemaPropsOrArray" ? readSchema({}) : reader.readString());
     } else return false;
     return true;
   });

@@ -1,15 +1,15 @@
 /** Scans YAML block scalars, which start with `|` (literal) or `>` (folded). Source: yaml_parser_scan_block_scalar. */
 import { END, isBlank, isBreak, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
-import { Breaks } from "./lines.js";
+import { LineBreakBuffer } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 export class BlockScalar {
   private readonly line: number;
   /** The line break that ended the last line of content. */
-  private readonly leadingBreak = new Breaks();
+  private readonly leadingBreak = new LineBreakBuffer();
   /** The line breaks of the empty lines after the last line of content. */
-  private readonly trailingBreaks = new Breaks();
+  private readonly trailingBreaks = new LineBreakBuffer();
   /** The chomping indicator. `+` keeps all trailing line breaks, `-` removes them all, and "" keeps one. */
   private chomping = "";
   /** The indentation of the lines; 0 until the first line determines it. */

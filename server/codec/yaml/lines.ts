@@ -6,7 +6,7 @@ const LINE_SEPARATOR = 0x2028;
 const PARAGRAPH_SEPARATOR = 0x2029;
 
 /** Collects a scalar's line breaks. Unicode separators are preserved, and other breaks become newlines. */
-export class Breaks {
+export class LineBreakBuffer {
   /** The number of newlines that follow `text`. */
   private newlines = 0;
   private text = "";
@@ -47,14 +47,14 @@ function skipBlanks(cursor: YamlCursor, indent: number | undefined): void {
  * `escaped`. Of several breaks, the first is dropped. Tabs are forbidden before column `indent`, which is undefined
  * inside quotes.
  */
-export function readGap(
+export function readFoldedWhitespace(
   cursor: YamlCursor,
   escaped: boolean,
   indent?: number,
 ): { readonly gap: string; readonly hasLineBreak: boolean } {
   const { text, offset: start } = cursor;
-  const firstBreak = new Breaks();
-  const laterBreaks = new Breaks();
+  const firstBreak = new LineBreakBuffer();
+  const laterBreaks = new LineBreakBuffer();
   let hasLineBreak = escaped;
   for (;;) {
     skipBlanks(cursor, hasLineBreak ? indent : undefined);

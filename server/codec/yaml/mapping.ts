@@ -3,8 +3,8 @@ import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
-import { goFloat } from "../yaml-scalar.js";
-import { goSyntax, isFloat, type YamlScalar } from "./resolve.js";
+import { formatGoFloat } from "../yaml-scalar.js";
+import { formatGoSyntax, isFloat, type YamlScalar } from "./resolve.js";
 
 /** A mapping key with its YAML type. The keys `1` and `"1"` differ in YAML, but become the same key in JSON. */
 export interface YamlKey {
@@ -38,7 +38,7 @@ function formatFloat32(value: number): string {
   }
   for (let digits = 1; ; digits++) {
     const rounded = Number(single.toPrecision(digits));
-    if (Math.fround(rounded) === single) return goFloat(rounded);
+    if (Math.fround(rounded) === single) return formatGoFloat(rounded);
   }
 }
 
@@ -47,7 +47,7 @@ const formatKey = ({ name, type }: YamlKey): string => (type === undefined ? quo
 /** Throws Go's error for a key that JSON cannot have. */
 function throwUnsupportedKey({ name, type }: YamlKey, value: unknown): never {
   const [keyType, key] = type === "nil" ? ["%!s(<nil>)", "<nil>"] : [type, `0x${BigInt(name).toString(16)}`];
-  throw new DecodeError(`unsupported map key of type: ${keyType}, key: ${key}, value: ${goSyntax(value)}`);
+  throw new DecodeError(`unsupported map key of type: ${keyType}, key: ${key}, value: ${formatGoSyntax(value)}`);
 }
 
 export class Mapping {

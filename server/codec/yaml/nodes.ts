@@ -6,7 +6,7 @@
 /** `plain` is an unquoted scalar of any type, `text` is always a string; `end` closes a collection. */
 type NodeKind = "plain" | "text" | "tagged" | "sequence" | "mapping" | "end" | "alias";
 
-export class Nodes {
+export class YamlNodes {
   readonly kinds: NodeKind[] = [];
   /** The one-based line number of each node. */
   readonly lines: number[] = [];
@@ -45,16 +45,16 @@ export class Nodes {
   }
 
   /** Returns a scalar's tag or an alias's name. */
-  name(node: number): string {
+  tagOrAliasName(node: number): string {
     return this.names.get(node) as string;
   }
 
-  target(alias: number): number {
+  aliasTarget(alias: number): number {
     return this.values[alias] as number;
   }
 
   /** Returns the node after this one and its descendants. */
-  after(node: number): number {
+  afterSubtree(node: number): number {
     const kind = this.kinds[node];
     return kind === "sequence" || kind === "mapping" ? (this.values[node] as number) + 1 : node + 1;
   }

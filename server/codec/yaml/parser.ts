@@ -5,7 +5,7 @@
  */
 
 import { YamlSyntaxError } from "./cursor.js";
-import { Nodes } from "./nodes.js";
+import { YamlNodes } from "./nodes.js";
 import type { YamlScanner } from "./scanner.js";
 import type { YamlToken, YamlTokenKind } from "./token.js";
 
@@ -18,7 +18,7 @@ type YamlParserState = (this: YamlParser) => YamlParserState;
 type NodeContext = "flow" | "block" | "beside key";
 
 export class YamlParser {
-  readonly nodes = new Nodes();
+  readonly nodes = new YamlNodes();
   done = false;
   /**
    * The zero-based line of any text that follows the document without a `---` or `...` separator. go-yaml ignores such
@@ -86,7 +86,7 @@ export class YamlParser {
       this.hasVersionDirective = true;
     } else {
       if (this.tagPrefixes.has(token.text)) this.fail("found duplicate %TAG directive", token);
-      this.tagPrefixes.set(token.text, token.rest);
+      this.tagPrefixes.set(token.text, token.tagSuffix);
     }
     this.scanner.skip();
     return this.documentStart;
@@ -182,10 +182,10 @@ export class YamlParser {
 
   /** Expands a tag token, whose `text` is the handle, such as `!!`, and whose `rest` is the suffix. */
   private resolveTag(token: YamlToken): string {
-    if (token.text === "") return token.rest;
+    if (token.text === "") return token.tagSuffix;
     const prefix = this.tagPrefixes.get(token.text);
     if (prefix === undefined) this.fail("found undefined tag handle", token);
-    return prefix + token.rest;
+    return prefix + token.tagSuffix;
   }
 
   /** Parses a node, or adds an empty one if the token is one of the `terminators`. Continues in `nextState`. */

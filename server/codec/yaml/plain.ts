@@ -1,7 +1,7 @@
 /** Scans plain (unquoted) YAML scalars. Source: yaml_parser_scan_plain_scalar. */
 import { COLON, HASH, isBlank, isBlankOrEnd, isBreak, isFlowIndicator, NEWLINE, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
-import { readGap } from "./lines.js";
+import { readFoldedWhitespace } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 export class PlainScalar {
@@ -29,7 +29,7 @@ export class PlainScalar {
       const code = text.charCodeAt(end);
       if (code === NEWLINE && this.consumeFinalLineBreak()) return this.finishToken();
       if (!isBlank(code) && !isBreak(code)) return this.finishToken();
-      const { gap, hasLineBreak } = readGap(cursor, /* escaped */ false, this.indent);
+      const { gap, hasLineBreak } = readFoldedWhitespace(cursor, /* escaped */ false, this.indent);
       this.gap = gap;
       this.sawLineBreak = hasLineBreak;
       if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.finishToken();

@@ -1,7 +1,7 @@
 /** Scans single-quoted and double-quoted YAML scalars. Source: yaml_parser_scan_flow_scalar. */
 import { APOSTROPHE, BACKSLASH, END, isBlank, isBreak } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
-import { readGap } from "./lines.js";
+import { readFoldedWhitespace } from "./lines.js";
 import { YamlToken } from "./token.js";
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -50,7 +50,7 @@ export class QuotedScalar {
         cursor.offset++;
         return new YamlToken("text", this.line, this.value);
       }
-      this.value += readGap(cursor, end === "escaped").gap;
+      this.value += readFoldedWhitespace(cursor, end === "escaped").gap;
     }
   }
 

@@ -13,13 +13,13 @@ import { YamlValues } from "./values.js";
 export interface YamlJson {
   readonly value: unknown;
   /** Strict decoding errors: `line 6: key "a" already set in map`. */
-  readonly duplicates: readonly string[];
+  readonly duplicateKeyErrors: readonly string[];
   /** The line, counted from 0, of text that follows the document and was ignored. */
   readonly trailingLine?: number;
 }
 
 /** Parses the first document, and reports its duplicate keys. Throws DecodeError: `yaml: line 3: …`. */
-export function readYaml({ text, error: encodingError }: YamlSource): YamlJson {
+export function readYaml({ text, encodingError }: YamlSource): YamlJson {
   const parser = new YamlParser(new YamlScanner(text, encodingError));
   try {
     while (!parser.done) parser.step();
@@ -28,5 +28,5 @@ export function readYaml({ text, error: encodingError }: YamlSource): YamlJson {
   }
   const values = new YamlValues(parser.nodes);
   while (!values.done) values.step();
-  return { value: values.value, duplicates: values.duplicates, trailingLine: parser.trailingLine };
+  return { value: values.value, duplicateKeyErrors: values.duplicateKeyErrors, trailingLine: parser.trailingLine };
 }

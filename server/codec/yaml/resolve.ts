@@ -4,7 +4,7 @@ import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
 import { canonicalBase64 } from "../specials.js";
-import { FLOAT, INFINITE, isTimestamp, parseKeyword, parseYamlInteger } from "../yaml-scalar.js";
+import { FLOAT_PATTERN, isTimestamp, NON_FINITE_PATTERN, parseKeyword, parseYamlInteger } from "../yaml-scalar.js";
 import { DOT, NINE } from "./chars.js";
 
 export type YamlScalar = string | number | boolean | null | NumberText;
@@ -44,7 +44,7 @@ export function resolvePlain(text: string): YamlScalar {
 function parseNumber(text: string): number | NumberText | undefined {
   // Fast path for decimal integers that a double holds exactly.
   if (text.length < 16 && /^(?:0|[1-9]\d*)$/.test(text)) return Number(text);
-  if (INFINITE.test(text)) {
+  if (NON_FINITE_PATTERN.test(text)) {
     if (/nan$/i.test(text)) return Number.NaN;
     return text.startsWith("-") ? -Infinity : Infinity;
   }
@@ -55,7 +55,7 @@ function parseNumber(text: string): number | NumberText | undefined {
   const integer = parseYamlInteger(digits);
   if (integer !== undefined)
     return Number.isSafeInteger(Number(integer)) ? Number(integer) : new NumberText(String(integer));
-  if (FLOAT.test(digits) && Number.isFinite(Number(digits))) return toJsonNumber(Number(digits));
+  if (FLOAT_PATTERN.test(digits) && Number.isFinite(Number(digits))) return toJsonNumber(Number(digits));
   return parseSignedBinary(digits);
 }
 
@@ -92,7 +92,7 @@ function decodeBinary(text: string): string {
 }
 
 /** Formats a value like Go's `%#v`. */
-export function goSyntax(value: unknown): string {
+export function formatGoSyntax(value: unknown): string {
   if (typeof value === "string") return quote(value);
   if (value === null) return "<nil>";
   if (typeof value !== "object") return String(value);
@@ -102,4 +102,4 @@ export function goSyntax(value: unknown): string {
   return `map[interface {}]interface {}{${entries.join(", ")}}`;
 }
 
-const goElement = (value: unknown): string => (value === null ? "interface {}(nil)" : goSyntax(value));
+const goElement = (value: unknown): string => (value === null ? "interface {}(nil)" : formatGoSyntax(value));

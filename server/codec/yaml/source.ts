@@ -7,7 +7,7 @@ export interface YamlSource {
   /** The decoded text, padded with NUL characters so that the scanner can look past its end. */
   readonly text: string;
   /** The encoding error, if the text was truncated at an invalid character. */
-  readonly error?: string;
+  readonly encodingError?: string;
 }
 
 const NUL_PADDING = "\0\0\0\0";
@@ -87,7 +87,7 @@ function truncateAtError(
   offset: number,
   bomBytes: number,
   byteSize: (code: number) => number,
-  error: string,
+  encodingError: string,
 ): YamlSource {
   let chunkStart = 0;
   let chunkBytes = bomBytes;
@@ -98,7 +98,7 @@ function truncateAtError(
     chunkStart = i;
     chunkBytes = bytes;
   }
-  return { text: text.slice(0, chunkStart) + NUL_PADDING, error };
+  return { text: text.slice(0, chunkStart) + NUL_PADDING, encodingError };
 }
 
 /** The smallest code point for each length of a UTF-8 sequence. A smaller value is an overlong encoding. */

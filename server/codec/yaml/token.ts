@@ -44,6 +44,6 @@ export class YamlToken {
     /** The content of a scalar, the name of an anchor or alias, the handle of a tag, or the version in a directive. */
     readonly text: string,
     /** Only for tags: the text after the handle. */
-    readonly rest = "",
+    readonly tagSuffix = "",
   ) {}
 }

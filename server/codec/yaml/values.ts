@@ -4,10 +4,10 @@
  */
 import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
-import { MAX_PARSED_DEPTH, RawText } from "../json.js";
+import { MAX_PARSED_DEPTH, RawJson } from "../json.js";
 import { Mapping, toYamlKey, type YamlKey } from "./mapping.js";
-import type { Nodes } from "./nodes.js";
-import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolve.js";
+import type { YamlNodes } from "./nodes.js";
+import { formatGoSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolve.js";
 
 /** A collection that is being read. */
 interface YamlCollection {
@@ -47,7 +47,7 @@ export class YamlValues {
   value: unknown = null;
   done = false;
   /** Strict decoding errors: `line 6: key "a" already set in map`. */
-  readonly duplicates: string[] = [];
+  readonly duplicateKeyErrors: string[] = [];
 
   private readonly stack: YamlCollection[] = [];
   /** The alias nodes that are currently being expanded. */
@@ -56,7 +56,7 @@ export class YamlValues {
   private aliasedNodeCount = 0;
   private aliasedTextLength = 0;
 
-  constructor(private readonly nodes: Nodes) {
+  constructor(private readonly nodes: YamlNodes) {
     if (nodes.kinds.length === 0) this.done = true;
   }
 
@@ -72,10 +72,10 @@ export class YamlValues {
   private readNextItem(top: YamlCollection): void {
     const { nodes } = this;
     const node = top.nextNode;
-    top.nextNode = nodes.after(node);
+    top.nextNode = nodes.afterSubtree(node);
     if (top.mapping && !top.key && this.isMergeKey(node)) {
       this.merge(top.mapping, top.nextNode);
-      top.nextNode = nodes.after(top.nextNode);
+      top.nextNode = nodes.afterSubtree(top.nextNode);
       return;
     }
     top.line = nodes.lines[node];
@@ -107,14 +107,15 @@ export class YamlValues {
     this.countNode();
     const kind = nodes.kinds[node];
     if (kind === "alias") {
-      if (this.openAliases.has(node)) throw new DecodeError(`yaml: anchor '${nodes.name(node)}' value contains itself`);
+      if (this.openAliases.has(node))
+        throw new DecodeError(`yaml: anchor '${nodes.tagOrAliasName(node)}' value contains itself`);
       this.openAliases.add(node);
-      const target = nodes.target(node);
+      const target = nodes.aliasTarget(node);
       this.readNode(target, node, mergeTarget);
       // An alias of a collection stays open until that collection is closed.
       if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.openAliases.delete(node);
     } else if (kind === "sequence" || kind === "mapping") {
-      const mapping = kind === "mapping" ? (mergeTarget ?? new Mapping(this.duplicates)) : undefined;
+      const mapping = kind === "mapping" ? (mergeTarget ?? new Mapping(this.duplicateKeyErrors)) : undefined;
       this.stack.push({
         nextNode: node + 1,
         mapping,
@@ -138,7 +139,7 @@ export class YamlValues {
     let value: YamlScalar;
     if (kind === "text") value = text;
     else if (kind === "plain") value = resolvePlain(text);
-    else value = resolveTagged(nodes.name(node), text);
+    else value = resolveTagged(nodes.tagOrAliasName(node), text);
 
     const top = this.stack[this.stack.length - 1];
     if (top?.mapping && !top.key) {
@@ -162,7 +163,7 @@ export class YamlValues {
     else if (top.key) {
       top.mapping.set(top.key, value, top.line);
       top.key = undefined;
-    } else throw new DecodeError(`yaml: invalid map key: ${goSyntax(value)}`);
+    } else throw new DecodeError(`yaml: invalid map key: ${formatGoSyntax(value)}`);
   }
 
   private finishCollection({ mapping, items, merged }: YamlCollection): void {
@@ -175,7 +176,7 @@ export class YamlValues {
     if (alias !== NO_ALIAS) this.openAliases.delete(alias);
     if (value === undefined) return;
     // A collection that is nested deeper than the limit is kept as JSON text, instead of as an object or array.
-    this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(serializeCollection(value)));
+    this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawJson(serializeCollection(value)));
   }
 
   private isMergeKey(node: number): boolean {
@@ -183,7 +184,9 @@ export class YamlValues {
     const kind = nodes.kinds[node];
     if (kind === "plain") return nodes.text(node) === "<<";
     return (
-      kind === "tagged" && nodes.text(node) === "<<" && ["!", "tag:yaml.org,2002:merge"].includes(nodes.name(node))
+      kind === "tagged" &&
+      nodes.text(node) === "<<" &&
+      ["!", "tag:yaml.org,2002:merge"].includes(nodes.tagOrAliasName(node))
     );
   }
 
@@ -195,14 +198,14 @@ export class YamlValues {
     const { nodes } = this;
     const mergeError = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
     const isMapping = (item: number): boolean =>
-      nodes.kinds[nodes.kinds[item] === "alias" ? nodes.target(item) : item] === "mapping";
+      nodes.kinds[nodes.kinds[item] === "alias" ? nodes.aliasTarget(item) : item] === "mapping";
     if (isMapping(node)) {
       this.readNode(node, NO_ALIAS, target);
       return;
     }
     if (nodes.kinds[node] !== "sequence") throw mergeError;
     // Each mapping is pushed onto the stack, so the mappings are read in reverse order.
-    for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
+    for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.afterSubtree(item)) {
       if (!isMapping(item)) throw mergeError;
       this.readNode(item, NO_ALIAS, target);
     }
@@ -220,7 +223,7 @@ function serializeCollection(value: unknown): string {
   for (const [i, [key, item]] of entries.entries()) {
     if (i > 0) text += ",";
     if (!isList) text += `${JSON.stringify(key)}:`;
-    text += item instanceof RawText ? item.text : stringifyLossless(item);
+    text += item instanceof RawJson ? item.text : stringifyLossless(item);
   }
   return text + (isList ? "]" : "}");
 }

@@ -4,10 +4,10 @@
  */
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
-import { serves } from "../../../api/kinds/releases/index.js";
+import { servesResource } from "../../../api/kinds/releases/index.js";
 import { badRequest, customError, methodNotSupported, unknownResource } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
-import { type KindRouting, resourceError } from "./routing.js";
+import { type KindRouting, unknownResourceError } from "./routing.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = { GET: "list", POST: "create", DELETE: "deletecollection" };
 
@@ -20,7 +20,7 @@ const PATCH_TYPES: readonly PatchType[] = [
 
 export const BUILT_IN_ROUTING: KindRouting = {
   hasRouter: true,
-  scale,
+  scaleKind: scale,
   pathFor: (path) => path,
   collectionVerb: (method) => COLLECTION_VERBS[method],
   // Only paths that name an object are checked. For a collection, an empty namespace makes a list cover all namespaces,
@@ -39,8 +39,8 @@ export const BUILT_IN_ROUTING: KindRouting = {
   },
   subresourceError({ path, server }) {
     const resource = `${path.resource}/${path.subresource}`;
-    return serves(server.services.kinds.release, { ...path, resource })
-      ? resourceError(path, resource)
+    return servesResource(server.services.kinds.release, { ...path, resource })
+      ? unknownResourceError(path, resource)
       : unknownResource();
   },
   scaleError: (error) => error,

@@ -18,17 +18,17 @@ export interface DispatchServices {
   readonly services: Services;
   readonly clock: StreamClock;
   /** A function for each open stream that ends it. They are called when the server closes. */
-  readonly streams: Set<() => void>;
+  readonly openStreams: Set<() => void>;
   /** Access to running containers, for logs, exec and proxying. */
-  readonly pods?: StreamingRuntime;
+  readonly streamingRuntime?: StreamingRuntime;
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watchEventCounter">;
   /** The injected fault that this watch request triggered, if any. */
-  readonly hit?: TriggeredRequestFault;
+  readonly triggeredFault?: TriggeredRequestFault;
   /** Whether the process itself makes the request, which then has all permissions. */
   readonly trusted?: boolean;
   /** Resumes a watch that a `stale` fault has paused. */
-  resume?(): void;
+  resumeStaleWatch?(): void;
 }
 
 /** A request on a resource path, and who sends it. */
@@ -97,10 +97,10 @@ export class ResourceCall implements ResourceRequest {
   /** Negotiates the response's media type. Throws 406. */
   negotiate(): ResponseOptions {
     const accepted = negotiate(this.request.headers.accept, {
-      routed: this.routing.hasRouter,
+      hasRouter: this.routing.hasRouter,
       watchable: !this.path.name && this.method === "GET",
-      protobuf: hasProtobuf(this.kind.schema),
-      tables: !isTableless(this.kind, this.path.subresource),
+      allowsProtobuf: hasProtobuf(this.kind.schema),
+      allowsTables: !isTableless(this.kind, this.path.subresource),
     });
     return { accepted, now: this.server.services.now(), includeObject: () => parseIncludeObject(this.query) };
   }

@@ -6,8 +6,8 @@ import { ALL_VERBS } from "../../../api/kinds/kind.js";
 import { actionNotSupported } from "../../errors.js";
 import { removeCollection } from "../../pipeline/deletecollection.js";
 import { list } from "../../pipeline/list.js";
-import { resourceName } from "../../pipeline/objects.js";
-import { read } from "../../pipeline/read.js";
+import { groupResourceOf } from "../../pipeline/objects.js";
+import { runRead } from "../../pipeline/read.js";
 import { parseSelection } from "../../pipeline/selection.js";
 import { auditOptions } from "../audit.js";
 import { decodeDeleteOptions } from "../body.js";
@@ -20,12 +20,12 @@ import { watchCollection } from "./watch.js";
 export async function listOrWatch(call: ResourceCall): Promise<void> {
   const { kind, path } = call;
   const rendering = call.negotiate();
-  const query = parseListQuery(call.query, path.watch, call.server.services.kinds.release);
+  const query = parseListQuery(call.query, path.isLegacyWatch, call.server.services.kinds.release);
   if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch"))
-    throw actionNotSupported(resourceName(kind), "watch");
+    throw actionNotSupported(groupResourceOf(kind), "watch");
   const selection = parseSelection(kind, query.labelSelector, query.fieldSelector, path.name);
   if (query.watch) return watchCollection(call, rendering, query, selection);
-  const page = read(
+  const page = runRead(
     call.server.services,
     kind,
     (state) => list(state, kind, path.namespace, query, selection),

@@ -10,7 +10,7 @@ import type { PodCall } from "../../streams/call.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
 import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
-import { connectOptions } from "../connect-options.js";
+import { parseConnectOptions } from "../connect-options.js";
 import { negotiate } from "../negotiate.js";
 import { parseWriteQuery } from "../query.js";
 import { stripQuery } from "../request-info.js";
@@ -34,7 +34,7 @@ export async function connectObject(call: ResourceCall): Promise<void> {
   if (!connect.verbs.includes(verb)) throw call.routing.methodError(call);
 
   const type = subresourceBodyType(kind, path.subresource);
-  const proxyPath = isProxied ? getProxyPath(path.rest, stripQuery(request.url)) : "";
+  const proxyPath = isProxied ? getProxyPath(path.trailingPath, stripQuery(request.url)) : "";
   // Options such as PodExecOptions come from the query instead of a body, and go through admission here.
   if (type.schema.builtIn && type.kind.endsWith("Options")) {
     if (query.has("dryRun")) throw badRequest("dryRun is not supported");
@@ -42,16 +42,16 @@ export async function connectObject(call: ResourceCall): Promise<void> {
       server.services,
       call.createRequestContext({ dryRun: false }),
       target,
-      connectOptions(type.schema, query, proxyPath),
+      parseConnectOptions(type.schema, query, proxyPath),
     );
   }
 
-  if (isProxied && server.pods) {
+  if (isProxied && server.streamingRuntime) {
     const { serveProxy } = await loadProxy();
-    return serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
+    return serveProxy(createPodCall(call, server.streamingRuntime), kind.resource, proxyPath);
   }
-  if (kind.resource === "pods" && server.pods) {
-    const wasServed = await servePodSubresource(call, server.pods);
+  if (kind.resource === "pods" && server.streamingRuntime) {
+    const wasServed = await servePodSubresource(call, server.streamingRuntime);
     if (wasServed) return;
   }
   return createSubresource(call, connect, verb);
@@ -61,15 +61,18 @@ export async function connectObject(call: ResourceCall): Promise<void> {
 async function servePodSubresource(call: ResourceCall, pods: StreamingRuntime): Promise<boolean> {
   const { subresource } = call.path;
   // This only validates the Accept header.
-  if (subresource === "log") negotiate(call.request.headers.accept, { tables: false, plain: true });
+  if (subresource === "log") negotiate(call.request.headers.accept, { allowsTables: false, isPlainText: true });
   const { serveRunningPod } = await loadStreams();
   return serveRunningPod(subresource, createPodCall(call, pods));
 }
 
-function createPodCall({ user, path, query, request, reply, server }: ResourceCall, pods: StreamingRuntime): PodCall {
-  const { services, clock, streams: open } = server;
+function createPodCall(
+  { user, path, query, request, reply, server }: ResourceCall,
+  streamingRuntime: StreamingRuntime,
+): PodCall {
+  const { services, clock, openStreams } = server;
   const { namespace, name } = path;
-  return { services, pods, clock, open, user, namespace, name, query, request, reply };
+  return { services, streamingRuntime, clock, openStreams, user, namespace, name, query, request, reply };
 }
 
 /** Passes a POST body to the subresource's hook, such as an Eviction to `pods/eviction`. */

@@ -7,7 +7,7 @@ import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { AGE_COLUMN } from "../../../api/kinds/printing.js";
 import { actionNotSupported, badRequest, isBadRequest, notFound, unsupportedMediaType } from "../../errors.js";
-import { resourceName } from "../../pipeline/objects.js";
+import { groupResourceOf } from "../../pipeline/objects.js";
 import { CUSTOM_PATCH_TYPES } from "../../pipeline/patch.js";
 import { VERB_BY_METHOD } from "./call.js";
 import type { KindRouting } from "./routing.js";
@@ -24,7 +24,7 @@ const nameMissing = (): Error => badRequest("name must be provided");
 export const CUSTOM_ROUTING: KindRouting = {
   hasRouter: false,
   // A custom resource's Scale has its own table columns. Source: customresource_handler.go scaleTable
-  scale: {
+  scaleKind: {
     ...scale,
     printer: customPrinter([
       { name: "Desired", type: "integer", description: "Number of desired replicas", jsonPath: ".spec.replicas" },
@@ -33,7 +33,11 @@ export const CUSTOM_ROUTING: KindRouting = {
     ]),
   },
   // A create ignores any name in the path. Path segments after a subresource are ignored too.
-  pathFor: (path, method) => ({ ...path, name: method === "POST" && !path.subresource ? "" : path.name, rest: "" }),
+  pathFor: (path, method) => ({
+    ...path,
+    name: method === "POST" && !path.subresource ? "" : path.name,
+    trailingPath: "",
+  }),
   collectionVerb(method) {
     if (method === "PUT") throw nameMissing();
     return COLLECTION_VERBS[method];
@@ -43,8 +47,8 @@ export const CUSTOM_ROUTING: KindRouting = {
     if (!CUSTOM_PATCH_TYPES.includes(type)) throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
     if (!name) throw nameMissing();
   },
-  methodError: ({ kind, method }) => actionNotSupported(resourceName(kind), VERB_BY_METHOD[method] ?? ""),
-  subresourceError: ({ kind, path }) => notFound(resourceName(kind), path.name),
+  methodError: ({ kind, method }) => actionNotSupported(groupResourceOf(kind), VERB_BY_METHOD[method] ?? ""),
+  subresourceError: ({ kind, path }) => notFound(groupResourceOf(kind), path.name),
   // Reproduces an upstream quirk: it fails while building the decoding error, because Scale is not registered in its
   // scheme. Source: rest.go transformDecodeError.
   scaleError: (error) =>

@@ -6,7 +6,7 @@ import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";
 import { get } from "../../pipeline/get.js";
 import { put } from "../../pipeline/put.js";
-import { read, readOne } from "../../pipeline/read.js";
+import { runRead, runUncachedRead } from "../../pipeline/read.js";
 import type { Services, VerbResponse } from "../../pipeline/types.js";
 import { auditObject, auditOptions } from "../audit.js";
 import { decodeBody, decodeDeleteOptions } from "../body.js";
@@ -21,8 +21,8 @@ export async function getObject(call: ResourceCall): Promise<void> {
   const getFromState = (state: Services): VerbResponse => get(state, target, version);
   const response =
     version === ""
-      ? readOne(server.services, target, getFromState)
-      : read(server.services, target.kind, getFromState, target.namespace);
+      ? runUncachedRead(server.services, target, getFromState)
+      : runRead(server.services, target.kind, getFromState, target.namespace);
   return call.send(response, rendering);
 }
 

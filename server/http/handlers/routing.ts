@@ -13,7 +13,7 @@ export interface KindRouting {
   /** Whether upstream's router checks the Accept header before the handler, which changes the message of a 406. */
   readonly hasRouter: boolean;
   /** The Scale kind, with the table columns to use for `/scale`. */
-  readonly scale: Kind;
+  readonly scaleKind: Kind;
   /** Drops the parts of the path that the handlers ignore. */
   pathFor(path: ResourcePath, method: string): ResourcePath;
   /** Returns the verb for an HTTP method on a collection's path. */
@@ -34,7 +34,7 @@ export interface KindRouting {
  * Builds the 404 for an unknown resource. If kube-apiserver has the resource, the message says that mockube does not
  * implement it.
  */
-export function resourceError({ group, version }: ResourcePath, name: string): ApiError {
+export function unknownResourceError({ group, version }: ResourcePath, name: string): ApiError {
   return isUpstreamResource(group, version, name)
     ? resourceNotImplemented(group ? `${name}.${group}` : name)
     : unknownResource();

@@ -1,5 +1,5 @@
 /** Requests on `/scale`. */
-import { readOne } from "../../pipeline/read.js";
+import { runUncachedRead } from "../../pipeline/read.js";
 import { getScale, putScale, SCALE_SCHEMA } from "../../pipeline/scale.js";
 import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
@@ -10,8 +10,8 @@ import { patchObject } from "./patch.js";
 async function readScale(call: ResourceCall): Promise<void> {
   const { target, routing } = call;
   const rendering = call.negotiate();
-  const scale = readOne(call.server.services, target, (state) => getScale(state, target));
-  return call.send(scale, rendering, routing.scale);
+  const scale = runUncachedRead(call.server.services, target, (state) => getScale(state, target));
+  return call.send(scale, rendering, routing.scaleKind);
 }
 
 async function updateScale(call: ResourceCall): Promise<void> {
@@ -22,15 +22,15 @@ async function updateScale(call: ResourceCall): Promise<void> {
   const scale = await decodeBody(request, SCALE_SCHEMA, expected, ctx).catch((error) => {
     throw routing.scaleError(error);
   });
-  const audited = auditObject(request, routing.scale, scale, server.services.kinds.release);
+  const audited = auditObject(request, routing.scaleKind, scale, server.services.kinds.release);
   const response = await putScale(server.services, ctx, target, audited);
-  return call.send(response, rendering, routing.scale);
+  return call.send(response, rendering, routing.scaleKind);
 }
 
 async function patchScale(call: ResourceCall): Promise<void> {
   // negotiate first, so that 406 takes precedence over 415
   call.negotiate();
-  return patchObject(call, call.routing.scale);
+  return patchObject(call, call.routing.scaleKind);
 }
 
 export type ScaleVerb = "get" | "update" | "patch";

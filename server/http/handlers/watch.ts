@@ -18,7 +18,7 @@ export async function watchCollection(
   selection: Selection,
 ): Promise<void> {
   const { kind, path, reply, request, server } = call;
-  const { services, clock, streams } = server;
+  const { services, clock, openStreams } = server;
   const protobuf = await getProtobufEncoder(accepted.mediaType);
 
   // The watch writes to Node's response directly, so copy the headers that were set through Fastify.
@@ -40,7 +40,7 @@ export async function watchCollection(
   if (!rawOutput) return void reply.hijack();
   const output = makePausable(rawOutput, server.metrics?.watchEventCounter(kind));
   // An injected fault can make the watch send nothing.
-  if (isSilentFromStart(server.hit, query)) output.hold();
+  if (isSilentFromStart(server.triggeredFault, query)) output.pause();
 
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,
@@ -52,14 +52,14 @@ export async function watchCollection(
     protobuf,
   });
   reply.hijack();
-  streams.add(stop);
+  openStreams.add(stop);
 
   // Register the watch, so that faults that are injected later can affect it.
   const getTarget = () => getFaultTarget(call);
   const expire = () => stop(tooOldToWatch(query.resourceVersion, services.store.revision));
   const unregister = registerWatch(server, request, getTarget, output, expire);
   output.onClose(() => {
-    streams.delete(stop);
+    openStreams.delete(stop);
     unregister();
   });
 }

@@ -1,9 +1,9 @@
 /** Builds the OpenAPI operations and schema definitions of custom resources. */
 import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
-import { CODES, type OpenApiDocument, type OpenApiOperation, type Param, type Payload } from "./model.js";
-import { metaParams, type ParamText, pathParam, prettyParam } from "./options.js";
-import type { Schemas, SchemaText } from "./schemas.js";
+import { type OpenApiDocument, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
+import { metaParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
+import type { OpenApiSchemaBuilder, SchemaDescriptions } from "./schemas.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const STATUS_PAYLOAD: Payload = { ref: `${META}.Status` };
@@ -34,7 +34,7 @@ interface CustomOperation
  * Returns a custom resource's published operations, which are a subset of those served. Source: apiextensions
  * pkg/controller/openapi/builder generateBuilder.
  */
-export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
+export function customRoutes(kind: Kind, text: ParamDescriptionLookup): OpenApiOperation[] {
   const base = routeBaseOf(kind, text);
   const { objectPayload } = base;
   const operations = [
@@ -53,7 +53,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     params: [prettyParam(text), ...params],
     consumes: operation.method === "patch" ? PATCH_TYPES : MEDIA_TYPES,
     produces: MEDIA_TYPES,
-    responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: response })),
+    responses: codes.map((code) => ({ code, description: STATUS_DESCRIPTIONS[code] ?? "", payload: response })),
     gvk,
   }));
 }
@@ -61,7 +61,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
 /** The parts that the operations of a custom resource have in common. */
 interface CustomRouteBase {
   readonly kind: Kind;
-  readonly text: ParamText;
+  readonly text: ParamDescriptionLookup;
   readonly objectPayload: Payload;
   /** The end of an operation ID, such as `NamespacedWidget`. */
   readonly noun: string;
@@ -74,7 +74,7 @@ interface CustomRouteBase {
   readonly itemParams: readonly Param[];
 }
 
-function routeBaseOf(kind: Kind, text: ParamText): CustomRouteBase {
+function routeBaseOf(kind: Kind, text: ParamDescriptionLookup): CustomRouteBase {
   const root = `/apis/${kind.group}/${kind.version}`;
   const clusterPath = `${root}/${kind.resource}`;
   const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
@@ -222,7 +222,7 @@ function itemOperations(base: CustomRouteBase, payload: Payload, subresource = "
 }
 
 /** Returns the properties `apiVersion` and `kind`. Their descriptions are Pod's, which all built-in kinds share. */
-function typeMetaProperties(text: SchemaText): OpenApiDocument {
+function typeMetaProperties(text: SchemaDescriptions): OpenApiDocument {
   const property = (field: string): OpenApiDocument => ({
     ...optionalDescription(text.field("io.k8s.api.core.v1.Pod", field)),
     type: "string",
@@ -234,9 +234,9 @@ function typeMetaProperties(text: SchemaText): OpenApiDocument {
 export function defineCustom(
   kind: Kind,
   { name, structural }: CustomSchema,
-  schemas: Schemas,
+  schemas: OpenApiSchemaBuilder,
   version: 2 | 3,
-  text: SchemaText,
+  text: SchemaDescriptions,
 ): void {
   const selectable = Object.keys(kind.selectable ?? {});
   const extensions = (name: string): OpenApiDocument => ({
@@ -273,10 +273,10 @@ export function defineCustom(
       ...typeMetaProperties(text),
       ...metadata,
     });
-  const kindRef = schemas.put(name, sortKeywords({ ...published, ...extensions(kind.kind) }));
+  const kindRef = schemas.addCustomDefinition(name, sortKeywords({ ...published, ...extensions(kind.kind) }));
 
   const items = { description: `List of ${kind.resource}. More info: ${CONVENTIONS}`, type: "array", items: kindRef };
-  schemas.put(listName(kind), {
+  schemas.addCustomDefinition(listName(kind), {
     description: `${listKind(kind)} is a list of ${kind.kind}`,
     type: "object",
     required: ["items"],

@@ -5,8 +5,8 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import { DEFAULT_RELEASE, DEFAULT_VERSION, type Release } from "../../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
-import { type Descriptions, descriptions } from "../../../api/kinds/schema/descriptions.js";
-import { escaped } from "../../../api/machinery/go-json.js";
+import { type Descriptions, loadDescriptions } from "../../../api/kinds/schema/descriptions.js";
+import { escapeGoJson } from "../../../api/machinery/go-json.js";
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
 import type { OpenApiDocument, OpenApiOperation } from "./model.js";
@@ -16,9 +16,9 @@ import { V2_MESSAGES } from "./protobuf/v2.js";
 import { V3_MESSAGES } from "./protobuf/v3.js";
 import { type RenderedDocument, render, renderOnDemand } from "./rendered.js";
 import { resourceRoutes } from "./routes.js";
-import { type OpenApiScope, Schemas } from "./schemas.js";
-import { documentV2 } from "./v2.js";
-import { documentV3 } from "./v3.js";
+import { OpenApiSchemaBuilder, type OpenApiScope } from "./schemas.js";
+import { buildDocumentV2 } from "./v2.js";
+import { buildDocumentV3 } from "./v3.js";
 
 /** The OpenAPI documents of a fixed set of kinds. Each is made at its first request. */
 export interface OpenApiDocuments {
@@ -45,7 +45,7 @@ interface DocumentOptions {
   /** The descriptions; by default the file beside the bundle. */
   readonly text?: Descriptions;
   /** The previous documents, which are reused for unchanged kinds. */
-  readonly before?: OpenApiDocuments | undefined;
+  readonly previous?: OpenApiDocuments | undefined;
   readonly release?: Release;
 }
 
@@ -77,11 +77,11 @@ function buildDocument(
   kinds: readonly Kind[] = [],
   custom = false,
 ): OpenApiDocument {
-  const schemas = new Schemas(scope, text, release);
+  const schemas = new OpenApiSchemaBuilder(scope, text, release);
   for (const kind of kinds) {
     if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, scope.version, text);
   }
-  return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
+  return scope.version === 2 ? buildDocumentV2(routes, schemas) : buildDocumentV3(routes, schemas, custom);
 }
 
 /**
@@ -107,7 +107,7 @@ const customDocument = (groupVersion: GroupVersion, sources: DocumentSources, no
   renderOnDemand(() => serializeDocument(versionDocument(groupVersion, sources)), now, protobufV3);
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
-const serializeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
+const serializeDocument = (document: OpenApiDocument): string => escapeGoJson(JSON.stringify(document));
 
 /** Renders the OpenAPI v2 document. Unlike v3, it leaves <, > and & unescaped. */
 export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument =>
@@ -148,7 +148,7 @@ function namedBuiltInGroups(groupVersions: Iterable<GroupVersion>): Set<string> 
 
 /** Creates the lazily built documents for a list of kinds. */
 export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
-  const { now = () => new Date(), release = DEFAULT_RELEASE, text = descriptions(release), before } = options;
+  const { now = () => new Date(), release = DEFAULT_RELEASE, text = loadDescriptions(release), previous } = options;
   const sources = { text, release };
   const groupVersions = groupKindsByVersion(kinds);
   const groups = namedBuiltInGroups(groupVersions.values());
@@ -175,7 +175,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   const rendered = new Map<string, RenderedDocument>();
   // Reuse the previous documents whose kinds are unchanged.
   for (const name of builders.keys()) {
-    const reusable = before?.findCached(name, kindsOf(name));
+    const reusable = previous?.findCached(name, kindsOf(name));
     if (reusable) rendered.set(name, reusable);
   }
   const getOrBuild = (key: string, build: () => RenderedDocument): RenderedDocument => {

@@ -40,7 +40,7 @@ export interface OpenApiOperation {
 }
 
 /** The descriptions of successful status codes. */
-export const CODES: Readonly<Record<number, string>> = { 200: "OK", 201: "Created", 202: "Accepted" };
+export const STATUS_DESCRIPTIONS: Readonly<Record<number, string>> = { 200: "OK", 201: "Created", 202: "Accepted" };
 
 /** The order of methods in a path item. */
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];

@@ -2,7 +2,7 @@ import { fieldsOf } from "../../../api/kinds/schema/index.js";
 import type { Param } from "./model.js";
 
 /** Looks up the description of parameter `name` of an options type, such as `ListOptions`. */
-export type ParamText = (options: string, name: string) => string | undefined;
+export type ParamDescriptionLookup = (options: string, name: string) => string | undefined;
 
 /**
  * Query parameters of the verbs, by options type: the fields of metav1's options, except for structs and TypeMeta.
@@ -27,7 +27,7 @@ const META_OPTIONS = {
 /** Returns the query parameters of a metav1 options type, omitting those named in `except`. */
 export function metaParams(
   options: keyof typeof META_OPTIONS,
-  text: ParamText,
+  text: ParamDescriptionLookup,
   except: readonly string[] = [],
 ): Param[] {
   const params: Param[] = [];
@@ -49,7 +49,7 @@ function paramTypeOf(goType: string): Param["type"] {
  * `io.k8s.api.core.v1.PodExecOptions`. A list field becomes a repeated parameter. Struct and time fields are omitted,
  * as in upstream's installer.AddObjectParams.
  */
-export function objectParams(schema: string, text: ParamText): Param[] {
+export function objectParams(schema: string, text: ParamDescriptionLookup): Param[] {
   const optionsName = schema.slice(schema.lastIndexOf(".") + 1);
   const params: Param[] = [];
   for (const [name, field] of fieldsOf(schema)) {
@@ -62,7 +62,7 @@ export function objectParams(schema: string, text: ParamText): Param[] {
 }
 
 /** The parameter `pretty` of every route that returns an object. */
-export const prettyParam = (text: ParamText): Param => ({
+export const prettyParam = (text: ParamDescriptionLookup): Param => ({
   name: "pretty",
   in: "query",
   type: "string",

@@ -2,10 +2,10 @@
  * Lists the OpenAPI operations of a built-in kind: those on its collection, on a single object and on its subresources.
  */
 import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
-import { gvkType } from "../../../api/kinds/schema/index.js";
+import { findDefinitionName } from "../../../api/kinds/schema/index.js";
 import { getSubresourceView } from "../../pipeline/strategy.js";
-import { CODES, type OpenApiMethod, type OpenApiOperation, type Param, type Payload } from "./model.js";
-import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";
+import { type OpenApiMethod, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
+import { metaParams, objectParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
 
 /**
  * The media types of responses. `STREAM_TYPES` adds those of watch events. Source: negotiation.MediaTypesForSerializer
@@ -55,7 +55,7 @@ interface Definitions {
 
 const definitionsOf = (kind: Kind): Definitions => ({
   object: kind.schema.name,
-  list: gvkType(kind.group, kind.version, kind.listKind ?? `${kind.kind}List`) ?? `${kind.schema.name}List`,
+  list: findDefinitionName(kind.group, kind.version, kind.listKind ?? `${kind.kind}List`) ?? `${kind.schema.name}List`,
 });
 
 /**
@@ -70,7 +70,7 @@ interface RouteContext {
   readonly kind: Kind;
   readonly definitions: Definitions;
   /** Looks up the description of a parameter. */
-  readonly text: ParamText;
+  readonly text: ParamDescriptionLookup;
   /** The group version's path, such as `/apis/apps/v1`. */
   readonly root: string;
   /** Collects the generated operations. */
@@ -95,7 +95,7 @@ interface RoutePath {
  * Builds the OpenAPI operations for a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go
  * registerResourceHandlers.
  */
-export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
+export function resourceRoutes(kind: Kind, text: ParamDescriptionLookup): OpenApiOperation[] {
   const definitions = definitionsOf(kind);
   const root = kind.group ? `/apis/${kind.group}/${kind.version}` : `/api/${kind.version}`;
   const ctx: RouteContext = { kind, definitions, text, root, operations: [] };
@@ -149,7 +149,7 @@ function addOperation(
 }
 
 const buildResponses = (payload: Payload, ...codes: number[]): OpenApiOperation["responses"] =>
-  codes.map((code) => ({ code, description: CODES[code] ?? "", payload }));
+  codes.map((code) => ({ code, description: STATUS_DESCRIPTIONS[code] ?? "", payload }));
 
 function addCollectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly Verb[]): void {
   const { kind, definitions, text } = ctx;
@@ -299,7 +299,7 @@ function addActionRoutes(ctx: RouteContext, subresource: string, target: RoutePa
   } else if (CONNECT_METHODS[subresource] && gvk.kind.endsWith("Options")) {
     addConnectRoutes(ctx, target);
   } else {
-    const schema = gvkType(gvk.group, gvk.version, gvk.kind);
+    const schema = findDefinitionName(gvk.group, gvk.version, gvk.kind);
     if (schema) addCreateRoute(ctx, target, { ref: schema });
   }
 }
@@ -320,7 +320,7 @@ function addLogRoute(ctx: RouteContext, target: RoutePath): void {
 function addConnectRoutes(ctx: RouteContext, target: RoutePath): void {
   const { kind, text } = ctx;
   const sub = target.sub ?? "";
-  const options = objectParams(gvkType(target.gvk.group, target.gvk.version, target.gvk.kind) ?? "", text);
+  const options = objectParams(findDefinitionName(target.gvk.group, target.gvk.version, target.gvk.kind) ?? "", text);
   const targetWithSubpath: RoutePath = {
     ...target,
     path: `${target.path}/{path}`,

@@ -4,7 +4,7 @@ import { type FieldFact, type StructFact, structFact, type TypeRef } from "../..
 import type { OpenApiDocument, Payload } from "./model.js";
 
 /** Descriptions of definitions and their fields. */
-export type SchemaText = Omit<Descriptions, "parameter">;
+export type SchemaDescriptions = Omit<Descriptions, "parameter">;
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const APIEXTENSIONS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1";
@@ -81,13 +81,13 @@ export type OpenApiScope =
   | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
 
 /** Builds OpenAPI definitions and their dependencies from the generated schema. */
-export class Schemas {
+export class OpenApiSchemaBuilder {
   private readonly definitions = new Map<string, OpenApiDocument>();
   private readonly refPrefix: string;
 
   constructor(
     private readonly scope: OpenApiScope,
-    private readonly text: SchemaText,
+    private readonly text: SchemaDescriptions,
     readonly release: Release = DEFAULT_RELEASE,
   ) {
     this.refPrefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
@@ -105,7 +105,7 @@ export class Schemas {
   }
 
   /** Adds a custom resource's definition. */
-  put(name: string, definition: OpenApiDocument): OpenApiDocument {
+  addCustomDefinition(name: string, definition: OpenApiDocument): OpenApiDocument {
     this.definitions.set(name, definition);
     return { $ref: this.refPrefix + name };
   }

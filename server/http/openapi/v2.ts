@@ -1,5 +1,5 @@
 import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
-import type { Schemas } from "./schemas.js";
+import type { OpenApiSchemaBuilder } from "./schemas.js";
 import { buildInfo } from "./v3.js";
 
 /**
@@ -16,7 +16,7 @@ function buildParameter(param: Param): OpenApiDocument {
   };
 }
 
-function bodyParameter(body: NonNullable<OpenApiOperation["body"]>, schemas: Schemas): OpenApiDocument {
+function bodyParameter(body: NonNullable<OpenApiOperation["body"]>, schemas: OpenApiSchemaBuilder): OpenApiDocument {
   return {
     name: "body",
     in: "body",
@@ -79,7 +79,7 @@ const orderGvkKeys = ({ group, version, kind }: NonNullable<OpenApiOperation["gv
 function buildOperation(
   route: OpenApiOperation,
   ownParams: readonly Param[],
-  schemas: Schemas,
+  schemas: OpenApiSchemaBuilder,
   shared: SharedParameters,
 ): OpenApiDocument {
   const { id, tag } = operationId(route);
@@ -110,7 +110,7 @@ function buildOperation(
 }
 
 /** Builds the OpenAPI v2 (Swagger 2.0) document for the given routes. Source: kube-openapi pkg/builder. */
-export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas): OpenApiDocument {
+export function buildDocumentV2(routes: readonly OpenApiOperation[], schemas: OpenApiSchemaBuilder): OpenApiDocument {
   const shared = new SharedParameters();
   const paths = buildPaths(
     routes,

@@ -1,7 +1,10 @@
 import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
-import type { Schemas } from "./schemas.js";
+import type { OpenApiSchemaBuilder } from "./schemas.js";
 
-export const buildInfo = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
+export const buildInfo = ({ release }: OpenApiSchemaBuilder): OpenApiDocument => ({
+  title: "Kubernetes",
+  version: release.version,
+});
 const CUSTOM_INFO: OpenApiDocument = { title: "Kubernetes CRD Swagger", version: "v0.1.0" };
 const SECURITY: OpenApiDocument = {
   BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" },
@@ -20,7 +23,11 @@ function buildParameter(param: Param): OpenApiDocument {
   };
 }
 
-function buildOperation(route: OpenApiOperation, ownParams: readonly Param[], schemas: Schemas): OpenApiDocument {
+function buildOperation(
+  route: OpenApiOperation,
+  ownParams: readonly Param[],
+  schemas: OpenApiSchemaBuilder,
+): OpenApiDocument {
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
   for (const { code, description, payload } of route.responses)
@@ -57,7 +64,11 @@ function buildOperation(route: OpenApiOperation, ownParams: readonly Param[], sc
  * Builds a group version's OpenAPI 3.0 document. Documents for custom resources have a different title and no security
  * section. Source: kube-openapi pkg/builder3.
  */
-export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
+export function buildDocumentV3(
+  routes: readonly OpenApiOperation[],
+  schemas: OpenApiSchemaBuilder,
+  custom = false,
+): OpenApiDocument {
   const paths = buildPaths(routes, (route, ownParams) => buildOperation(route, ownParams, schemas), buildParameter);
   const definitions = schemas.toDocument();
   return {

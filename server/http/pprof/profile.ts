@@ -17,7 +17,7 @@ export interface CpuProfile {
 }
 
 /** Microseconds between two samples. */
-export const PERIOD = 10_000;
+export const SAMPLE_INTERVAL_MICROS = 10_000;
 
 // The protobuf field numbers of the messages in profile.proto.
 const PROFILE = {
@@ -98,6 +98,6 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
   for (const text of strings.keys()) result.string(PROFILE.stringTable, text);
   result.int(PROFILE.durationNanos, (endTime - startTime) * 1000);
   result.message(PROFILE.periodType, period);
-  result.int(PROFILE.period, PERIOD * 1000);
+  result.int(PROFILE.period, SAMPLE_INTERVAL_MICROS * 1000);
   return result.finish();
 }

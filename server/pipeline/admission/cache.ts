@@ -15,7 +15,7 @@ export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], comput
       for (const kind of kinds)
         store.watch({
           prefix: storagePrefix(kind),
-          after: store.revision,
+          afterRevision: store.revision,
           onEvents() {
             cached = undefined;
           },

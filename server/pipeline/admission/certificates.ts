@@ -1,4 +1,4 @@
-import { parseCertificateRequest, RequestError } from "../../../api/kinds/certificates/request.js";
+import { CertificateRequestError, parseCertificateRequest } from "../../../api/kinds/certificates/request.js";
 import { CLUSTER_TRUST_BUNDLES, SIGNING_REQUESTS } from "../../../api/kinds/resources.js";
 import type { CertificateSigningRequest } from "../../../api/kinds/schema/api/certificates.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
@@ -36,8 +36,8 @@ export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
   operations: ["UPDATE"],
   validate(attributes, ctx, services) {
-    if (!isWriteOf(attributes, SIGNING_REQUESTS, "approval") || !attributes.old) return;
-    const signer = attributes.old.spec?.signerName ?? "";
+    if (!isWriteOf(attributes, SIGNING_REQUESTS, "approval") || !attributes.oldObject) return;
+    const signer = attributes.oldObject.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("approve", signer, ctx, services))
       throw admissionForbidden(attributes, `user not permitted to approve requests with signerName ${quote(signer)}`);
   },
@@ -51,13 +51,13 @@ export const certificateSigning: AdmissionPlugin = {
   name: "CertificateSigning",
   operations: ["UPDATE"],
   validate(attributes, ctx, services) {
-    if (!isWriteOf(attributes, SIGNING_REQUESTS, "status") || !attributes.old) return;
-    const oldStatus = attributes.old.status;
+    if (!isWriteOf(attributes, SIGNING_REQUESTS, "status") || !attributes.oldObject) return;
+    const oldStatus = attributes.oldObject.status;
     const newStatus = attributes.object.status;
     const hasSameCertificate = (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "");
     if (hasSameCertificate && semanticEqual(oldStatus?.conditions, newStatus?.conditions)) return;
 
-    const signer = attributes.old.spec?.signerName ?? "";
+    const signer = attributes.oldObject.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
       throw admissionForbidden(attributes, `user not permitted to sign requests with signerName ${quote(signer)}`);
   },
@@ -74,7 +74,7 @@ export const clusterTrustBundleAttest: AdmissionPlugin = {
     const signer = attributes.object.spec?.signerName;
     if (!signer) return;
     // Changing only the owner references or finalizers needs no permission on the signer.
-    if (attributes.old && isOnlyMutatingGCFields(attributes.object, attributes.old)) return;
+    if (attributes.oldObject && isOnlyMutatingGCFields(attributes.object, attributes.oldObject)) return;
     if (!isAuthorizedForSigner("attest", signer, ctx, services))
       throw admissionForbidden(attributes, `user not permitted to attest for signerName ${quote(signer)}`);
   },
@@ -101,7 +101,8 @@ function requestedOrganizations(attributes: AdmissionAttributes<CertificateSigni
   try {
     return parseCertificateRequest(attributes.object?.spec?.request).subject.organization;
   } catch (error) {
-    if (error instanceof RequestError) throw admissionForbidden(attributes, `failed to parse CSR: ${error.message}`);
+    if (error instanceof CertificateRequestError)
+      throw admissionForbidden(attributes, `failed to parse CSR: ${error.message}`);
     throw error;
   }
 }

@@ -157,7 +157,7 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
   };
 
   return {
-    hasWebhooks: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),
+    hasWebhooksOrPolicies: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),
     admit: (attributes, ctx, services) => {
       const reinvocation = new Reinvocation();
       const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, reinvocation);

@@ -1,5 +1,5 @@
 import { storageClassOf } from "../../../api/kinds/core/storage.js";
-import { CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
+import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
 import { compareQuantity } from "../../../api/machinery/quantity.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
@@ -14,12 +14,12 @@ export const claimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
   operations: ["UPDATE"],
   validate(attributes, _ctx, services) {
-    if (!isWriteOf(attributes, CLAIMS) || !attributes.old) return;
-    const { object, old } = attributes;
+    if (!isWriteOf(attributes, PERSISTENT_VOLUME_CLAIMS) || !attributes.oldObject) return;
+    const { object, oldObject } = attributes;
     const newSize = object.spec?.resources?.requests?.storage;
-    const oldSize = old.spec?.resources?.requests?.storage;
+    const oldSize = oldObject.spec?.resources?.requests?.storage;
     if (newSize === undefined || oldSize === undefined || compareQuantity(newSize, oldSize) <= 0) return;
-    if (old.status?.phase !== "Bound")
+    if (oldObject.status?.phase !== "Bound")
       throw admissionForbidden(attributes, "Only bound persistent volume claims can be expanded");
     const className = storageClassOf(object);
     const storageClass = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;

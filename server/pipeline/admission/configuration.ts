@@ -2,7 +2,7 @@
 
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionConfiguration } from "../../../api/kinds/schema/api/apiserver.v1.js";
-import { type BuiltInSchema, builtIn } from "../../../api/kinds/schema/schema.js";
+import { type BuiltInSchema, builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { apiVersionText } from "../../codec/body.js";
 import { createNotRegisteredError, readDocument } from "../../codec/document.js";
@@ -18,12 +18,12 @@ interface ConfigurationFormat {
 const CONFIGURATION: ConfigurationFormat = {
   kind: "AdmissionConfiguration",
   apiVersions: ["apiserver.config.k8s.io/v1", "apiserver.k8s.io/v1alpha1"],
-  schema: builtIn("io.k8s.apiserver.pkg.apis.apiserver.v1.AdmissionConfiguration"),
+  schema: builtInSchema("io.k8s.apiserver.pkg.apis.apiserver.v1.AdmissionConfiguration"),
 };
 const POD_SECURITY: ConfigurationFormat = {
   kind: "PodSecurityConfiguration",
   apiVersions: ["v1", "v1beta1", "v1alpha1"].map((version) => `pod-security.admission.config.k8s.io/${version}`),
-  schema: builtIn("io.k8s.pod-security-admission.admission.api.v1.PodSecurityConfiguration"),
+  schema: builtInSchema("io.k8s.pod-security-admission.admission.api.v1.PodSecurityConfiguration"),
 };
 
 /**

@@ -1,4 +1,4 @@
-import { CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
+import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
 import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
@@ -12,7 +12,7 @@ export const defaultStorageClass: AdmissionPlugin = {
   name: "DefaultStorageClass",
   operations: ["CREATE"],
   admit(attributes, _ctx, services) {
-    if (!isWriteOf(attributes, CLAIMS)) return;
+    if (!isWriteOf(attributes, PERSISTENT_VOLUME_CLAIMS)) return;
     const { object } = attributes;
     if (object.spec.storageClassName !== undefined && object.spec.storageClassName !== null) return;
     if (object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;

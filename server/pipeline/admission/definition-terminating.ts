@@ -1,7 +1,7 @@
 import { isConditionTrue } from "../../../api/kinds/apiextensions/definition/conditions.js";
 import { CRDS } from "../../../api/kinds/resources.js";
 import { forbidden } from "../../errors.js";
-import { resourceName } from "../objects.js";
+import { groupResourceOf } from "../objects.js";
 import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
@@ -16,6 +16,10 @@ export const definitionTerminating: AdmissionPlugin = {
     if (kind.schema.builtIn) return;
     const definition = lookupObject(services, CRDS, `${kind.resource}.${kind.group}`);
     if (definition && isConditionTrue(definition, "Terminating"))
-      throw forbidden(resourceName(kind), name, "create not allowed while custom resource definition is terminating");
+      throw forbidden(
+        groupResourceOf(kind),
+        name,
+        "create not allowed while custom resource definition is terminating",
+      );
   },
 };

@@ -1,5 +1,5 @@
 import { ApiError, forbidden, type StatusCause } from "../../errors.js";
-import { resourceName } from "../objects.js";
+import { groupResourceOf } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
 /**
@@ -12,6 +12,6 @@ export function admissionForbidden(
   causes?: StatusCause[],
 ): ApiError {
   const { name: objectName, generateName: prefix } = object?.metadata ?? {};
-  const error = forbidden(resourceName(kind), name || objectName || prefix || "Unknown", reason);
+  const error = forbidden(groupResourceOf(kind), name || objectName || prefix || "Unknown", reason);
   return causes ? new ApiError({ ...error.status, details: { ...error.status.details, causes } }) : error;
 }

@@ -1,6 +1,6 @@
-import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
-import { amountOf, type SomeList, sortedAmounts } from "../../../api/kinds/resource-list.js";
-import { CLAIMS, LIMIT_RANGES, PODS } from "../../../api/kinds/resources.js";
+import { aggregateContainerResources } from "../../../api/kinds/core/pod/requirements.js";
+import { quantityOf, type ResourceListLike, sortedQuantities } from "../../../api/kinds/resource-list.js";
+import { LIMIT_RANGES, PERSISTENT_VOLUME_CLAIMS, PODS } from "../../../api/kinds/resources.js";
 import type {
   Container,
   LimitRange,
@@ -50,12 +50,12 @@ export const limitRanger: AdmissionPlugin = {
 
 function validateLimits(item: LimitRangeItem, attributes: AdmissionAttributes): string[] {
   if (isWriteOf(attributes, PODS, attributes.subresource)) return validatePodLimits(item, attributes.object);
-  return isWriteOf(attributes, CLAIMS) ? validateClaimLimits(item, attributes.object) : [];
+  return isWriteOf(attributes, PERSISTENT_VOLUME_CLAIMS) ? validateClaimLimits(item, attributes.object) : [];
 }
 
 /** Limits apply to every write of a claim and to the creation and resize of a pod, unless the object is terminating. */
-function isSubjectToLimits({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
-  if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
+function isSubjectToLimits({ kind, operation, subresource, oldObject }: AdmissionAttributes): boolean {
+  if (kind.group !== "" || oldObject?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
   if (kind.resource !== "pods") return false;
   return operation === "CREATE" ? subresource === "" : subresource === "resize";
@@ -78,7 +78,7 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
   const applyDefaults = (container: Container, containerType: string): void => {
     for (const field of ["requests", "limits"] as const) {
       const current = container.resources?.[field];
-      const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(current, name) === undefined);
+      const missing = sortedQuantities(defaults[field]).filter(([name]) => quantityOf(current, name) === undefined);
       if (missing.length === 0) continue;
       container.resources = { ...container.resources, [field]: { ...current, ...Object.fromEntries(missing) } };
       const resourceNames = missing.map(([name]) => name).join(", ");
@@ -111,30 +111,30 @@ function validatePodLimits(item: LimitRangeItem, pod: Pod): string[] {
  * Sums a pod's resources without overhead. Pod-level cpu and memory override the containers' sums. Source: podRequests,
  * podLimits.
  */
-function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList {
+function sumPodResources(spec: PodSpec, field: "requests" | "limits"): ResourceListLike {
   const podLevel = Object.entries(spec.resources?.[field] ?? {}).filter(
     ([name]) => name === "cpu" || name === "memory",
   );
-  return { ...aggregateContainers(spec, field), ...Object.fromEntries(podLevel) };
+  return { ...aggregateContainerResources(spec, field), ...Object.fromEntries(podLevel) };
 }
 
 /** Only the requests of a claim are checked. */
 function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim): string[] {
   if (item.type !== "PersistentVolumeClaim") return [];
-  const requests: SomeList = claim.spec?.resources?.requests;
+  const requests: ResourceListLike = claim.spec?.resources?.requests;
   return [
-    ...sortedAmounts(item.min).flatMap(([name, bound]) =>
-      checkMin(item.type, name, bound, amountOf(requests, name), undefined),
+    ...sortedQuantities(item.min).flatMap(([name, bound]) =>
+      checkMin(item.type, name, bound, quantityOf(requests, name), undefined),
     ),
-    ...sortedAmounts(item.max).flatMap(([name, bound]) =>
-      checkMaxRequest(item.type, name, bound, amountOf(requests, name)),
+    ...sortedQuantities(item.max).flatMap(([name, bound]) =>
+      checkMaxRequest(item.type, name, bound, quantityOf(requests, name)),
     ),
   ];
 }
 
-function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
-  const checkAll = (list: SomeList, rule: LimitRule): string[] =>
-    sortedAmounts(list).flatMap(([name, bound]) =>
+function checkLimits(item: LimitRangeItem, requests: ResourceListLike, limits: ResourceListLike): string[] {
+  const checkAll = (list: ResourceListLike, rule: LimitRule): string[] =>
+    sortedQuantities(list).flatMap(([name, bound]) =>
       rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
     );
   return [
@@ -144,8 +144,8 @@ function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList)
   ];
 }
 
-function canonicalAmount(list: SomeList, name: string): string | undefined {
-  const amount = amountOf(list, name);
+function canonicalAmount(list: ResourceListLike, name: string): string | undefined {
+  const amount = quantityOf(list, name);
   return amount === undefined ? undefined : canonicalQuantity(amount);
 }
 

@@ -1,6 +1,6 @@
 import { NAMESPACES } from "../../../api/kinds/resources.js";
 import { forbidden, notFound } from "../../errors.js";
-import { resourceName } from "../objects.js";
+import { groupResourceOf } from "../objects.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
@@ -20,7 +20,7 @@ export const namespaceLifecycle: AdmissionPlugin = {
       attributes.kind.resource === "namespaces" &&
       IMMORTAL.has(attributes.name)
     )
-      throw forbidden(resourceName(attributes.kind), attributes.name, "this namespace may not be deleted");
+      throw forbidden(groupResourceOf(attributes.kind), attributes.name, "this namespace may not be deleted");
     // a missing namespace name is reported by validation
     if (!attributes.namespace || !attributes.kind.namespaced || attributes.operation === "DELETE") return;
     if (attributes.operation === "UPDATE" && services.kinds.release.features.UpdatesInMissingNamespace) return;

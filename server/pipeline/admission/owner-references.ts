@@ -80,12 +80,12 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
   name: "OwnerReferencesPermissionEnforcement",
   operations: ["CREATE", "UPDATE"],
   validate(attributes, ctx, services) {
-    const { kind, operation, subresource, object, old } = attributes;
+    const { kind, operation, subresource, object, oldObject } = attributes;
     const isPodStatus = kind.group === "" && kind.resource === "pods" && subresource === "status";
     if (ctx.trusted || isPodStatus) return;
 
     const references = object?.metadata?.ownerReferences ?? [];
-    const oldReferences = old?.metadata.ownerReferences ?? [];
+    const oldReferences = oldObject?.metadata.ownerReferences ?? [];
     if (reflectEqual(references, oldReferences)) return;
     if (operation === "UPDATE") assertCanDelete(attributes, ctx, services);
 

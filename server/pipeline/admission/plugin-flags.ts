@@ -67,8 +67,8 @@ const DEFAULT_OFF = [
 ];
 
 /** All plugin names that the enable and disable flags accept. */
-export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
-const isKnown = (name: string): boolean => PLUGINS.includes(name);
+export const ADMISSION_PLUGIN_NAMES: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
+const isKnown = (name: string): boolean => ADMISSION_PLUGIN_NAMES.includes(name);
 
 /** The plugins that no longer exist in releases with the WorkloadAdmissionPluginsRemoved feature. */
 const WORKLOAD_PLUGINS = ["PodGroupWorkloadExists", "JobValidation"];

@@ -50,12 +50,12 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
   name: "NodeDeclaredFeatureValidator",
   operations: ["UPDATE"],
   validate(attributes, _ctx, services) {
-    if (!(isWriteOf(attributes, PODS) || isWriteOf(attributes, PODS, "resize")) || !attributes.old) return;
-    const { object, old } = attributes;
-    const name = getNodeOfChangedPod(object, old);
+    if (!(isWriteOf(attributes, PODS) || isWriteOf(attributes, PODS, "resize")) || !attributes.oldObject) return;
+    const { object, oldObject } = attributes;
+    const name = getNodeOfChangedPod(object, oldObject);
     if (name === undefined) return;
 
-    const needed = FEATURES.filter((feature) => feature.isNeeded(object, old)).map((feature) => feature.name);
+    const needed = FEATURES.filter((feature) => feature.isNeeded(object, oldObject)).map((feature) => feature.name);
     if (needed.length === 0) return;
     const declared: readonly string[] = getNode(attributes, services, name).status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
@@ -80,8 +80,8 @@ export const podResize: AdmissionPlugin = {
   name: "PodResizeValidator",
   operations: ["UPDATE"],
   validate(attributes, _ctx, services) {
-    if (!isWriteOf(attributes, PODS, "resize") || !attributes.old) return;
-    const name = getNodeOfChangedPod(attributes.object, attributes.old);
+    if (!isWriteOf(attributes, PODS, "resize") || !attributes.oldObject) return;
+    const name = getNodeOfChangedPod(attributes.object, attributes.oldObject);
     if (name === undefined) return;
     const node = getNode(attributes, services, name);
     const operatingSystem = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";

@@ -1,4 +1,4 @@
-import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import { NODES, PODS, typedResource } from "../../../api/kinds/resources.js";
 import type { Binding } from "../../../api/kinds/schema/api/core.v1.js";
 import type { DecisionServices } from "../types.js";
@@ -6,7 +6,7 @@ import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
-const TOPOLOGY_LABELS = [ZONE, REGION];
+const TOPOLOGY_LABELS = [ZONE_LABEL, REGION_LABEL];
 
 /** Returns the node's zone and region labels, which are copied to its pods. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {

@@ -36,12 +36,12 @@ export const priority: AdmissionPlugin = {
   },
   admit(attributes, _ctx, services) {
     if (!isWriteOf(attributes, PODS)) return;
-    const { operation, object, old } = attributes;
+    const { operation, object, oldObject } = attributes;
     const spec = object.spec;
     if (operation === "UPDATE") {
       // An update keeps the values that were set at creation.
-      spec.priority ??= old?.spec.priority;
-      spec.preemptionPolicy ??= old?.spec.preemptionPolicy;
+      spec.priority ??= oldObject?.spec.priority;
+      spec.preemptionPolicy ??= oldObject?.spec.preemptionPolicy;
       return;
     }
 

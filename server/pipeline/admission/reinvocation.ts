@@ -3,8 +3,8 @@ import { canonicalize } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
 /** Serializes the object, so that changes can be detected by comparing strings. */
-const snapshot = ({ kind, type = kind, object }: AdmissionAttributes): string | undefined =>
-  object && storedText(canonicalize(type, object));
+const snapshot = ({ kind, objectType = kind, object }: AdmissionAttributes): string | undefined =>
+  object && storedText(canonicalize(objectType, object));
 
 /**
  * Data that the first round of webhooks or policies keeps for the second. Source: webhookReinvokeContext,

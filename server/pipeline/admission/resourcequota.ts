@@ -4,7 +4,7 @@ import {
   type QuotaEvaluationContext,
 } from "../../../api/kinds/core/resourcequota/usage/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import { equalLists } from "../../../api/kinds/resource-list.js";
+import { resourceListsEqual } from "../../../api/kinds/resource-list.js";
 import { DEVICE_CLASSES, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "../../../api/kinds/resources.js";
 import { toStorageVersion } from "../objects.js";
 import { modifyInTransaction } from "../put.js";
@@ -34,7 +34,7 @@ export const resourceQuota: AdmissionPlugin = {
   name: "ResourceQuota",
   operations: ["CREATE", "UPDATE"],
   validate(attributes, ctx, services) {
-    const { kind, operation, object, old, subresource } = attributes;
+    const { kind, operation, object, oldObject, subresource } = attributes;
     if (!object || !kind.namespaced) return;
     const quotas = lookupObjects(services, RESOURCE_QUOTAS, attributes.namespace);
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
@@ -46,13 +46,13 @@ export const resourceQuota: AdmissionPlugin = {
       operation: operation as "CREATE" | "UPDATE",
       subresource,
       object: toStoredForm(object),
-      old: old && toStoredForm(old),
+      old: oldObject && toStoredForm(oldObject),
     };
     const charges = chargeQuotas(evaluator, quotas, request, createEvaluationContext(services));
     if ("refused" in charges) throw admissionForbidden(attributes, charges.refused);
     if (ctx.dryRun) return;
     for (const { quota, used } of charges) {
-      if (equalLists(quota.status?.used, used)) continue;
+      if (resourceListsEqual(quota.status?.used, used)) continue;
       const { name = "", namespace = "" } = quota.metadata;
       const target = { kind: services.kinds.require(RESOURCE_QUOTAS), namespace, name, subresource: "status" };
       modifyInTransaction(services, SERVER_CONTEXT, target, (current) => ({

@@ -1,10 +1,10 @@
-import { equalLists } from "../../../api/kinds/resource-list.js";
+import { resourceListsEqual } from "../../../api/kinds/resource-list.js";
 import { PODS, RUNTIME_CLASSES } from "../../../api/kinds/resources.js";
 import type { PodSpec, Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import type { RuntimeClass, Scheduling } from "../../../api/kinds/schema/api/node.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
-import { bareError } from "../../errors.js";
+import { bareInternalError } from "../../errors.js";
 import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupNameError, lookupObject } from "./lookup.js";
@@ -23,7 +23,7 @@ export const runtimeClass: AdmissionPlugin = {
     if (typeof spec?.runtimeClassName !== "string") return;
     const { overhead, scheduling } = getRuntimeClass(attributes, services, spec.runtimeClassName);
     if (overhead) {
-      if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed))
+      if (Object.keys(spec.overhead ?? {}).length && !resourceListsEqual(spec.overhead, overhead.podFixed))
         throw admissionForbidden(attributes, OVERHEAD_MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
@@ -36,10 +36,10 @@ export const runtimeClass: AdmissionPlugin = {
       typeof spec.runtimeClassName === "string"
         ? getRuntimeClass(attributes, services, spec.runtimeClassName).overhead
         : undefined;
-    if (overhead && !equalLists(spec.overhead, overhead.podFixed))
+    if (overhead && !resourceListsEqual(spec.overhead, overhead.podFixed))
       throw admissionForbidden(attributes, OVERHEAD_MISMATCH);
     // Even `overhead: {}` is rejected. Check the object as it was decoded, which still has its empty maps.
-    if (!overhead && (attributes.decoded?.spec ?? spec).overhead)
+    if (!overhead && (attributes.decodedObject?.spec ?? spec).overhead)
       throw admissionForbidden(
         attributes,
         "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead",
@@ -54,7 +54,7 @@ function getRuntimeClass(attributes: AdmissionAttributes, services: DecisionServ
   if (found) return found;
   const reason = lookupNameError(name);
   throw reason
-    ? bareError(reason)
+    ? bareInternalError(reason)
     : admissionForbidden(attributes, `pod rejected: RuntimeClass ${quote(name)} not found`);
 }
 

@@ -3,14 +3,14 @@
  * pkg/admission/plugin/cel/{activation,condition}.go.
  */
 
-import { celValue } from "../../../api/cel/evaluate/json.js";
+import { jsonToCel } from "../../../api/cel/evaluate/json.js";
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
 import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../api/cel/library/access.js";
 import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
 import { admissionRequestText } from "../../../api/kinds/admissionregistration/review.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject, SpecAndStatus } from "../../../api/kinds/object.js";
-import { RawText } from "../../../api/machinery/exact.js";
+import { RawJson } from "../../../api/machinery/exact.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
@@ -20,13 +20,13 @@ function objectValue(object: ApiObject | undefined): CelValue {
   if (!object) return null;
   // managedFields is often the largest part of an object, and needs converting only if it contains unparsed JSON.
   const managedFields = object.metadata?.managedFields;
-  const hasUnparsedJson = managedFields?.some(({ fieldsV1 }) => fieldsV1 instanceof RawText);
+  const hasUnparsedJson = managedFields?.some(({ fieldsV1 }) => fieldsV1 instanceof RawJson);
   const skippedSubtree = hasUnparsedJson ? undefined : managedFields;
-  return celValue(object, skippedSubtree);
+  return jsonToCel(object, skippedSubtree);
 }
 
 /** The CEL values of a request in one API version. They are computed lazily and shared by all expressions. */
-export class RequestValues {
+export class RequestCelValues {
   #object: CelValue | undefined;
   #old: CelValue | undefined;
   #authorizer: CelAuthorizer | undefined;
@@ -45,7 +45,7 @@ export class RequestValues {
   }
 
   get old(): CelValue {
-    this.#old ??= objectValue(this.versioned.old);
+    this.#old ??= objectValue(this.versioned.oldObject);
     return this.#old;
   }
 
@@ -57,9 +57,9 @@ export class RequestValues {
     const admissionRequest = createAdmissionRequest(this.webhookRequest, this.ctx, matchedKind, {
       ...this.versioned,
       object: undefined,
-      old: undefined,
+      oldObject: undefined,
     });
-    const value = celValue(JSON.parse(`{"uid":"",${admissionRequestText(admissionRequest)}}`));
+    const value = jsonToCel(JSON.parse(`{"uid":"",${admissionRequestText(admissionRequest)}}`));
     this.#requests ??= new Map();
     this.#requests.set(matchedKind, value);
     return value;
@@ -88,7 +88,7 @@ export class RequestValues {
 class RequestScope {
   variables: CelValue = null;
   constructor(
-    private readonly requestValues: RequestValues,
+    private readonly requestValues: RequestCelValues,
     private readonly matchedKind: Kind,
     private readonly findNamespace: () => SpecAndStatus | undefined,
     private readonly param: ApiObject | undefined,
@@ -107,10 +107,10 @@ class RequestScope {
     if (!namespace) return null;
     const { metadata, spec, status } = namespace;
     const { managedFields: _, ownerReferences: __, ...rest } = metadata;
-    return celValue({ metadata: rest, spec, status });
+    return jsonToCel({ metadata: rest, spec, status });
   }
   get params(): CelValue {
-    return celValue(this.param ?? null);
+    return jsonToCel(this.param ?? null);
   }
   get authorizer(): CelValue {
     return this.requestValues.authorizer;
@@ -122,13 +122,13 @@ class RequestScope {
 
 /** Creates the CEL variables for evaluating match conditions. In these, `namespaceObject` is always null. */
 export const createMatchConditionScope = (
-  requestValues: RequestValues,
+  requestValues: RequestCelValues,
   kind: Kind,
   param?: ApiObject,
 ): ExpressionScope => createExpressionScope(requestValues, kind, () => undefined, param);
 
 export const createExpressionScope = (
-  requestValues: RequestValues,
+  requestValues: RequestCelValues,
   matchedKind: Kind,
   findNamespace: () => ApiObject | undefined,
   param?: ApiObject,

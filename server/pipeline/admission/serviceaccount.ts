@@ -1,4 +1,4 @@
-import { visitContainers } from "../../../api/kinds/core/pod/visit.js";
+import { listContainersWithPaths } from "../../../api/kinds/core/pod/visit.js";
 import { PODS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
 import type { Container, PodSpec, ServiceAccount, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
@@ -75,7 +75,7 @@ function volumeSecrets(volume: Volume): (string | undefined)[] {
 const referencesSecrets = (spec: PodSpec): boolean =>
   [
     ...(spec.imagePullSecrets ?? []).map(({ name }) => name),
-    ...visitContainers(spec, "").flatMap(([{ env = [], envFrom = [] }]) => [
+    ...listContainersWithPaths(spec, "").flatMap(([{ env = [], envFrom = [] }]) => [
       ...envFrom.map(({ secretRef }) => secretRef?.name),
       ...env.map(({ valueFrom }) => valueFrom?.secretKeyRef?.name),
     ]),

@@ -16,14 +16,14 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   readonly kind: Kind;
   readonly subresource: string;
   /** The type of `object` and `old`, if it is not `kind`. */
-  readonly type?: ObjectType;
+  readonly objectType?: ObjectType;
   readonly namespace: string;
   /** Empty if the name will be generated. */
   readonly name: string;
   readonly object: T | undefined;
   /** On create, the object as it was decoded, including the empty lists and maps that storage drops. */
-  readonly decoded?: T;
-  readonly old: T | undefined;
+  readonly decodedObject?: T;
+  readonly oldObject: T | undefined;
   /** The DeleteOptions of a deletion. Options of other writes are in the request's context. */
   readonly options?: object;
 }
@@ -65,7 +65,7 @@ export interface Admission {
    * Whether any webhooks or policies are configured. If there are none, callers can skip computing fields that only
    * webhooks and policies read.
    */
-  hasWebhooks(): boolean;
+  hasWebhooksOrPolicies(): boolean;
   /**
    * Runs mutating admission. Returns true if a webhook or policy changed the object, which may then contain unknown
    * fields.

@@ -1,5 +1,5 @@
 import { isObject, jsonKind, sameJson } from "../../../api/kinds/go-fmt.js";
-import { expectedMessage } from "../../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../api/machinery/engine-errors.js";
 import { cloneJson, setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { stringify } from "../../codec/encode.js";
@@ -47,12 +47,12 @@ export function checkNumbers(patch: unknown, prefix: string, targetType: string)
 }
 
 /** Parses the patch if it is raw bytes, and otherwise returns it unchanged. `prefix` starts the error message. */
-export function patchValue(patch: unknown, prefix: string): unknown {
+export function parsePatchIfRaw(patch: unknown, prefix: string): unknown {
   if (!(patch instanceof Uint8Array)) return patch;
   try {
     return parsePatchBody(patch);
   } catch (error) {
-    throw badRequest(prefix + (patch.byteLength === 0 ? "unexpected end of JSON input" : expectedMessage(error)));
+    throw badRequest(prefix + (patch.byteLength === 0 ? "unexpected end of JSON input" : messageOrRethrow(error)));
   }
 }
 
@@ -111,7 +111,7 @@ export function jsonPatchStrictErrors(patch: unknown): string[] {
  */
 export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const skipsValidation = options.fieldValidation === "Ignore";
-  const ops = patchValue(patch, skipsValidation ? "" : "error decoding patch: ");
+  const ops = parsePatchIfRaw(patch, skipsValidation ? "" : "error decoding patch: ");
   checkShape(ops, skipsValidation);
   const list = (ops ?? []) as (Record<string, unknown> | null)[];
   if (list.length > MAX_OPERATIONS) {

@@ -2,7 +2,7 @@ import { isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
 import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { badRequest } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
-import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
+import { checkNumbers, type PatchDecoding, parsePatchIfRaw } from "./json-patch.js";
 
 /**
  * Applies an RFC 7386 patch as evanphx/json-patch v4 does. `doc` is not modified, and the result shares its unchanged
@@ -11,7 +11,7 @@ import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
  */
 export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const skipsValidation = options.fieldValidation === "Ignore";
-  const patchDocument = skipsValidation ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
+  const patchDocument = skipsValidation ? readUnchecked(patch) : parsePatchIfRaw(patch, "error decoding patch: ");
   if (!skipsValidation) checkNumbers(patchDocument, "error decoding patch: ", "value");
   if (isObject(patchDocument)) return merge(doc as PatchDocument, patchDocument) as T;
   if (patchDocument !== null && patchDocument !== undefined && !skipsValidation) {
@@ -29,7 +29,7 @@ export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecodin
  */
 function readUnchecked(patch: unknown): unknown {
   try {
-    return patchValue(patch, "");
+    return parsePatchIfRaw(patch, "");
   } catch {
     throw badRequest("Invalid JSON Patch");
   }

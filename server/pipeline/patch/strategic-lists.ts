@@ -4,8 +4,8 @@
  * normalizeElementOrder, mergeSortedSlice.
  */
 
-import { goPlain, goTypeOf, isObject } from "../../../api/kinds/go-fmt.js";
-import { bareError, customError } from "../../errors.js";
+import { formatGoValue, goTypeOf, isObject } from "../../../api/kinds/go-fmt.js";
+import { bareInternalError, customError } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
 
 export type PatchItem = unknown;
@@ -13,9 +13,9 @@ export type PatchItem = unknown;
 type ItemKind = string;
 
 const missingMergeKeyError = (item: PatchDocument, key: string) =>
-  bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
+  bareInternalError(`map: ${formatGoValue(item)} does not contain declared merge key: ${key}`);
 const notAMapError = (actual: unknown) =>
-  bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
+  bareInternalError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 
 function assertHasMergeKey(item: PatchItem, mergeKey: string): asserts item is PatchDocument {
   if (!isObject(item)) throw notAMapError(item);
@@ -27,13 +27,13 @@ const itemTypeOf = (item: PatchItem): string => goTypeOf(item) ?? "<nil>";
 /** Returns the common type of the lists' items. Throws for mixed types, nested lists (422) or no items. */
 export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): ItemKind {
   const firstNonEmpty = lists.find((list) => list.length > 0);
-  if (!firstNonEmpty) throw bareError("no elements in any of the given slices");
+  if (!firstNonEmpty) throw bareInternalError("no elements in any of the given slices");
 
   const commonType = itemTypeOf(firstNonEmpty[0]);
   if (commonType === "[]interface {}")
     throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
   const hasMixedTypes = lists.some((list) => list.some((item) => itemTypeOf(item) !== commonType));
-  if (hasMixedTypes) throw bareError(`list element types are not identical: ${goPlain(lists)}`);
+  if (hasMixedTypes) throw bareInternalError(`list element types are not identical: ${formatGoValue(lists)}`);
   return commonType === "map[string]interface {}" ? "map" : commonType;
 }
 
@@ -119,7 +119,7 @@ export function partition(
 }
 
 function throwNotAMap(i: number): never {
-  throw bareError(`value for key ${i} is not a map`);
+  throw bareInternalError(`value for key ${i} is not a map`);
 }
 
 /** Returns a function that finds the index of an item in a list, by merge key for maps; -1 when it is not there. */
@@ -238,8 +238,8 @@ export function validateOrder(patch: readonly PatchItem[], order: readonly Patch
     orderIndex++;
   }
   if (patchIndex < kept.length) {
-    throw bareError(
-      `The order in patch list:\n${goPlain(patch)}\n doesn't match $setElementOrder list:\n${goPlain(order)}\n`,
+    throw bareInternalError(
+      `The order in patch list:\n${formatGoValue(patch)}\n doesn't match $setElementOrder list:\n${formatGoValue(order)}\n`,
     );
   }
 }

@@ -2,15 +2,15 @@
  * Strategic merge patch. It works like a JSON merge patch, except that the schema can make a list merge item by item,
  * matched by a merge key such as `name`. Keys that start with `$` are directives, which control the merge.
  */
-import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
+import { formatGoValue, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
 import { fieldsOf, structFact } from "../../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
-import { badRequest, bareError } from "../../errors.js";
+import { badRequest, bareInternalError } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
-import { checkNumbers, patchValue } from "./json-patch.js";
+import { checkNumbers, parsePatchIfRaw } from "./json-patch.js";
 import { withoutNulls } from "./merge-patch.js";
 import {
   deleteScalars,
@@ -37,7 +37,7 @@ type PatchSchema = TypeRef | undefined;
  * errors (interpretStrategicMergePatchError).
  */
 export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch: unknown): T {
-  const patchDocument = patchValue(patch, "");
+  const patchDocument = parsePatchIfRaw(patch, "");
   if (patchDocument === null || patchDocument === undefined) return doc;
   checkNumbers(patchDocument, "", "value");
   if (!isObject(patchDocument))
@@ -46,11 +46,11 @@ export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch
 }
 
 const wrongTypeError = (expected: string, actual: unknown) =>
-  bareError(`expected a ${expected}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
+  bareInternalError(`expected a ${expected}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 const missingMergeKeyError = (item: PatchDocument, key: string) =>
-  bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
+  bareInternalError(`map: ${formatGoValue(item)} does not contain declared merge key: ${key}`);
 const unknownDirectiveError = (directive: unknown, item: PatchDocument) =>
-  bareError(`unknown patch type: ${goPlain(directive)} in map: ${goPlain(item)}`);
+  bareInternalError(`unknown patch type: ${formatGoValue(directive)} in map: ${formatGoValue(item)}`);
 
 /** Returns the result of a patch map that has a `$patch` directive. The original map plays no part in it. */
 function applyMapDirective(patch: PatchDocument): PatchDocument {
@@ -212,7 +212,8 @@ function mergeList(
     return normalizeOrder(inPatch, serverOnly, patch, original, { mergeKey: meta.mergeKey, kind });
   }
 
-  if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${goKindName(meta.type)}`);
+  if (meta.mergeKey === "")
+    throw bareInternalError(`cannot merge lists without merge key for ${goKindName(meta.type)}`);
   const { live, patchItems } = applyItemDirectives(
     original as PatchDocument[],
     patch as PatchDocument[],
@@ -275,7 +276,7 @@ function applyItemDirectives(
     } else if (directive === "replace") {
       replacesList = true;
     } else if (directive === "merge") {
-      throw bareError("merging lists cannot yet be specified in the patch");
+      throw bareInternalError("merging lists cannot yet be specified in the patch");
     } else {
       throw unknownDirectiveError(directive, item);
     }
@@ -318,14 +319,14 @@ function findField(structName: string, key: string): FieldFact | undefined {
 /** Looks up a field's patch metadata. Source: forked json LookupPatchMetadataForStruct. */
 function lookupField(schema: PatchSchema, key: string): FieldMeta {
   if (schema && schema.k !== "struct" && schema.k !== "special") {
-    throw bareError(
+    throw bareInternalError(
       `merging an object in json but data type is not struct, instead is: ${goKindName({ ...schema, ptr: undefined } as TypeRef)}`,
     );
   }
   const field = schema?.k === "struct" ? findField(schema.name, key) : undefined;
   if (!field) {
     const name = schema?.k === "struct" ? (structFact(schema.name)?.go ?? schema.name) : (schema?.name ?? "");
-    throw bareError(`unable to find api field in struct ${name} for the json field ${quote(key)}`);
+    throw bareInternalError(`unable to find api field in struct ${name} for the json field ${quote(key)}`);
   }
   return { type: field.type, strategy: strategyOf(field), mergeKey: field.patchMergeKey ?? "" };
 }
@@ -334,8 +335,8 @@ function lookupList(schema: PatchSchema, key: string): ListMeta {
   const meta = lookupField(schema, key);
   if (meta.type.k !== "list") {
     if (meta.type.k === "scalar" && meta.type.name === "bytes") return { ...meta, type: undefined };
-    throw bareError(`expected slice or array type, but got: ${goKindName(schema)}`);
+    throw bareInternalError(`expected slice or array type, but got: ${goKindName(schema)}`);
   }
-  if (meta.type.of.k === "list") throw bareError("unexpected slice of slice");
+  if (meta.type.of.k === "list") throw bareInternalError("unexpected slice of slice");
   return { type: meta.type.of, strategy: meta.strategy, mergeKey: meta.mergeKey };
 }

@@ -5,7 +5,7 @@
 import type { TokenReview, TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { InvalidCredentialsError } from "../../auth/authenticator.js";
 import { badRequest } from "../../errors.js";
-import { timestamp } from "../objects.js";
+import { formatTimestamp } from "../objects.js";
 import type { ReadServices, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
@@ -36,7 +36,7 @@ const tokenReview: ResourceHook<TokenReview> = {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
     // `text` identifies a call within one request. This is the only call of its kind, so it can be empty.
-    const [status] = services.callExternal([{ text: "", run: () => review(services, token, audiences) }]);
+    const [status] = services.callExternal([{ cacheKey: "", run: () => review(services, token, audiences) }]);
     // As upstream, merge the result into the status that the client sent.
     return { ...object, status: { user: {}, ...object.status, ...status } };
   },
@@ -45,7 +45,7 @@ const tokenReview: ResourceHook<TokenReview> = {
 const selfSubjectReview: ResourceHook = {
   // the response does not echo the request
   review: (_object, _target, { user }, services) => ({
-    metadata: { creationTimestamp: timestamp(services.now()) },
+    metadata: { creationTimestamp: formatTimestamp(services.now()) },
     status: { userInfo: toApiUserInfo(user) },
   }),
 };

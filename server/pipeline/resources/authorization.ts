@@ -10,7 +10,7 @@ import type { Release } from "../../../api/kinds/releases/types.js";
 import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
 import { collectErrors } from "../../../api/machinery/field.js";
-import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
+import { type AuthorizationAttributes, aggregateMessages } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
 import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
@@ -120,7 +120,7 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
     const nonResourceRules = rules
       .filter((rule) => rule.nonResourceURLs?.length)
       .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
-    const evaluationError = errors.length ? { evaluationError: aggregate(errors) } : {};
+    const evaluationError = errors.length ? { evaluationError: aggregateMessages(errors) } : {};
     // Unlike the other reviews, this response does not repeat the request's metadata and spec.
     return {
       metadata: {},

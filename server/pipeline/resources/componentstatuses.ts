@@ -14,7 +14,7 @@ const status = (name: string, healthy: boolean, message: string): ComponentStatu
 
 /** Reports component health. etcd is always healthy, and the other components are healthy if `controllersEnabled` is true. */
 export const componentStatuses = (controllersEnabled: boolean): ResourceHook => ({
-  computed: () =>
+  listComputed: () =>
     [
       ...Object.entries(PORTS).map(([name, port]) =>
         controllersEnabled

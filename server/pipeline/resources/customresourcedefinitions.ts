@@ -16,7 +16,7 @@ export const customResourceDefinitions: ResourceHook<CustomResourceDefinition> =
       options,
       prefix,
     );
-    const put = markedForDeletion(current, services.now());
-    return put && { put };
+    const objectToStore = markedForDeletion(current, services.now());
+    return objectToStore && { objectToStore };
   },
 };

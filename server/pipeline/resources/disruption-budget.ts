@@ -13,9 +13,9 @@ import { POD_DISRUPTION_BUDGETS } from "../../../api/kinds/resources.js";
 import type { Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../../api/kinds/schema/api/meta.v1.js";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../api/kinds/schema/api/policy.v1.js";
-import { type ApiError, bareError, customError, forbidden } from "../../errors.js";
+import { type ApiError, bareInternalError, customError, forbidden } from "../../errors.js";
 import { lookupObjects } from "../admission/lookup.js";
-import { timestamp } from "../objects.js";
+import { formatTimestamp } from "../objects.js";
 import { modify } from "../put.js";
 import type { RequestContext, Services } from "../types.js";
 
@@ -41,7 +41,9 @@ export function findDisruptionBudget(services: Services, pod: Pod): PodDisruptio
     matchesLabelSelector(budget.spec?.selector, pod.metadata.labels),
   );
   if (budgets.length > 1)
-    throw bareError("This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.");
+    throw bareInternalError(
+      "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.",
+    );
   return budgets[0];
 }
 
@@ -117,7 +119,7 @@ export async function takeDisruption(
   pod: string,
 ): Promise<void> {
   const { namespace = "", name = "" } = budget.metadata;
-  const now = timestamp(services.now());
+  const now = formatTimestamp(services.now());
   if (ctx.dryRun) {
     checkAndDecrement(budget, pod, now, services.kinds.release);
     return;

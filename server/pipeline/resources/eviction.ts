@@ -2,14 +2,14 @@ import { storageKey } from "../../../api/kinds/kind.js";
 import type { Pod, PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Eviction, PodDisruptionBudget } from "../../../api/kinds/schema/api/policy.v1.js";
 import { invalid as invalidField } from "../../../api/machinery/field.js";
-import { badRequest, bareError, invalid, isConflict, notFound } from "../../errors.js";
+import { badRequest, bareInternalError, invalid, isConflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
 import { validateDeleteOptions } from "../delete-options.js";
 import { get } from "../get.js";
-import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import { canonicalize, copyToEdit, formatTimestamp, objectResponse } from "../objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
 import { createBudgetBusyError, findDisruptionBudget, takeDisruption } from "./disruption-budget.js";
 import { withPodCondition } from "./pod-conditions.js";
@@ -128,7 +128,7 @@ function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
 /** Combines dryRun from the URL and the body, rejecting conflicting values. Source: propagateDryRun. */
 function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   if (ctx.dryRun && inBody.length > 0 && (inBody.length > 1 || inBody[0] !== "All"))
-    throw bareError(`Non-matching dry-run options in request and content: [All] and [${inBody.join(" ")}]`);
+    throw bareInternalError(`Non-matching dry-run options in request and content: [All] and [${inBody.join(" ")}]`);
   return ctx.dryRun || inBody.length > 0;
 }
 
@@ -153,7 +153,7 @@ function withDisruptionTargetCondition(current: Pod, now: number): Pod {
     reason: "EvictionByEvictionAPI",
     message: "Eviction API: evicting",
   };
-  pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, timestamp(now)) };
+  pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, formatTimestamp(now)) };
   return pod;
 }
 

@@ -13,7 +13,7 @@ import { priorityClasses } from "./priorityclasses.js";
 import { rbacHooks } from "./rbac.js";
 import { resourceClaims, resourceClaimTemplates } from "./resourceclaims.js";
 import { serviceAccounts } from "./serviceaccounts.js";
-import { DEFAULT_RANGES, type ServiceRanges, servicesHook } from "./services.js";
+import { DEFAULT_SERVICE_RANGES, type ServiceRanges, servicesHook } from "./services.js";
 import type { ResourceHook, ResourceHooks } from "./types.js";
 
 interface ResourceOptions {
@@ -27,7 +27,7 @@ interface ResourceOptions {
 
 /** Returns the hooks of resources with special behaviour, keyed by `group/resource`. */
 export const resourceHooks = ({
-  ranges = DEFAULT_RANGES,
+  ranges = DEFAULT_SERVICE_RANGES,
   controllers = true,
   tokens,
   usage,

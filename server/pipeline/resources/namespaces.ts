@@ -1,6 +1,6 @@
 import type { Namespace } from "../../../api/kinds/schema/api/core.v1.js";
 import { type DeleteParameters, deletionFinalizers } from "../delete.js";
-import { timestamp } from "../objects.js";
+import { formatTimestamp } from "../objects.js";
 import { checkPreconditions } from "./preconditions.js";
 import type { ResourceHook } from "./types.js";
 
@@ -11,17 +11,20 @@ import type { ResourceHook } from "./types.js";
 export const namespaces: ResourceHook<Namespace> = {
   beginDelete(current, options, _ctx, services) {
     checkPreconditions({ group: "", resource: "namespaces" }, current, options);
-    if (current.metadata.deletionTimestamp) return isFinalized(current) ? undefined : { put: current };
-    const put: Namespace = {
+    if (current.metadata.deletionTimestamp) return isFinalized(current) ? undefined : { objectToStore: current };
+    const objectToStore: Namespace = {
       ...current,
       metadata: {
         ...current.metadata,
-        deletionTimestamp: timestamp(services.now()),
+        deletionTimestamp: formatTimestamp(services.now()),
         finalizers: computeFinalizers(current, options),
       },
       status: { ...current.status, phase: "Terminating" },
     };
-    return { put, options: { ...options, preconditions: { uid: current.metadata.uid, ...options.preconditions } } };
+    return {
+      objectToStore,
+      options: { ...options, preconditions: { uid: current.metadata.uid, ...options.preconditions } },
+    };
   },
   canDelete: isFinalized,
 };

@@ -53,7 +53,7 @@ export class PortOperation {
   }
 
   /** Allocates a random port, preferring ports above the static band. Returns undefined if none is free. */
-  next(): number | undefined {
+  allocateNext(): number | undefined {
     if (this.dryRun) return this.allocateDryRun();
     const [first, last] = this.range;
     const band = staticBand(this.range);

@@ -10,10 +10,10 @@ import { validateDNS1123Subdomain } from "../../../api/kinds/validation/core.js"
 import { validateAnnotations, validateLabels } from "../../../api/kinds/validation/metadata.js";
 import type { FieldError } from "../../../api/machinery/field.js";
 import { collectErrors, notSupportedText, quote, required } from "../../../api/machinery/field.js";
-import { badRequest, bareError, conflict, invalid, notFound } from "../../errors.js";
+import { badRequest, bareInternalError, conflict, invalid, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
-import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import { canonicalize, copyToEdit, formatTimestamp, objectResponse } from "../objects.js";
 import type { RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
 import { evict } from "./eviction.js";
 import { withPodCondition } from "./pod-conditions.js";
@@ -53,7 +53,7 @@ function checkBinding(body: Binding, name: string, { features }: Release): void 
         ...validateLabels(body.metadata.labels, "metadata.labels"),
       ]),
     );
-  if (errors.length) throw bareError(aggregateFieldErrors(errors));
+  if (errors.length) throw bareInternalError(aggregateFieldErrors(errors));
 }
 
 /** Validates a pod's annotations after those of a Binding were added. */
@@ -109,7 +109,11 @@ function buildBoundPod(current: Pod, body: Binding, release: Release, now: numbe
   pod.status = {
     ...pod.status,
     nominatedNodeName: undefined,
-    conditions: withPodCondition(pod.status?.conditions, { type: "PodScheduled", status: "True" }, timestamp(now)),
+    conditions: withPodCondition(
+      pod.status?.conditions,
+      { type: "PodScheduled", status: "True" },
+      formatTimestamp(now),
+    ),
   };
   return pod;
 }

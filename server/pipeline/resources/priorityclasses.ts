@@ -1,12 +1,12 @@
 import { SYSTEM_PRIORITY_CLASSES } from "../../../api/kinds/scheduling/priorityclass/index.js";
 import { forbidden } from "../../errors.js";
-import { resourceName } from "../objects.js";
+import { groupResourceOf } from "../objects.js";
 import type { ResourceHook } from "./types.js";
 
 /** Forbids deleting the system PriorityClasses. Source: pkg/registry/scheduling/priorityclass/storage Delete. */
 export const priorityClasses: ResourceHook = {
   beforeDelete({ kind, name }) {
     if (SYSTEM_PRIORITY_CLASSES.some((c) => c.name === name))
-      throw forbidden(resourceName(kind), name, "this is a system priority class and cannot be deleted");
+      throw forbidden(groupResourceOf(kind), name, "this is a system priority class and cannot be deleted");
   },
 };

@@ -7,14 +7,14 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
-import { describeMissing, quoteAll } from "../../../api/kinds/rbac/rules.js";
+import { describeMissingRules, quoteAll } from "../../../api/kinds/rbac/rules.js";
 import type { ClusterRole, PolicyRule, RoleBinding, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
-import { aggregate, isPrivileged } from "../../auth/authorizer.js";
+import { aggregateMessages, isPrivileged } from "../../auth/authorizer.js";
 import { clusterRules, getRoleReferenceRules, type MissingRole, namespaceRules } from "../../auth/rbac/resolver.js";
-import { bareError, forbidden, notFound, qualifiedResource } from "../../errors.js";
-import { resourceName } from "../objects.js";
+import { bareInternalError, forbidden, notFound, qualifiedResource } from "../../errors.js";
+import { groupResourceOf } from "../objects.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
@@ -73,7 +73,7 @@ const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, servi
   const clusterWideRules = getUserRules(ctx, services, /* namespace */ "").rules;
   if (findUncoveredRules(clusterWideRules, FULL_AUTHORITY).length > 0)
     throw forbidden(
-      resourceName(kind),
+      groupResourceOf(kind),
       object.metadata.name ?? "",
       "must have cluster-admin privileges to use the aggregationRule",
     );
@@ -88,7 +88,7 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
   const resource = RESOURCE_BY_ROLE_KIND[ref.kind];
-  if (!resource) throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
+  if (!resource) throw bareInternalError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
   const bindAttributes = {
     user: ctx.user,
     verb: "bind",
@@ -103,7 +103,7 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
   const rules = getRoleReferenceRules(services.store, ref, namespace);
   // If the role does not exist, the error names the binding's resource type instead of the role's. Upstream does the
   // same, because it looks up the role through the binding's registry.
-  if (!Array.isArray(rules)) throw notFound(resourceName(kind), (rules as MissingRole).name);
+  if (!Array.isArray(rules)) throw notFound(groupResourceOf(kind), (rules as MissingRole).name);
   confirmNoEscalation(rules, object, target, ctx, services);
 };
 
@@ -123,11 +123,11 @@ function confirmNoEscalation(
   const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // Also report bindings to roles that do not exist, because they may explain the missing permissions.
   const errors = held.missingRoles.map(
-    (roleName) => `${qualifiedResource(resourceName(kind))} ${quote(roleName)} not found`,
+    (roleName) => `${qualifiedResource(groupResourceOf(kind))} ${quote(roleName)} not found`,
   );
-  const errorSuffix = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
-  const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${errorSuffix}`;
-  throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
+  const errorSuffix = errors.length ? `; resolution errors: [${aggregateMessages(errors)}]` : "";
+  const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissingRules(missing)}${errorSuffix}`;
+  throw forbidden(groupResourceOf(kind), object.metadata.name ?? "", reason);
 }
 
 /** Returns the user's current rules, and the names of any roles that the user is bound to but that do not exist. */

@@ -23,14 +23,14 @@ export interface AddressRange {
 }
 
 /** Upstream's messages for an address that cannot be allocated. */
-export const MISMATCHED = "the provided network does not match the current range";
-export const ALLOCATED = "provided IP is already allocated";
-export const NOT_READY = "allocator not ready";
+export const MISMATCHED_NETWORK_MESSAGE = "the provided network does not match the current range";
+export const ALREADY_ALLOCATED_MESSAGE = "provided IP is already allocated";
+export const ALLOCATOR_NOT_READY_MESSAGE = "allocator not ready";
 export const notInRange = (ip: string, range: AddressRange): string =>
   `the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range.cidr}`;
 
 /** Parses an IPv4 address into a number, or returns undefined if it is invalid. */
-export function addressNumber(text: string): number | undefined {
+export function ipv4ToNumber(text: string): number | undefined {
   const ip = parseIPSloppy(text);
   return ip?.is4 ? ipv4BytesToNumber(ip.bytes) : undefined;
 }
@@ -41,7 +41,7 @@ const ipv4BytesToNumber = (bytes: readonly number[]): number => bytes.slice(12).
 const formatAddress = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
 
 /** Returns the nth address of a network. Used for the built-in Services, which have fixed addresses. */
-export const serviceAddress = (cidr: string, n: number): string =>
+export const nthAddressOf = (cidr: string, n: number): string =>
   formatAddress(ipv4BytesToNumber(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
 /**
@@ -68,11 +68,11 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
   for (const object of serviceCIDRs) {
     for (const text of object.spec?.cidrs ?? []) {
       const cidr = parseCIDRSloppy(text);
-      const isIPv4 = cidr?.bits === 32;
+      const isIPv4 = cidr?.addressBits === 32;
       if (!isIPv4) continue;
       const ready = isReady(object) || (result.get(text)?.ready ?? false);
       const network = ipv4BytesToNumber(cidr.network);
-      const size = 2 ** (32 - cidr.prefix);
+      const size = 2 ** (32 - cidr.prefixLength);
       result.set(text, {
         cidr: cidrText(cidr),
         ready,

@@ -14,7 +14,7 @@ import type { AdmissionAttributes } from "../admission/types.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { trackUpdate } from "../managed-fields.js";
 import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "../metadata.js";
-import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
+import { canonicalize, copyToEdit, formatTimestamp, objectResponse } from "../objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, VerbResponse } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
@@ -45,11 +45,11 @@ function createToken(
     operation: "CREATE",
     kind,
     subresource,
-    type: tokenRequest,
+    objectType: tokenRequest,
     namespace,
     name,
     object: request,
-    old: undefined,
+    oldObject: undefined,
   };
   services.admission.admit(attributes, ctx, services);
   dedupOwnerReferences(request, ctx, /* afterAdmission */ true);
@@ -59,7 +59,7 @@ function createToken(
   const { metadata, spec } = request;
   if (!spec.audiences?.length) spec.audiences = [...tokens.audiences];
   const now = services.now();
-  Object.assign(metadata, { name, namespace, uid, creationTimestamp: timestamp(now) });
+  Object.assign(metadata, { name, namespace, uid, creationTimestamp: formatTimestamp(now) });
   request.status = undefined;
 
   const errors = tokenRequest.validate?.(request, services.kinds.release) ?? [];
@@ -70,7 +70,7 @@ function createToken(
   const { expirationSeconds: seconds = 0 } = spec;
   const { token, credential } = tokens.grant(account, bound, { audiences: spec.audiences, seconds, now });
   ctx.annotate?.("authentication.kubernetes.io/issued-credential-id", credential);
-  request.status = { token, expirationTimestamp: timestamp(now + seconds * 1000) };
+  request.status = { token, expirationTimestamp: formatTimestamp(now + seconds * 1000) };
   return objectResponse(201, canonicalize(tokenRequest, request));
 }
 

@@ -11,27 +11,27 @@ import {
 } from "../../../api/kinds/core/service/index.js";
 import type { PartialServiceSpec } from "../../../api/kinds/core/service/types.js";
 import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
-import { addressName, addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
+import { addressName, buildIPAddress } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import type { ManagedFieldsEntry } from "../../../api/kinds/object.js";
 import { SERVICE_CIDRS, SERVICES } from "../../../api/kinds/resources.js";
 import type { Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress, ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
-import { bareError, internalError, invalid } from "../../errors.js";
+import { bareInternalError, internalError, invalid } from "../../errors.js";
 import { lookupObjects } from "../admission/lookup.js";
 import { commitInTransaction } from "../commit.js";
 import { remove } from "../delete.js";
 import { trackUpdate } from "../managed-fields.js";
-import { timestamp } from "../objects.js";
+import { formatTimestamp } from "../objects.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { PortOperation, type PortRange } from "./node-ports.js";
 import {
   type AddressRange,
-  ALLOCATED,
-  addressNumber,
+  ALLOCATOR_NOT_READY_MESSAGE,
+  ALREADY_ALLOCATED_MESSAGE,
   addressRanges,
-  MISMATCHED,
-  NOT_READY,
+  ipv4ToNumber,
+  MISMATCHED_NETWORK_MESSAGE,
   notInRange,
   pickFreeAddress,
   rangeContains,
@@ -44,7 +44,7 @@ export interface ServiceRanges {
   readonly clusterIPs: string;
   readonly nodePorts: PortRange;
 }
-export const DEFAULT_RANGES: ServiceRanges = { clusterIPs: "10.96.0.0/16", nodePorts: [30000, 32767] };
+export const DEFAULT_SERVICE_RANGES: ServiceRanges = { clusterIPs: "10.96.0.0/16", nodePorts: [30000, 32767] };
 /** The ServiceCIDR that a cluster begins with. */
 const DEFAULT_SERVICE_CIDR = "kubernetes";
 
@@ -57,7 +57,7 @@ const findIpAddressKind = ({ kinds }: DecisionServices): Kind | undefined =>
  * Allocates cluster IPs, node ports and IP families (single-stack IPv4). An address is in use if it has an IPAddress
  * object, and a port if a Service lists it. Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
-export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook<Service> {
+export function servicesHook(ranges: ServiceRanges = DEFAULT_SERVICE_RANGES): ResourceHook<Service> {
   const writeAddress = createIpAddressWriter();
   return {
     restoreHiddenFields: withTrafficPolicy,
@@ -163,11 +163,11 @@ function computeManagerEntry(
 function createIpAddressWriter(): IpAddressWriter {
   let cachedManagerEntry: Omit<ManagedFieldsEntry, "time"> | undefined;
   return (kind, address, service, services) => {
-    const { metadata, spec } = addressObject(address, service);
+    const { metadata, spec } = buildIPAddress(address, service);
     commitInTransaction(services, kind, storageKey(kind, "", metadata.name ?? ""), (current) => {
       if (current) return { action: "none", object: current };
 
-      const time = timestamp(services.now());
+      const time = formatTimestamp(services.now());
       cachedManagerEntry ??= computeManagerEntry(kind, { metadata, spec }, services);
       const { name, labels } = metadata;
       const { manager, operation, apiVersion, ...rest } = cachedManagerEntry;
@@ -189,7 +189,7 @@ function releaseIpAddress(kind: Kind, address: string, services: DecisionService
   commitInTransaction(services, kind, storageKey(kind, "", addressName(address)), (current) => {
     if (!current) return { action: "none", object: { metadata: {} } };
     if (!current.metadata.finalizers?.length) return { action: "delete", object: current };
-    const deletionTimestamp = current.metadata.deletionTimestamp ?? timestamp(services.now());
+    const deletionTimestamp = current.metadata.deletionTimestamp ?? formatTimestamp(services.now());
     return {
       action: "put",
       object: { ...current, metadata: { ...current.metadata, deletionTimestamp, deletionGracePeriodSeconds: 0 } },
@@ -274,7 +274,7 @@ class ServiceAllocation {
    * contains the Service's name, which has not been validated yet.
    */
   private validateAddressObject(address: string): string | undefined {
-    const object = addressObject(address, this.object);
+    const object = buildIPAddress(address, this.object);
     const errors = findIpAddressKind(this.services)?.validate?.(object, this.services.kinds.release) ?? [];
     if (errors.length === 0) return undefined;
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
@@ -282,13 +282,13 @@ class ServiceAllocation {
 
   /** Returns the reason why a requested cluster IP cannot be allocated, or undefined if it can. */
   private allocationError(requested: string, ranges: readonly AddressRange[]): string | undefined {
-    const numericAddress = addressNumber(requested);
+    const numericAddress = ipv4ToNumber(requested);
     if (numericAddress === undefined || !ranges.some((range) => range.ready && rangeContains(range, numericAddress)))
-      return MISMATCHED;
+      return MISMATCHED_NETWORK_MESSAGE;
     const objectError = this.validateAddressObject(requested);
     if (objectError !== undefined) return objectError;
     const isAllocated = this.createAllocatedCheck();
-    return isAllocated(addressName(requested)) ? ALLOCATED : undefined;
+    return isAllocated(addressName(requested)) ? ALREADY_ALLOCATED_MESSAGE : undefined;
   }
 
   /**
@@ -297,7 +297,11 @@ class ServiceAllocation {
   private dryRunAddress(ranges: readonly AddressRange[]): string {
     const range = ranges[0];
     if (!range?.ready)
-      throw this.invalidError("spec.clusterIPs", this.spec.clusterIPs ?? [""], `failed to allocate IP: ${NOT_READY}`);
+      throw this.invalidError(
+        "spec.clusterIPs",
+        this.spec.clusterIPs ?? [""],
+        `failed to allocate IP: ${ALLOCATOR_NOT_READY_MESSAGE}`,
+      );
     return range.cidr.slice(0, range.cidr.indexOf("/"));
   }
 
@@ -320,7 +324,7 @@ class ServiceAllocation {
   }
 
   private allocateAnyPort(): number {
-    const port = this.portAllocator().next();
+    const port = this.portAllocator().allocateNext();
     if (port === undefined) throw internalError("failed to allocate a nodePort: range is full");
     return port;
   }
@@ -366,7 +370,7 @@ class ServiceAllocation {
       }
 
       const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
-      if (seen.has(key)) throw bareError(`duplicate nodePort: ${key}`);
+      if (seen.has(key)) throw bareInternalError(`duplicate nodePort: ${key}`);
       seen.add(key);
     }
   }
@@ -379,7 +383,7 @@ class ServiceAllocation {
         throw internalError(`failed to allocate requested HealthCheck NodePort ${requested}: ${reason}`);
       return;
     }
-    const port = this.portAllocator().next();
+    const port = this.portAllocator().allocateNext();
     if (port === undefined) throw internalError("failed to allocate a HealthCheck NodePort 0: range is full");
     this.spec.healthCheckNodePort = port;
   }
@@ -387,11 +391,11 @@ class ServiceAllocation {
 
 /** Checks a requested address for a dry run, which tests only the range and not whether the address is in use. */
 function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
-  const numericAddress = addressNumber(requested);
+  const numericAddress = ipv4ToNumber(requested);
   const containingRange =
     numericAddress === undefined ? undefined : ranges.find((range) => rangeContains(range, numericAddress));
   const range = containingRange ?? ranges[0];
-  if (!range?.ready) return NOT_READY;
+  if (!range?.ready) return ALLOCATOR_NOT_READY_MESSAGE;
   return containingRange ? undefined : notInRange(addressName(requested), range);
 }
 

@@ -38,7 +38,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    */
   review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
   /** Lists the objects of a kind that is computed instead of stored. Filtering by the query's selectors is optional. */
-  computed?(query: ComputedQuery): readonly T[];
+  listComputed?(query: ComputedQuery): readonly T[];
   /**
    * Handles a POST for a kind that is not stored, and returns the response. `object` is already decoded, and its
    * namespace is set.
@@ -83,7 +83,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
     options: DeleteParameters,
     ctx: RequestContext,
     services: DecisionServices,
-  ): { readonly put: T; readonly options?: DeleteParameters } | undefined;
+  ): { readonly objectToStore: T; readonly options?: DeleteParameters } | undefined;
   /**
    * Runs after an object was removed, except in a dry run. Errors from this hook are not reported to the client,
    * because the object is already gone.
@@ -111,7 +111,7 @@ const hookKeys = new WeakMap<object, string>();
 
 /** Returns the hook of a kind's resource, if it has one. */
 export function getResourceHook(
-  { resources }: ReadServices,
+  { resourceHooks }: ReadServices,
   kind: Pick<Kind, "group" | "resource">,
 ): ResourceHook | undefined {
   let key = hookKeys.get(kind);
@@ -119,7 +119,7 @@ export function getResourceHook(
     key = `${kind.group}/${kind.resource}`;
     hookKeys.set(kind, key);
   }
-  return resources.get(key);
+  return resourceHooks.get(key);
 }
 
 /** Hooks by `group/resource` (`/pods`, `apps/statefulsets`). */

@@ -10,7 +10,7 @@ import {
   FrameReader,
   goAwayFrame,
   pingFrame,
-  RESET,
+  RST_STREAM_STATUS,
   replyFrame,
   resetFrame,
   type SpdyFrame,
@@ -22,9 +22,9 @@ export interface SpdyHandler {
   /** Whether a stream with these headers is valid; an invalid one is reset. */
   accepts(headers: SpdyHeaders): boolean;
   /** Called for each stream that the client has opened and `accepts` has allowed. */
-  open(stream: SpdyStream): void;
+  onStream(stream: SpdyStream): void;
   /** Called when the client has disconnected or violated the protocol. */
-  close(): void;
+  onClose(): void;
 }
 
 /** The ID of the server's pings, which must be even. */
@@ -58,8 +58,8 @@ export class SpdyConnection implements SpdyTransport {
       clock,
     );
     const reader = new FrameReader({
-      control: (frame) => this.handleControlFrame(frame),
-      data: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),
+      onControlFrame: (frame) => this.handleControlFrame(frame),
+      onData: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),
     });
     wire.on("error", () => this.onDisconnect());
     wire.on("end", () => this.onDisconnect());
@@ -71,7 +71,7 @@ export class SpdyConnection implements SpdyTransport {
       } catch (error) {
         if (!(error instanceof SpdyError)) throw error;
         this.close(GOAWAY_PROTOCOL_ERROR);
-        this.handler.close();
+        this.handler.onClose();
       }
     });
   }
@@ -102,14 +102,14 @@ export class SpdyConnection implements SpdyTransport {
   /** Removes a stream from the connection. With `shouldReset`, also tells the client that the stream is cancelled. */
   forget({ id }: SpdyStream, shouldReset: boolean): void {
     const wasOpen = this.streams.delete(id);
-    if (wasOpen && shouldReset && !this.isClosed) this.sendControl(resetFrame(id, RESET.cancel));
+    if (wasOpen && shouldReset && !this.isClosed) this.sendControl(resetFrame(id, RST_STREAM_STATUS.cancel));
   }
 
   private onDisconnect(): void {
     const wasClosed = this.isClosed;
     this.teardown();
     this.wire.destroy();
-    if (!wasClosed) this.handler.close();
+    if (!wasClosed) this.handler.onClose();
   }
 
   private teardown(): void {
@@ -150,10 +150,10 @@ export class SpdyConnection implements SpdyTransport {
    */
   private admitStream(id: number, headers: SpdyHeaders): number | undefined {
     // A client's stream IDs must be odd and increasing.
-    if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;
+    if (id % 2 === 0 || id <= this.lastStreamId) return RST_STREAM_STATUS.protocolError;
     this.lastStreamId = id;
-    if (this.streams.size >= MAX_STREAMS) return RESET.refused;
-    return this.handler.accepts(headers) ? undefined : RESET.cancel;
+    if (this.streams.size >= MAX_STREAMS) return RST_STREAM_STATUS.refused;
+    return this.handler.accepts(headers) ? undefined : RST_STREAM_STATUS.cancel;
   }
 
   private handleNewStream(id: number, headers: SpdyHeaders, isLast: boolean): void {
@@ -166,6 +166,6 @@ export class SpdyConnection implements SpdyTransport {
     this.streams.set(id, stream);
     this.sendControl(replyFrame(id, this.headerWriter));
     if (isLast) stream.receive(Buffer.alloc(0), true);
-    this.handler.open(stream);
+    this.handler.onStream(stream);
   }
 }

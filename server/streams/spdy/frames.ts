@@ -15,7 +15,7 @@ export type SpdyFrame =
   | { readonly type: "other" };
 
 /** The status codes of RST_STREAM frames. */
-export const RESET = { protocolError: 1, refused: 3, cancel: 5 } as const;
+export const RST_STREAM_STATUS = { protocolError: 1, refused: 3, cancel: 5 } as const;
 
 const VERSION = 3;
 const CONTROL_BIT = 0x80000000;
@@ -36,9 +36,9 @@ const FRAME_TYPE = {
 };
 
 interface FrameHandler {
-  control(frame: SpdyFrame): void;
+  onControlFrame(frame: SpdyFrame): void;
   /** Called with stream data as soon as it arrives, even if its frame is incomplete. */
-  data(id: number, bytes: Buffer, isLast: boolean): void;
+  onData(id: number, bytes: Buffer, isLast: boolean): void;
 }
 
 /** A data frame whose body has not arrived completely. */
@@ -74,7 +74,7 @@ export class FrameReader {
     frame.remainingBytes -= part.length;
     const isComplete = frame.remainingBytes === 0;
     if (isComplete) this.partialFrame = undefined;
-    this.handler.data(frame.id, part, isComplete && frame.isLast);
+    this.handler.onData(frame.id, part, isComplete && frame.isLast);
     return data.subarray(part.length);
   }
 
@@ -100,7 +100,7 @@ export class FrameReader {
     const version = (firstWord >>> 16) & 0x7fff;
     if (version !== VERSION) throw new SpdyError("not SPDY/3");
     const type = firstWord & 0xffff;
-    this.handler.control(this.parseControlFrame(type, flags, data.subarray(HEADER_BYTES, end)));
+    this.handler.onControlFrame(this.parseControlFrame(type, flags, data.subarray(HEADER_BYTES, end)));
     return data.subarray(end);
   }
 

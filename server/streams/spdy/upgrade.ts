@@ -39,7 +39,7 @@ export function openSpdy(
   { reply, request }: StreamCall,
   { socket, head }: UpgradeConnection,
   supported: readonly string[],
-): { wire: Duplex; protocol: string } | undefined {
+): { socket: Duplex; protocol: string } | undefined {
   const negotiated = negotiateSpdyProtocol(request.raw.headers, supported);
   if ("text" in negotiated) {
     if (negotiated.code === 403) reply.header(ACCEPTED_PROTOCOLS_HEADER, supported);
@@ -55,5 +55,5 @@ export function openSpdy(
   socket.write(
     `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${PROTOCOL_HEADER}: ${negotiated.protocol}\r\n\r\n`,
   );
-  return { wire: socket, protocol: negotiated.protocol };
+  return { socket, protocol: negotiated.protocol };
 }

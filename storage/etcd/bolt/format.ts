@@ -7,7 +7,7 @@ export const MAGIC = 0xed0cdaed;
 export const VERSION = 2;
 
 /** The types of pages. */
-export const FLAG = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
+export const PAGE_FLAG = { branch: 0x01, leaf: 0x02, meta: 0x04, freelist: 0x10 } as const;
 
 /**
  * Sizes in bytes: a page header, an element of a branch or leaf, the header of a bucket, and a meta page without its
@@ -32,7 +32,7 @@ export const LEAF_OFFSET = { flags: 0, keyPosition: 4, keySize: 8, valueSize: 12
 /** Byte offsets in a branch element. */
 export const BRANCH_OFFSET = { keyPosition: 0, keySize: 4, childPage: 8 } as const;
 /** Marks an element of a leaf that is a bucket. */
-export const IS_BUCKET = 1;
+export const BUCKET_LEAF_FLAG = 1;
 
 /** The maximum number of elements on a page, whose count is a 16-bit field. */
 export const MAX_PAGE_ELEMENTS = 0xffff;

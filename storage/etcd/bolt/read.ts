@@ -1,12 +1,12 @@
 import {
   BRANCH_OFFSET,
+  BUCKET_LEAF_FLAG,
   checksum,
-  FLAG,
   HEADER_OFFSET,
-  IS_BUCKET,
   LEAF_OFFSET,
   MAGIC,
   META_OFFSET,
+  PAGE_FLAG,
   SIZE,
   VERSION,
 } from "./format.js";
@@ -67,7 +67,7 @@ function readLeafElement(page: Buffer, offset: number): BoltEntry {
   return {
     key: page.subarray(keyStart, valueStart),
     value: page.subarray(valueStart, end),
-    isBucket: (page.readUInt32LE(offset + LEAF_OFFSET.flags) & IS_BUCKET) !== 0,
+    isBucket: (page.readUInt32LE(offset + LEAF_OFFSET.flags) & BUCKET_LEAF_FLAG) !== 0,
   };
 }
 
@@ -97,8 +97,8 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
     for (let i = 0; i < count; i++) {
       const offset = SIZE.header + i * SIZE.element;
       if (offset + SIZE.element > page.length) throw invalidDatabase("a page is damaged");
-      if (flags & FLAG.branch) yield* walk(followBranchElement(page, offset));
-      else if (flags & FLAG.leaf) yield readLeafElement(page, offset);
+      if (flags & PAGE_FLAG.branch) yield* walk(followBranchElement(page, offset));
+      else if (flags & PAGE_FLAG.leaf) yield readLeafElement(page, offset);
       else throw invalidDatabase("a page is damaged");
     }
   }

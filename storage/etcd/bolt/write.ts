@@ -1,13 +1,13 @@
 import {
   BRANCH_OFFSET,
+  BUCKET_LEAF_FLAG,
   checksum,
-  FLAG,
   HEADER_OFFSET,
-  IS_BUCKET,
   LEAF_OFFSET,
   MAGIC,
   MAX_PAGE_ELEMENTS,
   META_OFFSET,
+  PAGE_FLAG,
   PAGE_SIZE,
   SIZE,
   VERSION,
@@ -66,7 +66,7 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
   elements.forEach(({ key, value, page }, index) => {
     const headerStart = index * SIZE.element;
     if (value) {
-      elementHeaders.writeUInt32LE(holdsBuckets ? IS_BUCKET : 0, headerStart + LEAF_OFFSET.flags);
+      elementHeaders.writeUInt32LE(holdsBuckets ? BUCKET_LEAF_FLAG : 0, headerStart + LEAF_OFFSET.flags);
       elementHeaders.writeUInt32LE(offset - headerStart, headerStart + LEAF_OFFSET.keyPosition);
       elementHeaders.writeUInt32LE(key.length, headerStart + LEAF_OFFSET.keySize);
       elementHeaders.writeUInt32LE(value.length, headerStart + LEAF_OFFSET.valueSize);
@@ -83,7 +83,7 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
     }
   });
   const isLeaf = elements[0]?.page === undefined;
-  return pages.add(isLeaf ? FLAG.leaf : FLAG.branch, elements.length, body, size);
+  return pages.add(isLeaf ? PAGE_FLAG.leaf : PAGE_FLAG.branch, elements.length, body, size);
 }
 
 /** Writes the elements as a B+ tree, and returns the root's page number. */
@@ -120,7 +120,7 @@ function bucketHeader(page: number): Buffer {
 function metaPage(id: number, root: number, freelist: number, pageCount: number): Buffer {
   const page = Buffer.alloc(PAGE_SIZE);
   page.writeBigUInt64LE(BigInt(id), HEADER_OFFSET.id);
-  page.writeUInt16LE(FLAG.meta, HEADER_OFFSET.flags);
+  page.writeUInt16LE(PAGE_FLAG.meta, HEADER_OFFSET.flags);
   const meta = page.subarray(SIZE.header);
   meta.writeUInt32LE(MAGIC, META_OFFSET.magic);
   meta.writeUInt32LE(VERSION, META_OFFSET.version);
@@ -145,7 +145,7 @@ export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buf
     });
   const root = writeTree(pages, roots, { holdsBuckets: true });
   // A new file has no free pages, so its freelist is empty.
-  const freelist = pages.add(FLAG.freelist, 0, [], 0);
+  const freelist = pages.add(PAGE_FLAG.freelist, 0, [], 0);
   const meta = [0, 1].map((id) => metaPage(id, root, freelist, pages.nextPage));
   return Buffer.concat([...meta, ...pages.allPages()]);
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { admissionEnvironment } from "../../../api/cel/admission.js";
 import { CelEnvironment, typeError, typeText } from "../../../api/cel/index.js";
 
-const env = admissionEnvironment({ authorizer: true, patches: true });
+const env = admissionEnvironment({ hasAuthorizer: true, hasPatches: true });
 const compile = (expression: string): string => {
   const result = env.compile(expression);
   return "error" in result ? result.error : typeText(result.type);
@@ -216,7 +216,7 @@ describe("the CEL compiler", () => {
     const small = new CelEnvironment({
       variables: { device: "x.Device" },
       types: { "x.Device": { driver: "string", caps: "map(string, kubernetes.Quantity)" } },
-      bind: true,
+      hasBindMacro: true,
     });
     expect(
       compileError(small, "cel.bind(c, device.caps, c['a'].isGreaterThan(quantity('1')))", ["bool"]),

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { type EvaluationResult, programOf } from "../../../api/cel/evaluate/program.js";
+import { compileProgram, type EvaluationResult } from "../../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../../api/cel/index.js";
 
-const environment = new CelEnvironment({ variables: {}, patches: true });
+const environment = new CelEnvironment({ variables: {}, hasPatches: true });
 
 function run(expression: string): EvaluationResult {
   const checked = environment.compile(expression);
   if ("error" in checked) throw new Error(checked.error);
-  const program = programOf(checked);
+  const program = compileProgram(checked);
   if ("error" in program) throw new Error(program.error);
   return program.run({});
 }
@@ -134,6 +134,6 @@ describe("the CEL extension library", () => {
   });
 
   it("rejects a huge lists.range before allocating it", () => {
-    expect(run("lists.range(9000000000000)")).toMatchObject({ exceeded: true });
+    expect(run("lists.range(9000000000000)")).toMatchObject({ isOverCostLimit: true });
   });
 });

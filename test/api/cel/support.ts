@@ -1,6 +1,6 @@
 import { isMap, mapEntries } from "../../../api/cel/evaluate/maps.js";
 import { Optional } from "../../../api/cel/evaluate/optional.js";
-import { programOf } from "../../../api/cel/evaluate/program.js";
+import { compileProgram } from "../../../api/cel/evaluate/program.js";
 import type { CelResult } from "../../../api/cel/evaluate/step.js";
 import { durationText, goNumber } from "../../../api/cel/evaluate/text.js";
 import { timestampText } from "../../../api/cel/evaluate/time.js";
@@ -33,7 +33,7 @@ export function evaluate(
 ): [answer: string, cost: number] {
   const compiled = env.compile(expression);
   if ("error" in compiled) return [`! ${compiled.error}`, 0];
-  const program = programOf(compiled);
+  const program = compileProgram(compiled);
   if ("error" in program) return [`! ${program.error}`, 0];
   const outcome = program.run(variables, limit);
   return ["error" in outcome ? `! ${outcome.error}` : show(outcome.value), outcome.cost];

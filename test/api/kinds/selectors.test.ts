@@ -84,8 +84,8 @@ describe("field selectors", () => {
     expect(parseFieldSelector("metadata.name=a\\,b").matches(get)).toBe(true);
     expect(parseFieldSelector("metadata.name!=x,spec.other=").matches(get)).toBe(true);
     expect(parseFieldSelector("metadata.name==x").matches(get)).toBe(false);
-    expect(parseFieldSelector("metadata.name=x").exact("metadata.name")).toBe("x");
-    expect(parseFieldSelector("").empty).toBe(true);
+    expect(parseFieldSelector("metadata.name=x").exactValueOf("metadata.name")).toBe("x");
+    expect(parseFieldSelector("").isEmpty).toBe(true);
   });
 
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { escapeJsonControls, LinesError, oneLine } from "../../../api/kinds/text.js";
+import { escapeControlCharacters, escapeJsonControls, MultilineError } from "../../../api/kinds/text.js";
 
 describe("escaping untrusted text for a terminal", () => {
   it.each([
@@ -9,7 +9,7 @@ describe("escaping untrusted text for a terminal", () => {
     // terminals also accept the single-character CSI
     ["escapes C1 controls and DEL", "\u009b31m\x7f", "\\u009b31m\\x7f"],
     ["escapes bidirectional overrides and line separators", "txt.\u202eexe\u2028", "txt.\\u202eexe\\u2028"],
-  ])("%s", (_title, text, shown) => expect(oneLine(text)).toBe(shown));
+  ])("%s", (_title, text, shown) => expect(escapeControlCharacters(text)).toBe(shown));
 
   it("escapes control characters in JSON without changing its value", () => {
     const value = { name: "a\x1b\u009b\x7f\u2028\u202eé" };
@@ -18,6 +18,6 @@ describe("escaping untrusted text for a terminal", () => {
     expect(JSON.parse(json)).toEqual(value);
   });
   it("escapes line breaks inside the lines of a LinesError", () => {
-    expect(new LinesError(["two refused:", "a\nb"]).message).toBe("two refused:\na\\nb");
+    expect(new MultilineError(["two refused:", "a\nb"]).message).toBe("two refused:\na\\nb");
   });
 });

@@ -7,7 +7,7 @@ const plan = (request: Partial<UpRequest>): UpPlan =>
 
 describe("planUp", () => {
   it("lets flags replace lists and alternatives of a config file, and merge with its maps", () => {
-    const { specified } = plan({
+    const { specifiedFlags: specified } = plan({
       config: { memory: true, nodePools: "pools", san: ["a"], strict: true, featureGates: { A: true, B: true } },
       commandLine: { state: "s", nodes: 1, san: ["b"], strict: false, featureGates: { B: false } },
     });
@@ -25,10 +25,10 @@ describe("planUp", () => {
       commandLine: { pace: "real", corefile: "c", kubernetesVersion: "1.34", json: true },
     });
     const second = plan({ name: "a", previous: first.record, commandLine: { pace: "instant" } });
-    expect(second).toMatchObject({ flags: { pace: "instant" }, changed: { pace: "instant" } });
+    expect(second).toMatchObject({ flags: { pace: "instant" }, changedFlags: { pace: "instant" } });
     const third = plan({ name: "a", previous: second.record });
-    expect(third.resumed).toEqual({ pace: "real", corefile: path.resolve("c") });
-    expect(third.dropped).toEqual({ pace: "instant" });
+    expect(third.resumedFlags).toEqual({ pace: "real", corefile: path.resolve("c") });
+    expect(third.droppedFlags).toEqual({ pace: "instant" });
   });
 
   it("replaces the saved options with a config file, and uses its snapshot only once", () => {
@@ -50,7 +50,7 @@ describe("planUp", () => {
     const commandLine = { anonymousAuth: false, san: ["a", "b"], controllers: ["gc", "job"], port: 6443, nodes: 1 };
     const { record } = plan({ commandLine });
     const restart = plan({ previous: { ...record, saved: record.lastStart } });
-    expect(formatFlags(restart.dropped)).toBe("--no-anonymous-auth --san a --san b --controllers gc,job");
+    expect(formatFlags(restart.droppedFlags)).toBe("--no-anonymous-auth --san a --san b --controllers gc,job");
     expect(restart).toMatchObject({ flags: { anonymousAuth: true }, isUnchanged: false });
     expect(plan({ previous: record, commandLine }).isUnchanged).toBe(true);
   });

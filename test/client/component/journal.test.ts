@@ -19,44 +19,46 @@ describe("the decision journal", () => {
   it("keeps the latest statements, with the time when each first applied", () => {
     const clock = manualClock(0);
     const journal = createJournal(clock);
-    const notes = journal.notes("statefulset-controller", "StatefulSet");
+    const notes = journal.createNotes("statefulset-controller", "StatefulSet");
     notes.record("default/web", [held("web-1")]);
     clock.advance(5_000);
     notes.record("default/web", [held("web-1"), held("web-2")]);
-    const of = { kind: "StatefulSet", namespace: "default", name: "web" };
-    expect(journal.about(of)).toEqual([
-      { ...held("web-1"), by: "statefulset-controller", of, since: 0 },
-      { ...held("web-2"), by: "statefulset-controller", of, since: 5_000 },
+    const reconciledObject = { kind: "StatefulSet", namespace: "default", name: "web" };
+    expect(journal.decisionsAbout(reconciledObject)).toEqual([
+      { ...held("web-1"), by: "statefulset-controller", reconciledObject, since: 0 },
+      { ...held("web-2"), by: "statefulset-controller", reconciledObject, since: 5_000 },
     ]);
-    expect(journal.about(pod("web-2"))).toMatchObject([{ since: 5_000 }]);
+    expect(journal.decisionsAbout(pod("web-2"))).toMatchObject([{ since: 5_000 }]);
     clock.advance(1_000);
     notes.record("default/web", [held("web-1", "web-0 is terminating")]);
-    expect(journal.about(of)).toMatchObject([{ because: verbatim("web-0 is terminating"), since: 6_000 }]);
+    expect(journal.decisionsAbout(reconciledObject)).toMatchObject([
+      { because: verbatim("web-0 is terminating"), since: 6_000 },
+    ]);
     notes.record("default/web");
-    expect([...journal.about(of), ...journal.about(pod("web-1"))]).toEqual([]);
+    expect([...journal.decisionsAbout(reconciledObject), ...journal.decisionsAbout(pod("web-1"))]).toEqual([]);
   });
 
   it("evicts the oldest object when full, and limits the statements per object", () => {
     const journal = createJournal(manualClock(0), 2);
-    const notes = journal.notes("a", "StatefulSet");
+    const notes = journal.createNotes("a", "StatefulSet");
     for (const name of ["x", "y", "z"]) notes.record(`default/${name}`, [held(`${name}-0`)]);
-    expect(["x-0", "y-0", "z-0"].map((name) => journal.about(pod(name)).length)).toEqual([0, 1, 1]);
+    expect(["x-0", "y-0", "z-0"].map((name) => journal.decisionsAbout(pod(name)).length)).toEqual([0, 1, 1]);
     notes.record(
       "default/y",
       Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("y-0", String(i))),
     );
-    expect(journal.about(pod("y-0"))).toHaveLength(MAX_STATEMENTS);
+    expect(journal.decisionsAbout(pod("y-0"))).toHaveLength(MAX_STATEMENTS);
     // updating a known object evicts nothing
-    expect(journal.about(pod("z-0"))).toHaveLength(1);
-    journal.source("b", () => Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("q-0", String(i))));
-    expect(journal.about(pod("q-0"))).toHaveLength(MAX_STATEMENTS);
+    expect(journal.decisionsAbout(pod("z-0"))).toHaveLength(1);
+    journal.registerSource("b", () => Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("q-0", String(i))));
+    expect(journal.decisionsAbout(pod("q-0"))).toHaveLength(MAX_STATEMENTS);
   });
 
   it("stops querying a source after it is unregistered", () => {
     const journal = createJournal(manualClock(0));
-    const stop = journal.source("kubelet", (about) => [{ ...held("a"), about }]);
-    expect(journal.about(pod("a"))).toEqual([{ ...held("a"), by: "kubelet", of: pod("a") }]);
+    const stop = journal.registerSource("kubelet", (about) => [{ ...held("a"), about }]);
+    expect(journal.decisionsAbout(pod("a"))).toEqual([{ ...held("a"), by: "kubelet", reconciledObject: pod("a") }]);
     stop();
-    expect(journal.about(pod("a"))).toEqual([]);
+    expect(journal.decisionsAbout(pod("a"))).toEqual([]);
   });
 });

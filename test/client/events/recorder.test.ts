@@ -93,6 +93,6 @@ describe("Event recorder", () => {
     cluster.context.recorder("x").event(pod, "Normal", "A", "one");
     await cluster.settle();
     expect(cluster.list("events")).toEqual([]);
-    expect(cluster.activity.busy).toBe(false);
+    expect(cluster.activity.isBusy).toBe(false);
   });
 });

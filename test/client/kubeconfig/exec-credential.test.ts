@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { execPlugin } from "../../../client/kubeconfig/exec-credential.js";
+import { createExecPlugin } from "../../../client/kubeconfig/exec-credential.js";
 import { decodeKubeconfig, type ExecConfig, type KubeconfigCluster } from "../../../client/kubeconfig/fields.js";
 
 const API = "client.authentication.k8s.io/v1";
@@ -44,8 +44,8 @@ describe("an exec credential plugin", () => {
         extensions: [{ name: "client.authentication.k8s.io/exec", extension: { a: 1 } }],
       },
     );
-    expect(await execPlugin(exec, cluster, Buffer.from("A")).getCredential()).toMatchObject({ token: "t" });
-    await execPlugin({ ...exec, provideClusterInfo: false }, cluster, undefined).getCredential();
+    expect(await createExecPlugin(exec, cluster, Buffer.from("A")).getCredential()).toMatchObject({ token: "t" });
+    await createExecPlugin({ ...exec, provideClusterInfo: false }, cluster, undefined).getCredential();
     // the first line is client-go's own, with the authority and the proxy in their places
     expect(told()).toEqual([
       `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"cluster":{"server":"https://h:1","tls-server-name":"sn","insecure-skip-tls-verify":true,"certificate-authority-data":"QQ==","proxy-url":"http://p","disable-compression":true,"config":{"a":1}},"interactive":false}}`,
@@ -55,7 +55,7 @@ describe("an exec credential plugin", () => {
   it("is run again only when its credential expires or is rejected", async () => {
     let now = Date.parse("2030-01-01T00:00:00Z");
     const { exec, cluster } = parts(says(credential({ token: "t", expirationTimestamp: "2030-01-01T01:00:00Z" })));
-    const plugin = execPlugin(exec, cluster, undefined, () => now);
+    const plugin = createExecPlugin(exec, cluster, undefined, () => now);
     const runs = told().length;
     const [first, same] = await Promise.all([plugin.getCredential(), plugin.getCredential()]);
     expect([same === first, (await plugin.getCredential()) === first, told().length - runs]).toEqual([true, true, 1]);
@@ -88,14 +88,14 @@ describe("an exec credential plugin", () => {
     ["malformed output", "a: b: c", "decoding stdout: yaml: mapping values are not allowed in this context"],
   ])("fails if it returns %s", async (_title, answer, message) => {
     const { exec, cluster } = parts(says(answer));
-    await expect(execPlugin(exec, cluster, undefined).getCredential()).rejects.toThrow(
+    await expect(createExecPlugin(exec, cluster, undefined).getCredential()).rejects.toThrow(
       `getting credentials: ${message}`,
     );
   });
   it("reports a missing executable, a non-zero exit and a missing terminal", async () => {
     const run = (more: object) => {
       const { exec, cluster } = parts(more);
-      return execPlugin(exec, cluster, undefined).getCredential();
+      return createExecPlugin(exec, cluster, undefined).getCredential();
     };
     await expect(run({ command: "mockube-has-none", installHint: "Install it." })).rejects.toThrow(
       /^getting credentials: exec: executable mockube-has-none not found\n\nIt looks like .*\n\nInstall it\.$/s,

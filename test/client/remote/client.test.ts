@@ -7,13 +7,13 @@ import { describeClient, PODS } from "../contract.js";
 describeClient("over HTTPS", async (made) => {
   const { ca, server: tls } = generateCertificates([], ["127.0.0.1"], Date.now());
   const authorities = { certificates: [], pem: "" };
-  const { app } = appOf(made, { tls: { ...tls, clients: () => authorities } });
+  const { app } = appOf(made, { tls: { ...tls, clientCas: () => authorities } });
   const server = createTransport({ url: await app.listen({ host: "127.0.0.1", port: 0 }), ca: ca.cert, proxy: false });
-  const informers = createRemoteInformers(server, { selections: [{ ref: PODS, isLean: true }] });
+  const informers = createRemoteInformers(server, { selections: [{ ref: PODS, dropsFieldsV1: true }] });
   return {
     client: createRemoteClient(server, { informers }),
     informers,
-    ready: (ref) => informers.ready([ref]),
+    ready: (ref) => informers.waitForSync([ref]),
     async stop() {
       informers.stop();
       server.close();

@@ -42,9 +42,9 @@ describe("a remote informer", () => {
   /** Starts informers without backoff, and records their ConfigMap events. */
   const start = (options: RemoteInformersOptions = {}): ReturnType<RemoteInformers["informer"]> => {
     informers = createRemoteInformers(server, {
-      pause: async (ms) => void pauses.push(ms),
+      sleep: async (ms) => void pauses.push(ms),
       random: () => 0,
-      report: (error) => troubles.push(error.message),
+      onError: (error) => troubles.push(error.message),
       ...options,
     });
     const informer = informers.informer<Fixture>(MAPS);
@@ -159,7 +159,7 @@ describe("a remote informer", () => {
     server = createTransport({
       url: fake.url,
       proxy: false,
-      plugin: { getCredential: async () => ({ token }), reportRejected: refused },
+      execPlugin: { getCredential: async () => ({ token }), reportRejected: refused },
     });
     fake.next(list(5, [map("a", 2)]), status(401, "Unauthorized"), watch.answer);
     start();
@@ -170,12 +170,12 @@ describe("a remote informer", () => {
 
   it("rejects ready() on Forbidden, and treats a missing resource as empty", async () => {
     fake.next(status(403, "Forbidden"));
-    start({ pause: () => new Promise(() => {}) });
-    await expect(informers.ready([MAPS])).rejects.toThrow("it is Forbidden");
+    start({ sleep: () => new Promise(() => {}) });
+    await expect(informers.waitForSync([MAPS])).rejects.toThrow("it is Forbidden");
     informers.stop();
     fake.next(NO_ROUTE, resources("pods"));
-    const informer = start({ pause: () => new Promise(() => {}) });
-    await informers.ready([MAPS]);
+    const informer = start({ sleep: () => new Promise(() => {}) });
+    await informers.waitForSync([MAPS]);
     expect([informer.list(), troubles]).toEqual([[], ["it is Forbidden"]]);
   });
 
@@ -184,8 +184,8 @@ describe("a remote informer", () => {
     const groups = json({ kind: "APIGroupList", groups: [{ name: slices.group, versions: [{ version: "v1beta1" }] }] });
     for (const discovery of [groups, status(403, "Forbidden")]) {
       fake.next(NO_ROUTE, discovery);
-      informers = createRemoteInformers(server, { pause: forever, report: (error) => troubles.push(error.message) });
-      await informers.ready([slices]);
+      informers = createRemoteInformers(server, { sleep: forever, onError: (error) => troubles.push(error.message) });
+      await informers.waitForSync([slices]);
       informers.stop();
     }
     expect([fake.asked[1].path, troubles]).toEqual(["/apis", []]);
@@ -193,7 +193,7 @@ describe("a remote informer", () => {
 
   it("drops the objects of a resource that is no longer served", async () => {
     fake.next(list(5, [map("a", 2)]), status(404, "NotFound"), resources("pods"));
-    start({ pause: forever });
+    start({ sleep: forever });
     await told("+a2", "-a2");
     expect(troubles).toEqual([]);
   });
@@ -219,14 +219,14 @@ describe("a remote informer", () => {
   it("does not become ready on a gateway's error for the first list", async () => {
     fake.next(NO_ROUTE, NO_ROUTE, text("Bad Gateway", 502), list(5, [map("a", 2)]));
     const informer = start();
-    await informers.ready([MAPS]);
+    await informers.waitForSync([MAPS]);
     expect(informer.list().map(nameOf)).toEqual(["a"]);
   });
 
   it("reconnects on request from a silent watch, an unanswered request or a backoff", async () => {
     const [silent, last] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2)]), silent.answer);
-    start({ pause: forever });
+    start({ sleep: forever });
     silent.send(["ADDED", map("b", 6)]);
     await told("+a2", "+b6");
     fake.next(() => {}, text("Bad Gateway", 502), list(7, []), last.answer);
@@ -253,8 +253,8 @@ describe("a remote informer", () => {
     fake.next(...Array.from({ length: 26 }, () => answer));
     const listeners: number[] = [];
     start({
-      selections: [{ ref: MAPS, beside: { ref: PODS } }],
-      pause(ms, signal) {
+      selections: [{ ref: MAPS, inNamespacesOf: { ref: PODS } }],
+      sleep(ms, signal) {
         const paused = forever(ms, signal);
         listeners.push(getEventListeners(signal as AbortSignal, "abort").length);
         return paused;
@@ -312,15 +312,15 @@ describe("a remote informer", () => {
       spec: { nodeName },
     });
     const selections = [
-      { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },
-      { ref: MAPS, beside: { ref: PODS, counts: ({ spec }: KubeObject) => spec.nodeName.startsWith("sim-") } },
+      { ref: PODS, fieldSelector: "spec.nodeName!=", dropsFieldsV1: true },
+      { ref: MAPS, inNamespacesOf: { ref: PODS, counts: ({ spec }: KubeObject) => spec.nodeName.startsWith("sim-") } },
     ];
     let later = (): void => {};
     const pause = (): Promise<void> =>
       new Promise((resolve) => {
         later = resolve;
       });
-    const maps = start({ selections, pause });
+    const maps = start({ selections, sleep: pause });
     const shown: string[] = [];
     informers
       .informer<Fixture>(PODS)
@@ -335,7 +335,7 @@ describe("a remote informer", () => {
     await eventually(() => expect(fake.asked).toHaveLength(2));
     expect(shown).toEqual([]);
     fake.next(list(5, [map("a", 4)]), firstWatch.answer, pods.answer);
-    await informers.ready([PODS, MAPS]);
+    await informers.waitForSync([PODS, MAPS]);
     expect([shown, fake.asked.map(({ path }) => path)]).toEqual([
       ["p a", "r "],
       expect.not.arrayContaining(["/api/v1/namespaces/real/configmaps"]),

@@ -19,7 +19,7 @@ describe("the remote client", () => {
   beforeAll(async () => {
     fake = await fakeServer();
     server = createTransport({ url: fake.url, proxy: false });
-    maps = createRemoteClient(server, { pause }).as("anybody", "tester").resource<Fixture>(MAPS);
+    maps = createRemoteClient(server, { sleep: pause }).as("anybody", "tester").resource<Fixture>(MAPS);
   });
   beforeEach(() => {
     pauses.length = 0;

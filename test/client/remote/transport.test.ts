@@ -66,7 +66,7 @@ const PLAIN = ["/api", {}, undefined];
 describe("the REST transport", () => {
   it("sends credentials and impersonation headers, under the server's path prefix", async () => {
     const as = { user: "bob", uid: "i", groups: ["a", "b"], extra: { "example.com/K%": ["v", "w"] } };
-    expect(await ask({ url: `https://127.0.0.1:${port}/clusters/one`, token: "t", as })).toEqual([
+    expect(await ask({ url: `https://127.0.0.1:${port}/clusters/one`, token: "t", impersonate: as })).toEqual([
       "/clusters/one/api",
       {
         authorization: "Bearer t",
@@ -78,7 +78,7 @@ describe("the REST transport", () => {
       undefined,
     ]);
     const jane = issue("CN=jane", {}, certificates.ca);
-    expect(await ask({ ...jane, login: { username: "a", password: "b" } })).toEqual([
+    expect(await ask({ ...jane, basicAuth: { username: "a", password: "b" } })).toEqual([
       "/api",
       { authorization: "Basic YTpi" },
       "jane",
@@ -212,11 +212,11 @@ describe("the REST transport", () => {
   it("uses an exec plugin's credentials, and refreshes them after a 401", async () => {
     const certificate = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
     let at = 0;
-    const plugin: ServerAccess["plugin"] = {
+    const plugin: ServerAccess["execPlugin"] = {
       getCredential: async () => ({ token: `t${at}`, ...certificate[at] }),
       reportRejected: async () => void at++,
     };
-    const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, plugin });
+    const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, execPlugin: plugin });
     code = 401;
     (await remote.request("GET", "/a")).resume();
     code = 200;

@@ -24,7 +24,7 @@ describe("work queue", () => {
     queue.add("a");
     queue.add("a");
     expect(log).toEqual([]);
-    expect(ctx.activity.busy).toBe(true);
+    expect(ctx.activity.isBusy).toBe(true);
     await new Promise(setImmediate);
     queue.add("a");
     queue.add("a");
@@ -32,7 +32,7 @@ describe("work queue", () => {
     await new Promise(setImmediate);
     expect(log).toEqual(["+a", "+b", "-b"]);
     release();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(log).toEqual(["+a", "+b", "-b", "-a", "+a", "-a"]);
   });
 
@@ -46,11 +46,11 @@ describe("work queue", () => {
     for (const key of ["new", "b"]) queue.add(key);
     isOld = true;
     queue.add("new");
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(log).toEqual(["new", "b", "a", "c"]);
     queue.add("a");
     queue.stop();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(log).toHaveLength(4);
   });
 
@@ -71,11 +71,11 @@ describe("work queue", () => {
     for (const queue of patient) queue.add("1");
     expect(log).toEqual([]);
     release();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(log).toEqual(["p1", "q1"]);
     patient[0].add("2");
     patient[0].stop();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(log).toEqual(["p1", "q1"]);
   });
 
@@ -91,7 +91,7 @@ describe("work queue", () => {
       for (const key of ["a", "b", "urgent"]) queue.add(key);
     });
     ctx.activity.end();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(asked).toEqual(["a", "b", "urgent"]);
   });
 
@@ -105,7 +105,7 @@ describe("work queue", () => {
         name: "q",
         batchDelayMs: patienceMs,
         canDelay: () => false,
-        sizeOf,
+        podCountOf: sizeOf,
         reconcile: async (key) => void done.push(key),
       });
       ctx.activity.begin();
@@ -113,11 +113,11 @@ describe("work queue", () => {
       for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
       expect(done).toEqual(["small"]);
       ctx.activity.end();
-      await ctx.activity.idle();
+      await ctx.activity.whenIdle();
       expect(done).toEqual(["small", "large"]);
       queue.add("large");
       queue.stop();
-      await ctx.activity.idle();
+      await ctx.activity.whenIdle();
       expect(done).toHaveLength(2);
     },
   );
@@ -145,7 +145,7 @@ describe("work queue", () => {
       queue.add("1");
     });
     ctx.activity.end();
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
   });
 
   it("limits concurrency to its number of workers", async () => {
@@ -162,7 +162,7 @@ describe("work queue", () => {
       },
     });
     for (let i = 0; i < 20; i++) queue.add(`k${i}`);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(most).toBe(3);
   });
 
@@ -178,31 +178,31 @@ describe("work queue", () => {
       },
     });
     queue.add("k");
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     for (let i = 0; i < 4; i++) {
       ctx.clock.advance((ctx.clock.next() ?? 0) - ctx.clock.now());
-      await ctx.activity.idle();
+      await ctx.activity.whenIdle();
     }
     expect(at).toEqual([0, 5, 15, 35, 75]);
     failing = false;
     ctx.clock.advance(80);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     failing = true;
     queue.add("k");
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect((ctx.clock.next() ?? 0) - ctx.clock.now()).toBe(5);
   });
 
   it.each([
     [undefined, 1_000_000],
     [1000, 1000],
-  ])("caps the backoff with longestRetryMs %s at %i ms", async (longestRetryMs, wanted) => {
-    const ctx = { ...setup(), longestRetryMs };
+  ])("caps the backoff with longestRetryMs %s at %i ms", async (maxRetryDelayMs, wanted) => {
+    const ctx = { ...setup(), maxRetryDelayMs };
     const queue = createWorkQueue(ctx, { name: "q", reconcile: () => Promise.reject(new Error("no")) });
     queue.add("k");
     let last = 0;
     for (let i = 0; i < 20; i++) {
-      await ctx.activity.idle();
+      await ctx.activity.whenIdle();
       last = (ctx.clock.next() ?? 0) - ctx.clock.now();
       ctx.clock.advance(last);
     }
@@ -223,19 +223,19 @@ describe("work queue", () => {
     queue.addAfter("k", 100);
     queue.addAfter("k", 200);
     ctx.clock.advance(1000);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(at).toEqual([1000]);
     ctx.clock.advance(499);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(at).toHaveLength(1);
     ctx.clock.advance(1);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(at).toEqual([1000, 1500]);
     queue.add("k");
     queue.addAfter("l", 1);
     queue.stop();
     ctx.clock.advance(10);
-    await ctx.activity.idle();
+    await ctx.activity.whenIdle();
     expect(at).toHaveLength(2);
   });
 });

@@ -9,7 +9,7 @@ describe("pod access while the cluster is busy starting", () => {
     activity.begin();
     const known = new Set(["seen"]);
     const { waitForComponents } = createStartupGates(
-      { ensureStarted: async () => {}, deferredStart: isLate ? { acceptingWork: async () => {} } : undefined },
+      { ensureStarted: async () => {}, deferredStart: isLate ? { whenAcceptingWork: async () => {} } : undefined },
       activity,
       (uid) => known.has(uid),
     );

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { formatDnsQuery } from "../../../cli/dns/query.js";
-import type { dnsQuery } from "../../../cluster/control/dns-query.js";
+import type { runDnsQuery } from "../../../cluster/control/dns-query.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 
 let cluster: Cluster;
@@ -39,7 +39,7 @@ async function ask(query: Readonly<Record<string, string>>, records = 0) {
         response.on("end", () => resolve({ code: response.statusCode ?? 0, body: JSON.parse(text) as never }));
       }).on("error", reject);
     });
-    const found = body as Awaited<ReturnType<typeof dnsQuery>> & { readonly message?: string };
+    const found = body as Awaited<ReturnType<typeof runDnsQuery>> & { readonly message?: string };
     if (code !== 200 || found.answers.length >= records) return { code, ...found };
   }
 }

@@ -1,6 +1,6 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { METHODS } from "../../../cluster/control/grpc/methods.js";
+import { CONTROL_METHODS } from "../../../cluster/control/grpc/methods.js";
 import { projectFiles, read } from "../../repository/files.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { Control } from "../../support/control.js";
@@ -41,7 +41,7 @@ describe("the control API over gRPC", () => {
       [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/-]+)"(?=[(:])/g)].map(([, route]) => route),
     );
     expect(routes.sort()).toEqual(
-      Object.values(METHODS)
+      Object.values(CONTROL_METHODS)
         .map(({ route }) => route)
         .sort(),
     );

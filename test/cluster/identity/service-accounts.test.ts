@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ServiceAccountOptions, tokenSettings } from "../../../cluster/identity/service-accounts.js";
-import { generateSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
+import { loadTokenSettings, type ServiceAccountOptions } from "../../../cluster/identity/service-accounts.js";
+import { generateSigningKey, parseSigningKey } from "../../../server/auth/serviceaccounts/keys.js";
 import { claimsOf } from "../../server/http/support.js";
 import { wire } from "../../support/cluster.js";
 import { exec } from "../../support/exec.js";
@@ -21,7 +21,7 @@ const PRIVATE = generateKeyPairSync("rsa", { modulusLength: 2048 })
   .privateKey.export({ format: "pem", type: "pkcs1" })
   .toString();
 const PUBLIC = createPublicKey(generateSigningKey()).export({ format: "pem", type: "spki" }).toString();
-const idOf = (pem: string): string => signingKey(pem).id;
+const idOf = (pem: string): string => parseSigningKey(pem).id;
 function fileWith(text: string): string {
   const file = path.join(mkdtempSync(path.join(dir, "key-")), "key.pem");
   writeFileSync(file, text);
@@ -42,12 +42,12 @@ describe("settings of service account tokens", () => {
       { serviceAccountIssuer: ["a"], apiAudiences: ["x", "y"] },
       { issuers: ["a"], audiences: ["x", "y"] },
     ],
-  ])("%s", async (_name, options, expected) => expect(await tokenSettings(options, OWN)).toMatchObject(expected));
+  ])("%s", async (_name, options, expected) => expect(await loadTokenSettings(options, OWN)).toMatchObject(expected));
 
   it("verifies tokens with the signing key or the configured key files", async () => {
     const [signer, checker] = [fileWith(PRIVATE), fileWith(PUBLIC)];
     const ids = async (options: ServiceAccountOptions) => {
-      const { keys } = await tokenSettings(options, OWN);
+      const { keys } = await loadTokenSettings(options, OWN);
       return [keys.signing().id, keys.public().length, keys.public().some(({ id }) => id === keys.signing().id)];
     };
     expect(await ids({})).toEqual([idOf(OWN), 1, true]);
@@ -88,7 +88,7 @@ describe("settings of service account tokens", () => {
       /^error reading public key file .+ any valid RSA or ECDSA public keys$/,
     ],
   ])("rejects %s", async (_name, options, message) => {
-    await expect(tokenSettings(options(), OWN)).rejects.toThrow(message);
+    await expect(loadTokenSettings(options(), OWN)).rejects.toThrow(message);
   });
 });
 

@@ -36,7 +36,7 @@ const fallback = (name: string) => ({ defaultBackend: { service: { name, port: {
 
 /** The matched route as `service` or `service target`, or "" if there is none. */
 function way(all: readonly ReturnType<typeof ingress>[], host: string, path: string): string {
-  const { backend, target } = matchRoute(matchHost(buildRoutingTable(all), host), path) ?? {};
+  const { backend, rewrittenPath: target } = matchRoute(matchHost(buildRoutingTable(all), host), path) ?? {};
   return [backend?.name, target].filter((part) => part !== undefined).join(" ");
 }
 

@@ -8,11 +8,11 @@ const parts = createControllers({
   kinds: new KindCatalogue(),
   caCert: "",
   sign: async () => "",
-  token: () => "",
+  issueToken: () => "",
   volumesDir: "",
   environment: "none",
   kubelet,
-  askServer: async () => "",
+  fetchAggregatedApi: async () => "",
 }).map(({ name }) => name);
 
 describe("controller filter", () => {

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Cluster, type ClusterOptions, startCluster, type ThreadCluster } from "../../../cluster/index.js";
-import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { buildPackage } from "../../support/built.js";
 import { libraryTarget, must, remoteTarget, type Target } from "./target.js";
 
@@ -40,7 +40,7 @@ const originOf = (cluster: Origin["cluster"]): Origin => ({ cluster, stop: () =>
 const inMemory = async (): Promise<Origin> => originOf(await startCluster(OPTIONS));
 
 async function onDisk(): Promise<Origin & { restart(): Promise<void> }> {
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
   const options = { ...OPTIONS, state: path.join(folder, "the state") };
   const origin = {
     cluster: await startCluster(options),
@@ -48,7 +48,7 @@ async function onDisk(): Promise<Origin & { restart(): Promise<void> }> {
       await origin.cluster.stop();
       origin.cluster = await startCluster(options);
     },
-    stop: (): Promise<void> => origin.cluster.stop().then(() => removeFolder(folder)),
+    stop: (): Promise<void> => origin.cluster.stop().then(() => removeTemporaryFolder(folder)),
   };
   return origin;
 }

@@ -5,20 +5,21 @@ import { createClient } from "../../../client/index.js";
 import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
 import { TtlCache } from "../../../cluster/remote-nodes/ttl-cache.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
-import { reject } from "../../../server/auth/authenticator.js";
+import { rejectCredentials } from "../../../server/auth/authenticator.js";
 import { world } from "../../server/pipeline/world.js";
 
 const jane = { name: "jane", groups: ["readers"] };
 const authenticator: Authenticator = {
-  request: () => jane,
-  token: (token, audiences) => (token === "janes" ? { user: jane, audiences } : reject("unknown")),
+  authenticateRequest: () => jane,
+  authenticateToken: (token, audiences) =>
+    token === "janes" ? { user: jane, audiences } : rejectCredentials("unknown"),
 };
 
 it("delegates kubelet authentication and authorization to the API server", async () => {
   const { services, clock, create } = await world({ authenticator });
   const access = await createKubeletAuth(createClient(services), clock, silentLog);
   const asks = (authorization?: string) =>
-    access.authenticator.request({ headers: { authorization }, socket: {} as Socket });
+    access.authenticator.authenticateRequest({ headers: { authorization }, socket: {} as Socket });
   expect(await asks("Bearer janes")).toMatchObject({ name: "jane", groups: ["readers", "system:authenticated"] });
   expect(await asks("Bearer stolen")).toBeUndefined();
   expect(await asks()).toMatchObject({ name: "system:anonymous" });

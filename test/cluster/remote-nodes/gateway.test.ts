@@ -17,7 +17,7 @@ import { createRemoteClient } from "../../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { type JoinedNodes, joinCluster } from "../../../cluster/remote-nodes/index.js";
-import { simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
+import { buildSimulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
 import { until } from "../../support/cluster.js";
 import type { Fixture } from "../../support/fixture.js";
 
@@ -175,7 +175,7 @@ it("a container reads the renewed token before the old one expires", async () =>
 
 it("--remove does not count a gateway's 404 as a removed node", async () => {
   const answering = (body: object) =>
-    ({ nodes: simulatedNodes(POOLS), ask: async () => ({ code: 404, body }) }) as never;
+    ({ nodes: buildSimulatedNodes(POOLS), ask: async () => ({ code: 404, body }) }) as never;
   await expect(removeNodes(answering({ message: "no route" }))).rejects.toThrow("no route");
   expect(await removeNodes(answering({ kind: "Status", reason: "NotFound" }))).toBe(1);
 });

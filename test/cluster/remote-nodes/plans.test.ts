@@ -4,7 +4,7 @@ import { parseTaintFlag } from "../../../cli/nodes/taint.js";
 import type { Node } from "../../../client/api.js";
 import { reachableAddress } from "../../../cluster/remote-nodes/address.js";
 import { allocateMissingPodCIDRs } from "../../../cluster/remote-nodes/register.js";
-import { isReal, simulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
+import { buildSimulatedNodes, isReal } from "../../../cluster/remote-nodes/simulated.js";
 import { createSubnets } from "../../../kubelet/subnets.js";
 
 describe("the address at which the API server reaches the kubelets", () => {
@@ -42,7 +42,7 @@ describe("pod CIDRs", () => {
 
 describe("a simulated node", () => {
   it("gets the mockube.dev/node label and taint in addition to its pool's", () => {
-    const [made] = simulatedNodes([
+    const [made] = buildSimulatedNodes([
       { name: "gpu", taints: [{ key: "gpu", effect: "NoSchedule" }], labels: { a: "b" } },
     ]);
     expect(made.metadata).toMatchObject({
@@ -53,10 +53,10 @@ describe("a simulated node", () => {
       { key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" },
       { key: "gpu", effect: "NoSchedule" },
     ]);
-    expect(simulatedNodes([{ name: "n" }], [])[0].spec).toEqual({});
+    expect(buildSimulatedNodes([{ name: "n" }], [])[0].spec).toEqual({});
   });
   it("is distinguished from real nodes", () => {
-    expect(isReal(simulatedNodes([{ name: "n" }])[0])).toBe(false);
+    expect(isReal(buildSimulatedNodes([{ name: "n" }])[0])).toBe(false);
     expect(isReal({ metadata: { annotations: { "kwok.x-k8s.io/node": "fake" } } })).toBe(false);
     expect(isReal({ metadata: { name: "new" } })).toBe(true);
   });

@@ -4,7 +4,7 @@ import type { Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
 import { silentLog } from "../../../client/component/context.js";
 import { ApiError, type Client } from "../../../client/index.js";
-import { remoteTokens } from "../../../cluster/remote-nodes/tokens.js";
+import { createRemoteTokens } from "../../../cluster/remote-nodes/tokens.js";
 
 const POD = {
   metadata: { namespace: "default", name: "p", uid: "u" },
@@ -36,7 +36,7 @@ function setup(grantedSeconds: number) {
   };
   const client = { resource: () => ({ createSubresource }) } as unknown as Client;
   const log = { ...silentLog, warn: () => void state.warnings++ };
-  const tokens = remoteTokens({ client, clock: { ...clock, now }, log, isRunning: () => state.isRunning });
+  const tokens = createRemoteTokens({ client, clock: { ...clock, now }, log, isRunning: () => state.isRunning });
   const pass = async (seconds: number) => {
     clock.advance(seconds * 1000);
     await turn();

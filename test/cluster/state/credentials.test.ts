@@ -31,7 +31,7 @@ async function loadCredentials(
   ...args: Parameters<typeof credentials.loadCredentials>
 ): Promise<credentials.Credentials> {
   const loaded = await credentials.loadCredentials(...args);
-  await loaded.saved;
+  await loaded.whenSaved;
   return loaded.credentials;
 }
 const fileIn = (state: string): string => path.join(state, "credentials.json");
@@ -66,12 +66,12 @@ describe("server certificate names", () => {
     ],
   ])("derives the SANs for %s", (_name, host, more, names, addresses) => {
     expect(serverNames(normalizeHost(host), more, machine)).toEqual({
-      names: [...OWN, ...names],
+      dnsNames: [...OWN, ...names],
       addresses: ["127.0.0.1", "::1", ...addresses],
     });
   });
   it("includes host.docker.internal when listening on all interfaces", () => {
-    expect(serverNames("0.0.0.0").names).toContain("host.docker.internal");
+    expect(serverNames("0.0.0.0").dnsNames).toContain("host.docker.internal");
   });
   it.each([
     ["[::1]", "::1"],

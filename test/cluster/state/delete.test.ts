@@ -16,7 +16,7 @@ it("deletes a retained disk whose PersistentVolume is gone, and keeps the user's
     });
     for (const name of [disk.folder, "mine"]) mkdirSync(`${volumes}/${name}`);
     for (const suffix of ["owners", "owners.new"]) writeFileSync(`${volumes}/.${disk.folder}.${suffix}`, "");
-    expect(await deleteCluster(folder.path("state"), [])).toEqual({ kubeconfigs: [], kept: ["volumes"] });
+    expect(await deleteCluster(folder.path("state"), [])).toEqual({ kubeconfigs: [], keptEntries: ["volumes"] });
     expect(readdirSync(volumes)).toEqual(["mine"]);
   } finally {
     folder.remove();

@@ -8,7 +8,7 @@ import { type Cluster, type ClusterOptions, startCluster } from "../../../cluste
 import { deleteCluster } from "../../../cluster/state/delete.js";
 import type { Process } from "../../../containers/program.js";
 import { openStore } from "../../../storage/index.js";
-import { driver } from "../../../storage/sqlite/driver.js";
+import { defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { hashFiles } from "../../support/hash-files.js";
 
 let home: string;
@@ -143,8 +143,8 @@ describe("a volumes folder that links to another mount", () => {
 
 describe("on a full disk", () => {
   function fillDisk(isFull: () => boolean) {
-    const { open } = driver();
-    vi.spyOn(driver(), "open").mockImplementation((file, options) => {
+    const { open } = defaultSqliteDriver();
+    vi.spyOn(defaultSqliteDriver(), "open").mockImplementation((file, options) => {
       if (!options?.readOnly && isFull()) throw systemError("SQLITE_FULL");
       return open(file, options);
     });

@@ -102,7 +102,7 @@ describe("file utilities", () => {
     await steps(list, { layer });
   });
   it("df and mount show what is mounted", async () => {
-    const volume = memoryVolume({ size: 1024 * 1024, device: "/dev/sdb", type: "ext4", now: () => 0 });
+    const volume = memoryVolume({ capacityBytes: 1024 * 1024, device: "/dev/sdb", type: "ext4", now: () => 0 });
     await steps(
       [
         [

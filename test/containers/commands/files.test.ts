@@ -130,7 +130,7 @@ describe("file commands", () => {
     });
   });
   it("mv copies between file systems, and cp -p keeps times", async () => {
-    const volume = memoryVolume({ size: 1000, now: () => 0 });
+    const volume = memoryVolume({ capacityBytes: 1000, now: () => 0 });
     const { files } = await steps(
       [
         ["touch -d @86400 /data/sub/deep", ""],
@@ -144,7 +144,7 @@ describe("file commands", () => {
     expect(files.stat("/tmp/deep").modified).toBe(86_400_000);
   });
   it("mv continues between file systems after a failure", async () => {
-    const volume = memoryVolume({ size: 1000, now: () => 0 });
+    const volume = memoryVolume({ capacityBytes: 1000, now: () => 0 });
     await steps(
       [
         ["mkdir /mnt/a", ""],

@@ -22,7 +22,7 @@ function web() {
       else response.writeHead(200, { "X-Own": "1" }).end(`${method} ${url} ${headers.host} ${Buffer.concat(chunks)}\n`);
     });
   });
-  container.wires.at("10.244.1.3", server()).listen(80, (connection) => http.emit("connection", connection));
+  container.wires.createStack("10.244.1.3", server()).listen(80, (connection) => http.emit("connection", connection));
   return container;
 }
 
@@ -67,7 +67,7 @@ describe("network tools", () => {
   );
   it("curl -m times out by the cluster clock", async () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
-    wires.at("10.244.1.3", server()).listen(80, () => {});
+    wires.createStack("10.244.1.3", server()).listen(80, () => {});
     const child = start(["curl", "-s", "-m", "5", "http://nginx/"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();
     clock.advance(5000);
@@ -96,8 +96,10 @@ describe("network tools", () => {
   });
   it("routes a Service to its first listening endpoint", async () => {
     const places = [1, 2, 3].map((last) => ({ address: `10.244.1.${last}`, port: 8080 }));
-    const { run, wires } = boot({ route: ({ address }) => (address === "10.96.0.9" ? { places } : undefined) });
-    wires.at("10.244.1.2", server()).listen(8080, (connection) => connection.end("two"));
+    const { run, wires } = boot({
+      route: ({ address }) => (address === "10.96.0.9" ? { endpoints: places } : undefined),
+    });
+    wires.createStack("10.244.1.2", server()).listen(8080, (connection) => connection.end("two"));
     expect(await run(["nc", "10.96.0.9", "80"])).toEqual({ code: 0, out: "two", error: "" });
     expect(await run(["nc", "10.244.1.2", "80"])).toMatchObject({
       code: 1,

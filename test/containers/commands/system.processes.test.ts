@@ -63,7 +63,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
 describe("process commands", () => {
   it("chroot confines a process to a directory and its mounts", async () => {
     const bin = folder({ sh: executable(COMMANDS.sh), ls: executable(COMMANDS.ls) });
-    const mounts = [{ path: "/host/bin", volume: memoryVolume({ layer: bin, size: 0, now: () => 0 }) }];
+    const mounts = [{ path: "/host/bin", volume: memoryVolume({ layer: bin, capacityBytes: 0, now: () => 0 }) }];
     const script = `mkdir /host/etc; echo node > /host/etc/name; ln -s /etc/name /host/link
 chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 3'; echo $?`;
     const container = boot({ layer: folder({ host: folder({ bin: folder({}) }) }), mounts });

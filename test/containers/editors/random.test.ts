@@ -57,7 +57,13 @@ function editorWith(text: string, isVi: boolean): FullScreen {
   };
   const editor = isVi
     ? new ViEditor(files)
-    : new NanoEditor(files, { tab: 8, hasNumbers: true, autoIndents: true, expandsTabs: false, isReadOnly: false });
+    : new NanoEditor(files, {
+        tabWidth: 8,
+        showsLineNumbers: true,
+        autoIndents: true,
+        expandsTabs: false,
+        isReadOnly: false,
+      });
   editor.open("f");
   return editor;
 }

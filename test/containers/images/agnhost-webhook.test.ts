@@ -4,10 +4,10 @@ import {
   type AdmissionRequest,
   addSidecar,
   admitAttach,
-  admitDefinition,
-  configMaps,
+  admitConfigMaps,
+  admitCrd,
+  admitPods,
   mutatePods,
-  pods,
 } from "../../../containers/images/agnhost/webhook/verdicts.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { cluster } from "../containers.js";
@@ -28,23 +28,23 @@ const pod = (name: string, containers: readonly string[], labels = {}) => ({
 
 describe("agnhost as a webhook", () => {
   it.each([
-    ["allows an ordinary pod", pods(asked({ object: pod("a", ["b"]) })), undefined, true],
+    ["allows an ordinary pod", admitPods(asked({ object: pod("a", ["b"]) })), undefined, true],
     [
       "lists all reasons for denying a pod",
-      pods(asked({ object: pod("a", ["webhook-disallow"], { "webhook-e2e-test": "webhook-disallow" }) })),
+      admitPods(asked({ object: pod("a", ["webhook-disallow"], { "webhook-e2e-test": "webhook-disallow" }) })),
       "the pod contains unwanted label; the pod contains unwanted container name;",
       false,
     ],
-    ["denies a resource other than pods", pods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
+    ["denies a resource other than pods", admitPods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
     [
       "allows an ordinary CRD",
-      admitDefinition(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
+      admitCrd(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
       undefined,
       true,
     ],
     [
       "denies a resource other than CRDs",
-      admitDefinition(asked({})),
+      admitCrd(asked({})),
       "expect resource to be one of [{apiextensions.k8s.io v1beta1 customresourcedefinitions}, {apiextensions.k8s.io v1 customresourcedefinitions}] but got { v1 pods}",
       false,
     ],
@@ -76,7 +76,7 @@ describe("agnhost as a webhook", () => {
       { op: "add", path: "/spec/initContainers" },
     ]);
     expect(mutatePods(asked({ object: pod("another", []) }))).toEqual({ allowed: true });
-    expect([mutatePods(asked({}, "nodes")), configMaps(asked({}))]).toEqual([undefined, undefined]);
+    expect([mutatePods(asked({}, "nodes")), admitConfigMaps(asked({}))]).toEqual([undefined, undefined]);
   });
 
   it("serves the given certificate, and exits if it is missing or invalid", async () => {

@@ -79,7 +79,7 @@ describe("agnhost: commands", () => {
     expect(out.text).toBe("Paused\nSignals registered\n");
     container.signal("TERM");
     expect(await container.exited).toBe(2);
-    expect(String(Buffer.from(container.read("/dev/termination-log", 4096) ?? []))).toBe(
+    expect(String(Buffer.from(container.readFileHead("/dev/termination-log", 4096) ?? []))).toBe(
       'exiting because of signal "terminated"\n',
     );
   });

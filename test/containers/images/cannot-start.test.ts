@@ -21,7 +21,9 @@ describe("servers without write access", () => {
     isRootReadOnly: boolean,
     open: readonly string[],
   ): ProgramActivity =>
-    containers.classifyCommand(image, undefined, undefined, { restriction: { uid, isRootReadOnly, open } });
+    containers.classifyCommand(image, undefined, undefined, {
+      writeRestriction: { uid, isRootReadOnly, writablePaths: open },
+    });
   it.each<[string, ProgramActivity, string, number | undefined, boolean, string[]]>([
     ["starts nginx eagerly as a non-root user", "acts", NGINX, 1000, false, []],
     ["starts nginx eagerly as the nginx user", "acts", NGINX, 101, false, []],
@@ -166,7 +168,7 @@ describe("commands that the image does not have", () => {
     ["simulates gunicorn in python", "none", "docker.io/library/python:3.13", ["gunicorn"]],
   ])("%s", (_name, nature, image, command) => {
     const { containers, start } = cluster();
-    expect(containers.classifyCommand(image, command, undefined, { places })).toBe(nature);
+    expect(containers.classifyCommand(image, command, undefined, { volumeMounts: places })).toBe(nature);
     const run = () => start({ image, command, mounts: [written("/scripts/readme", "")] }).container;
     if (nature === "acts") expect(run).toThrow("No such file or directory");
     else run().kill();

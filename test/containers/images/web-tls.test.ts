@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Mount } from "../../../containers/container.js";
-import { selfSigned } from "../../../containers/images/agnhost/self-signed.js";
+import { selfSignedIdentity } from "../../../containers/images/agnhost/self-signed.js";
 import { cluster, execute } from "../containers.js";
 
-const [ONE, OTHER] = [selfSigned(), selfSigned()];
+const [ONE, OTHER] = [selfSignedIdentity(), selfSignedIdentity()];
 const TLS = { "tls.crt": String(ONE.cert), "tls.key": String(ONE.key) };
 const IDENTITY = "ssl_certificate /tls/tls.crt; ssl_certificate_key /tls/tls.key;";
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { clusterRoleAggregationController } from "../../../controllers/clusterroleaggregation/index.js";
-import { ensurePolicy } from "../../../server/auth/rbac/bootstrap.js";
+import { ensureRbacPolicy } from "../../../server/auth/rbac/bootstrap.js";
 import { type Live, live } from "../support/live.js";
 
 const rule = (resource: string) => ({ verbs: ["get"], apiGroups: [""], resources: [resource] });
@@ -48,11 +48,11 @@ describe("ClusterRole aggregation controller", () => {
 
   it("does not rewrite the bootstrap roles of a new cluster", async () => {
     w = await live();
-    await ensurePolicy(w.services, true);
+    await ensureRbacPolicy(w.services, true);
     const before = w.store.revision;
     w.stop();
     const again = await live(clusterRoleAggregationController);
-    await ensurePolicy(again.services, true);
+    await ensureRbacPolicy(again.services, true);
     await again.settle();
     expect(again.store.revision).toBe(before);
     w = again;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
 import { loadLocation, UTC } from "../../../api/machinery/time-zone.js";
 import type { CronJob, Job } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { cronJobController } from "../../../controllers/cronjob/index.js";
 import {
   buildJob,
@@ -19,12 +19,12 @@ const MINUTE = 60_000;
 const T0 = Date.UTC(2024, 0, 1);
 const made = (spec: Partial<CronJob["spec"]> = {}): CronJob => {
   const object = cronJob(spec);
-  return { ...object, metadata: { ...object.metadata, creationTimestamp: timestamp(T0) } };
+  return { ...object, metadata: { ...object.metadata, creationTimestamp: formatTimestamp(T0) } };
 };
 const every5 = parseSchedule("*/5 * * * *");
 const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], minutes: number) => {
   const {
-    at,
+    scheduledAt: at,
     action,
     hasTooManyMissedStarts: tooMany,
   } = planCronJob(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
@@ -40,7 +40,7 @@ describe("CronJob scheduling", () => {
     [
       "does not start a scheduled run twice",
       {},
-      { lastScheduleTime: timestamp(T0 + 5 * MINUTE) },
+      { lastScheduleTime: formatTimestamp(T0 + 5 * MINUTE) },
       6,
       [undefined, "none", false],
     ],
@@ -74,7 +74,7 @@ describe("CronJob scheduling", () => {
   it("requeues 100 ms after the next scheduled time", () => {
     const wait = (status: CronJob["status"], minutes: number) =>
       msUntilNextStart(made(), status ?? {}, every5, T0 + minutes * MINUTE);
-    expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: timestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
+    expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: formatTimestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
       [4, 4, 4].map((m) => m * MINUTE + 100),
     );
   });
@@ -84,8 +84,10 @@ describe("CronJob scheduling", () => {
     expect(msUntilNextStart(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
   it("counts @every from lastScheduleTime", () => {
-    const status = { lastScheduleTime: timestamp(T0 + 7_000) };
-    expect(planCronJob(made(), status, parseSchedule("@every 90s"), T0 + 400_000).at).toBe(T0 + 7_000 + 360_000);
+    const status = { lastScheduleTime: formatTimestamp(T0 + 7_000) };
+    expect(planCronJob(made(), status, parseSchedule("@every 90s"), T0 + 400_000).scheduledAt).toBe(
+      T0 + 7_000 + 360_000,
+    );
   });
   it("builds the Job from the template, with an owner reference and the scheduled timestamp", () => {
     const of = buildJob(made({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
@@ -112,7 +114,7 @@ describe("CronJob scheduling", () => {
   it("deletes the oldest finished Jobs beyond the history limits", () => {
     const ended = (name: string, type: string, start: number): Job => ({
       ...job({}, name),
-      status: { startTime: timestamp(T0 + start), conditions: [{ type, status: "True" }] },
+      status: { startTime: formatTimestamp(T0 + start), conditions: [{ type, status: "True" }] },
     });
     const jobs = [
       ended("c", "Complete", 3000),
@@ -142,7 +144,7 @@ async function pass(cluster: FakeCluster, minutes: number): Promise<void> {
   }
 }
 async function end(cluster: FakeCluster, name: string, type: "Complete" | "Failed"): Promise<void> {
-  const at = timestamp(cluster.clock.now());
+  const at = formatTimestamp(cluster.clock.now());
   cluster.patch("jobs", name, {
     status: {
       startTime: at,

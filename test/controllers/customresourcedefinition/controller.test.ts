@@ -42,7 +42,7 @@ describe("CRD controller", () => {
     const restart = async (): Promise<void> => {
       await running.stop();
       running = customResourceDefinitionController.start(context);
-      await context.activity.idle();
+      await context.activity.whenIdle();
     };
     stops.push(
       () => running.stop(),
@@ -51,11 +51,11 @@ describe("CRD controller", () => {
     );
     const define = async (...given: Parameters<typeof crd>): Promise<void> => {
       await made.create(`customresourcedefinitions/${given[0]}.${GROUP}`, crd(...given));
-      await context.activity.idle();
+      await context.activity.whenIdle();
     };
     const undefine = async (plural: string): Promise<KubeObject> => {
       const answer = await made.remove(`customresourcedefinitions/${plural}.${GROUP}`);
-      await context.activity.idle();
+      await context.activity.whenIdle();
       return answer;
     };
     const conditions = (plural: string): string[] =>
@@ -63,7 +63,7 @@ describe("CRD controller", () => {
         .get(`customresourcedefinitions/${plural}.${GROUP}`)
         .status.conditions.map(({ type, status, reason }: Record<string, string>) => `${type}=${status} ${reason}`);
     const exists = (plural: string): boolean => made.has(`customresourcedefinitions/${plural}.${GROUP}`);
-    return { made, restart, idle: () => context.activity.idle(), define, undefine, conditions, exists };
+    return { made, restart, idle: () => context.activity.whenIdle(), define, undefine, conditions, exists };
   };
 
   it("accepts a conflicting CRD name after its owner is deleted", async () => {

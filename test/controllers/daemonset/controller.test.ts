@@ -37,7 +37,7 @@ async function run(w: Live): Promise<void> {
     const path = `pods/${p.metadata.name}`;
     if (p.metadata.deletionTimestamp) await w.remove(path, { gracePeriodSeconds: 0 });
     else if (!p.spec.nodeName) {
-      const connect = w.services.resources.get("/pods")?.connect?.binding;
+      const connect = w.services.resourceHooks.get("/pods")?.connect?.binding;
       await connect?.(
         { metadata: { name: p.metadata.name }, target: { kind: "Node", name: nodeOf(p) } } as KubeObject,
         w.target(`${path}/binding`),

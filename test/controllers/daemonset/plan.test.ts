@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { DaemonSet, Node, Pod } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { FailedPodBackoff } from "../../../controllers/daemonset/failures.js";
 import {
   buildDaemonPod,
   daemonTolerations,
   isUpdated,
-  shouldRun,
+  nodeEligibility,
   targetNode,
 } from "../../../controllers/daemonset/nodes.js";
 import { type DaemonSetState, planDaemonSetUpkeep, planRollingUpdate } from "../../../controllers/daemonset/plan.js";
@@ -55,21 +55,21 @@ const pod = (
       name,
       namespace: "ns",
       labels: { a: "b", "controller-revision-hash": hash },
-      creationTimestamp: timestamp(NOW - age * 1000),
-      ...(going ? { deletionTimestamp: timestamp(NOW) } : {}),
+      creationTimestamp: formatTimestamp(NOW - age * 1000),
+      ...(going ? { deletionTimestamp: formatTimestamp(NOW) } : {}),
     },
     spec: { containers: [], ...(placed ? { nodeName: on } : {}) },
     status: {
       phase,
       conditions: [
-        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) },
+        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: formatTimestamp(NOW - readyAgo * 1000) },
       ],
     },
   }) as Pod;
 const world = (nodes: string[], pods: Record<string, Pod[]>, s = set()): DaemonSetState => ({
   set: s,
   nodes: nodes.map((name) => node(name)),
-  pods: new Map(Object.entries(pods)),
+  podsByNode: new Map(Object.entries(pods)),
   hash: HASH,
   now: NOW,
 });
@@ -138,8 +138,8 @@ describe("DaemonSet pod placement", () => {
       true,
       true,
     ],
-  ])("%s", (_, spec, on, run, stay) => {
-    expect(shouldRun(set(spec), on)).toEqual({ run, stay });
+  ])("%s", (_, spec, on, shouldRun, shouldContinueRunning) => {
+    expect(nodeEligibility(set(spec), on)).toEqual({ shouldRun, shouldContinueRunning });
   });
 
   it("pins a pod to its node with node affinity, and adds the daemon tolerations", () => {
@@ -273,19 +273,19 @@ describe("DaemonSet pod management", () => {
     ],
   ])("%s", (_, w, create, remove) => {
     const plan = planDaemonSetUpkeep(w, () => 0);
-    expect([plan.create, plan.delete]).toEqual([create, remove]);
+    expect([plan.nodesNeedingPods, plan.podsToDelete]).toEqual([create, remove]);
   });
 
   it("replaces failed pods with exponential backoff", () => {
     const failures = new FailedPodBackoff();
     const failed = world(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
     const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.checkOrStart("a", NOW + ms));
-    expect(at(0)).toMatchObject({ delete: ["p"], retryMs: undefined, ended: [{ node: "a" }] });
-    expect(at(500)).toMatchObject({ delete: [], retryMs: 1000, ended: [] });
-    expect(at(1000).delete).toEqual(["p"]);
-    expect(at(2500)).toMatchObject({ delete: [], retryMs: 2000 });
+    expect(at(0)).toMatchObject({ podsToDelete: ["p"], retryMs: undefined, terminatedPods: [{ node: "a" }] });
+    expect(at(500)).toMatchObject({ podsToDelete: [], retryMs: 1000, terminatedPods: [] });
+    expect(at(1000).podsToDelete).toEqual(["p"]);
+    expect(at(2500)).toMatchObject({ podsToDelete: [], retryMs: 2000 });
     // the backoff resets after twice its maximum
-    expect(at(3_000_000).delete).toEqual(["p"]);
+    expect(at(3_000_000).podsToDelete).toEqual(["p"]);
     expect(at(3_000_500).retryMs).toBe(1000);
   });
 });
@@ -350,18 +350,18 @@ describe("DaemonSet rolling update", () => {
       names,
       [],
     ],
-  ])("%s", (_, w, create, remove) => {
-    expect(planRollingUpdate(w)).toEqual({ create, delete: remove });
+  ])("%s", (_, w, nodesNeedingPods, remove) => {
+    expect(planRollingUpdate(w)).toEqual({ nodesNeedingPods, podsToDelete: remove });
   });
 
   it("keeps an available pod on an ineligible node until a surge pod is available elsewhere", () => {
     const onlyB = (b: Pod[]) => world(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
-    expect(planRollingUpdate(onlyB([pod("n", "b", { ready: false })])).delete).toEqual([]);
-    expect(planRollingUpdate(onlyB([pod("n", "b")])).delete).toEqual(["o"]);
+    expect(planRollingUpdate(onlyB([pod("n", "b", { ready: false })])).podsToDelete).toEqual([]);
+    expect(planRollingUpdate(onlyB([pod("n", "b")])).podsToDelete).toEqual(["o"]);
     expect(
       planRollingUpdate(
         world(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE)),
-      ).delete,
+      ).podsToDelete,
     ).toEqual(["o"]);
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Deployment, ReplicaSet } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import {
-  DESIRED_REPLICAS,
-  MAX_REPLICAS,
+  DESIRED_REPLICAS_ANNOTATION,
+  MAX_REPLICAS_ANNOTATION,
   newSetAnnotations,
-  REVISION,
+  REVISION_ANNOTATION,
   REVISION_HISTORY,
 } from "../../../controllers/deployment/annotations.js";
 import {
@@ -37,17 +37,18 @@ function set(
   const made = replicaSet({ replicas }, name);
   Object.assign(made.metadata, {
     uid: name,
-    creationTimestamp: timestamp(NOW - age * 1000),
+    creationTimestamp: formatTimestamp(NOW - age * 1000),
     annotations: {},
     generation: 1,
   });
-  if (desired >= 0) made.metadata.annotations![DESIRED_REPLICAS] = String(desired);
-  if (max >= 0) made.metadata.annotations![MAX_REPLICAS] = String(max);
+  if (desired >= 0) made.metadata.annotations![DESIRED_REPLICAS_ANNOTATION] = String(desired);
+  if (max >= 0) made.metadata.annotations![MAX_REPLICAS_ANNOTATION] = String(max);
   made.spec.template!.spec!.containers[0].image = image;
   made.status = { replicas, availableReplicas: available, observedGeneration: 1 };
   return made;
 }
-const show = (steps: readonly ScaleStep[]): string => steps.map((s) => `${s.set.metadata.name}=${s.to}`).join(" ");
+const show = (steps: readonly ScaleStep[]): string =>
+  steps.map((s) => `${s.set.metadata.name}=${s.replicas}`).join(" ");
 
 describe("Deployment maxSurge and maxUnavailable", () => {
   it.each([
@@ -184,7 +185,7 @@ describe("Deployment planning", () => {
   it("deletes the oldest ReplicaSets beyond revisionHistoryLimit, unless they have pods", () => {
     const revision = (n: number, more: Partial<ReplicaSet["status"]> = {}): ReplicaSet => {
       const s = set(`r${n}`, 0);
-      s.metadata.annotations![REVISION] = String(n);
+      s.metadata.annotations![REVISION_ANNOTATION] = String(n);
       Object.assign(s.status!, more);
       return s;
     };
@@ -207,24 +208,28 @@ describe("annotations of a Deployment's new ReplicaSet", () => {
     return d;
   };
   it("copies the Deployment's annotations, except revision and last-applied-configuration", () => {
-    const d = annotated({ why: "because", "kubectl.kubernetes.io/last-applied-configuration": "{}", [REVISION]: "9" });
-    expect(newSetAnnotations(d, undefined, 1)).toEqual({ why: "because", [REVISION]: "1" });
-    expect(newSetAnnotations(d, { why: "because", [REVISION]: "1" }, 1)).toBeUndefined();
+    const d = annotated({
+      why: "because",
+      "kubectl.kubernetes.io/last-applied-configuration": "{}",
+      [REVISION_ANNOTATION]: "9",
+    });
+    expect(newSetAnnotations(d, undefined, 1)).toEqual({ why: "because", [REVISION_ANNOTATION]: "1" });
+    expect(newSetAnnotations(d, { why: "because", [REVISION_ANNOTATION]: "1" }, 1)).toBeUndefined();
   });
   it("appends the previous revision to revision-history on rollback", () => {
-    expect(newSetAnnotations(annotated({}), { [REVISION]: "1" }, 3)).toEqual({
-      [REVISION]: "3",
+    expect(newSetAnnotations(annotated({}), { [REVISION_ANNOTATION]: "1" }, 3)).toEqual({
+      [REVISION_ANNOTATION]: "3",
       [REVISION_HISTORY]: "1",
     });
-    expect(newSetAnnotations(annotated({}), { [REVISION]: "3", [REVISION_HISTORY]: "1" }, 5)).toEqual({
-      [REVISION]: "5",
+    expect(newSetAnnotations(annotated({}), { [REVISION_ANNOTATION]: "3", [REVISION_HISTORY]: "1" }, 5)).toEqual({
+      [REVISION_ANNOTATION]: "5",
       [REVISION_HISTORY]: "1,3",
     });
-    expect(newSetAnnotations(annotated({}), { [REVISION]: "7" }, 5)).toBeUndefined();
+    expect(newSetAnnotations(annotated({}), { [REVISION_ANNOTATION]: "7" }, 5)).toBeUndefined();
   });
   it("limits revision-history to 2,000 characters", () => {
     const long = Array.from({ length: 400 }, (_, i) => 1000 + i).join(",");
-    const next = newSetAnnotations(annotated({}), { [REVISION]: "1400", [REVISION_HISTORY]: long }, 1401)![
+    const next = newSetAnnotations(annotated({}), { [REVISION_ANNOTATION]: "1400", [REVISION_HISTORY]: long }, 1401)![
       REVISION_HISTORY
     ];
     expect(next.length).toBeLessThanOrEqual(2000);
@@ -239,8 +244,8 @@ describe("Deployment Progressing condition", () => {
     status,
     reason,
     message: "",
-    lastUpdateTime: timestamp(NOW - ago * 1000),
-    lastTransitionTime: timestamp(NOW - 5000_000),
+    lastUpdateTime: formatTimestamp(NOW - ago * 1000),
+    lastTransitionTime: formatTimestamp(NOW - 5000_000),
   });
   const judge = (reason: string, ago: number, was: object = {}, available = 1) => {
     const d = deployment({ replicas: 3, progressDeadlineSeconds: 10 });
@@ -261,7 +266,7 @@ describe("Deployment Progressing condition", () => {
       status: "False",
       reason: "ProgressDeadlineExceeded",
       message: 'ReplicaSet "new" has timed out progressing.',
-      lastTransitionTime: timestamp(NOW),
+      lastTransitionTime: formatTimestamp(NOW),
     });
     expect(judge("NewReplicaSetAvailable", 11, { replicas: 4 }).progress?.reason).toBe("NewReplicaSetAvailable");
   });
@@ -269,8 +274,8 @@ describe("Deployment Progressing condition", () => {
     expect(judge("ReplicaSetUpdated", 8, { availableReplicas: 0 }).progress).toMatchObject({
       reason: "ReplicaSetUpdated",
       message: 'ReplicaSet "new" is progressing.',
-      lastUpdateTime: timestamp(NOW),
-      lastTransitionTime: timestamp(NOW - 5000_000),
+      lastUpdateTime: formatTimestamp(NOW),
+      lastTransitionTime: formatTimestamp(NOW - 5000_000),
     });
   });
   it("reports NewReplicaSetAvailable when all replicas are updated and available", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { DeviceTaint, DeviceToleration } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
-import { claimDeadline } from "../../../controllers/devicetainteviction/plan.js";
+import { claimEvictionTime } from "../../../controllers/devicetainteviction/plan.js";
 import { device, holds, slice } from "../scheduler/allocator/support.js";
 
 const AT = Date.parse("2026-01-01T00:00:00Z");
@@ -38,6 +38,6 @@ describe("eviction deadline of a ResourceClaim with tainted devices", () => {
     const old = slice("old", [device("a", {}, { taints: [broken] })], {
       pool: { name: "p", generation: 0, resourceSliceCount: 1 },
     });
-    expect(claimDeadline(claim, () => [old, slice("p", [device("a", {}, { taints })])])).toBe(deadline);
+    expect(claimEvictionTime(claim, () => [old, slice("p", [device("a", {}, { taints })])])).toBe(deadline);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import {
   buildStatus,
@@ -35,7 +35,7 @@ const pod = (
       name,
       namespace: "default",
       labels: { app: "a" },
-      ...(deleted ? { deletionTimestamp: timestamp(NOW) } : {}),
+      ...(deleted ? { deletionTimestamp: formatTimestamp(NOW) } : {}),
     },
     spec: { containers: [] },
     status: {
@@ -70,9 +70,9 @@ describe("PodDisruptionBudget calculation", () => {
     const allowed = (expected: number, desired: number, current: number) =>
       buildStatus(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
     expect([allowed(3, 2, 3), allowed(3, 2, 2), allowed(3, 2, 0), allowed(0, 0, 1)]).toEqual([1, 0, 0, 0]);
-    expect(buildStatus(budget(), { expected: 3, desired: 1 }, 3, { x: timestamp(NOW) }, NOW)).toEqual({
+    expect(buildStatus(budget(), { expected: 3, desired: 1 }, 3, { x: formatTimestamp(NOW) }, NOW)).toEqual({
       observedGeneration: 2,
-      disruptedPods: { x: timestamp(NOW) },
+      disruptedPods: { x: formatTimestamp(NOW) },
       disruptionsAllowed: 2,
       currentHealthy: 3,
       desiredHealthy: 1,
@@ -82,7 +82,7 @@ describe("PodDisruptionBudget calculation", () => {
           type: "DisruptionAllowed",
           status: "True",
           observedGeneration: 2,
-          lastTransitionTime: timestamp(NOW),
+          lastTransitionTime: formatTimestamp(NOW),
           reason: "SufficientPods",
           message: "",
         },
@@ -90,7 +90,7 @@ describe("PodDisruptionBudget calculation", () => {
     });
   });
   it("excludes disruptedPods from the healthy count for two minutes", () => {
-    const since = timestamp(NOW);
+    const since = formatTimestamp(NOW);
     const of = budget({}, { disruptedPods: { a: since, b: since, gone: since } });
     const pods = [pod("a"), pod("b", { deleted: true }), pod("c"), pod("d", { ready: false })];
     const seen = findDisruptedPods(of, pods, NOW + 1000);
@@ -104,22 +104,22 @@ describe("PodDisruptionBudget calculation", () => {
     ["sets no timeout without a DisruptionTarget condition", {}, undefined],
     [
       "sets no timeout when DisruptionTarget is False",
-      { status: "False", lastTransitionTime: timestamp(NOW) },
+      { status: "False", lastTransitionTime: formatTimestamp(NOW) },
       undefined,
     ],
     [
       "expires a new DisruptionTarget condition after two minutes",
-      { status: "True", lastTransitionTime: timestamp(NOW) },
+      { status: "True", lastTransitionTime: formatTimestamp(NOW) },
       120_000,
     ],
     [
       "expires a stale DisruptionTarget condition immediately",
-      { status: "True", lastTransitionTime: timestamp(NOW - 200_000) },
+      { status: "True", lastTransitionTime: formatTimestamp(NOW - 200_000) },
       0,
     ],
     [
       "never expires a DisruptionTarget condition set by the kubelet",
-      { status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) },
+      { status: "True", reason: "TerminationByKubelet", lastTransitionTime: formatTimestamp(NOW) },
       undefined,
     ],
   ])("%s", (_title, condition, wait) => expect(msUntilDisruptionExpires(pod("a", { condition }), NOW)).toBe(wait));
@@ -233,7 +233,7 @@ describe("disruption controller", () => {
         c.add("pods", { metadata: { name, labels: { app: "a" } }, spec: { containers: [] } });
     });
     cluster.patch("poddisruptionbudgets", "b", {
-      status: { disruptionsAllowed: 0, disruptedPods: { x: timestamp(cluster.clock.now()) } },
+      status: { disruptionsAllowed: 0, disruptedPods: { x: formatTimestamp(cluster.clock.now()) } },
     });
     await cluster.settle();
     expect(numbers(cluster)).toEqual([2, 1, 1, 0]);
@@ -250,7 +250,9 @@ describe("disruption controller", () => {
     );
     cluster.patch("pods", "x", {
       status: {
-        conditions: [{ type: "DisruptionTarget", status: "True", lastTransitionTime: timestamp(cluster.clock.now()) }],
+        conditions: [
+          { type: "DisruptionTarget", status: "True", lastTransitionTime: formatTimestamp(cluster.clock.now()) },
+        ],
       },
     });
     await cluster.settle();

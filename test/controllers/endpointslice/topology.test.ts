@@ -87,7 +87,7 @@ describe("topology-aware hints", () => {
   ])("%s", (_, written, unchanged, parts, hints, perZone) => {
     const found = hintsByTopology(written, unchanged, parts);
     if ("message" in found) throw new Error(found.message);
-    expect([hintsOf(found.slices), Object.fromEntries([...found.perZone].sort())]).toEqual([hints, perZone]);
+    expect([hintsOf(found.slices), Object.fromEntries([...found.endpointsPerZone].sort())]).toEqual([hints, perZone]);
   });
 
   it("weights zones by the allocatable CPU of ready worker nodes", () => {

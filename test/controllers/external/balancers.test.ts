@@ -5,7 +5,7 @@ import {
   allocateAddresses,
   CLEANUP_FINALIZER,
   isBackendNode,
-  neededStep,
+  loadBalancerAction,
   needsLoadBalancerUpdate,
 } from "../../../controllers/external/plan.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
@@ -88,7 +88,7 @@ describe("cloud load balancer planning", () => {
       service({}, { finalizers: ["other"], deletionTimestamp: "2026-01-01T00:00:00Z" }),
       undefined,
     ],
-  ])("%s", (_title, asked, step) => expect(neededStep(asked)).toBe(step));
+  ])("%s", (_title, asked, step) => expect(loadBalancerAction(asked)).toBe(step));
 
   it("resyncs when ports or annotations change, but not labels or status", () => {
     const old = service();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
-import { decide, type OwnerState } from "../../../controllers/gc/plan.js";
+import { type OwnerState, planGarbageCollection } from "../../../controllers/gc/plan.js";
 
 const ref = (uid: string, more: Partial<OwnerReference> = {}): OwnerReference => ({
   apiVersion: "v1",
@@ -10,8 +10,8 @@ const ref = (uid: string, more: Partial<OwnerReference> = {}): OwnerReference =>
   ...more,
 });
 const object = (uid: string, meta: object = {}): KubeObject => ({ metadata: { name: uid, uid, ...meta } });
-const there = (uid: string, meta: object = {}): OwnerState => ({ is: "there", object: object(uid, meta) });
-const absent: OwnerState = { is: "absent" };
+const there = (uid: string, meta: object = {}): OwnerState => ({ kind: "there", object: object(uid, meta) });
+const absent: OwnerState = { kind: "absent" };
 const foreground = { deletionTimestamp: "2025-01-01T00:00:00Z", finalizers: ["foregroundDeletion"] };
 const me = object("me");
 
@@ -50,7 +50,7 @@ describe("garbage collector decisions", () => {
       "keeps an object with an owner of an unknown kind",
       me,
       [
-        [ref("a"), { is: "unknown" }],
+        [ref("a"), { kind: "unknown" }],
         [ref("b"), absent],
       ],
       [],
@@ -123,6 +123,6 @@ describe("garbage collector decisions", () => {
       { do: "drop finalizer" },
     ],
   ])("%s", (_, o, owners, dependents, decision) => {
-    expect(decide(o, owners, dependents)).toEqual(decision);
+    expect(planGarbageCollection(o, owners, dependents)).toEqual(decision);
   });
 });

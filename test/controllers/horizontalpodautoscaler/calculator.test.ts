@@ -114,8 +114,11 @@ describe("HPA replica calculation for an AverageValue target", () => {
       100,
     ],
     ["counts the memory of a starting pod", "memory", 2, [200, "starting"], 200, 11, 1100],
-  ])("%s", (_, resource, replicas, shorts, target, wanted, average) => {
-    expect(proposeForAverageValue(measured(replicas, shorts, resource), target)).toEqual({ replicas: wanted, average });
+  ])("%s", (_, resource, replicas, shorts, target, wanted, averageMilliValue) => {
+    expect(proposeForAverageValue(measured(replicas, shorts, resource), target)).toEqual({
+      replicas: wanted,
+      averageMilliValue,
+    });
   });
 });
 
@@ -144,10 +147,10 @@ describe("HPA replica calculation for Object and External metrics", () => {
   });
 
   it.each([
-    [4, 4200, { replicas: 4, average: 1050 }],
-    [4, 4500, { replicas: 5, average: 1125 }],
-    [4, 1, { replicas: 1, average: 1 }],
-    [0, 2500, { replicas: 3, average: 0 }],
+    [4, 4200, { replicas: 4, averageMilliValue: 1050 }],
+    [4, 4500, { replicas: 5, averageMilliValue: 1125 }],
+    [4, 1, { replicas: 1, averageMilliValue: 1 }],
+    [0, 2500, { replicas: 3, averageMilliValue: 0 }],
   ])("computes replicas and average for %d pods and a total of %dm", (pods, value, expected) =>
     expect(proposeForPerPodValue(pods, known.tolerances, value, 1000)).toEqual(expected),
   );

@@ -24,7 +24,10 @@ function play(
   for (const [second, desired, ...expected] of steps) {
     const now = second * 1000;
     const allowed = normalizeDesiredReplicas(history, { now, current, desired, min, max, behavior });
-    expect([second, allowed.replicas, allowed.ableToScale.reason, allowed.limit.reason]).toEqual([second, ...expected]);
+    expect([second, allowed.replicas, allowed.ableToScale.reason, allowed.scalingLimited.reason]).toEqual([
+      second,
+      ...expected,
+    ]);
     history =
       allowed.replicas === current
         ? allowed.history
@@ -99,6 +102,10 @@ describe("HPA scaling behavior", () => {
       max: 9,
       behavior,
     });
-    expect([allowed.replicas, allowed.limit.reason, allowed.mayScaleLater]).toEqual([5, "ScaleDownLimit", false]);
+    expect([allowed.replicas, allowed.scalingLimited.reason, allowed.mayScaleLater]).toEqual([
+      5,
+      "ScaleDownLimit",
+      false,
+    ]);
   });
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
+import { buildIPAddress } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
 import { type AddressListers, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
 import { START } from "../../server/pipeline/world.js";
@@ -11,7 +11,7 @@ const service = (name: string, clusterIP: string, type = "ClusterIP"): Fixture =
   spec: { type, clusterIP, clusterIPs: [clusterIP] },
 });
 const A = service("a", "10.0.0.1");
-const good = addressObject("10.0.0.1", A);
+const good = buildIPAddress("10.0.0.1", A);
 const facts = (addresses: Fixture[], services: Fixture[] = [A], inRange = true): AddressListers => ({
   address: (name) => addresses.find((o) => o.metadata.name === name),
   service: (namespace, name) => services.find((o) => o.metadata.namespace === namespace && o.metadata.name === name),
@@ -50,7 +50,7 @@ describe("IPAddress repair planning", () => {
       [["recreate", undefined]],
     ],
   ])("%s", (_, subject, known, expected) => {
-    expect(planService(subject, known).map((fix) => [fix.write, fix.finding?.reason])).toEqual(expected);
+    expect(planService(subject, known).map((fix) => [fix.repair, fix.finding?.reason])).toEqual(expected);
   });
 
   const at = (object: Fixture, age: number): Fixture => ({
@@ -69,20 +69,20 @@ describe("IPAddress repair planning", () => {
       "deletes an IPAddress whose parent is not a Service",
       at(refer({ resource: "things", name: "t" }), 0),
       [A],
-      { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
+      { removalReason: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
     ],
     ["waits a minute for a missing Service", at(good, 59_000), [], { againMs: 1001 }],
     [
       "deletes a leaked IPAddress after a minute",
       at(good, 61_000),
       [],
-      { remove: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
+      { removalReason: expect.objectContaining({ reason: "IPAddressNotAllocated" }) },
     ],
     [
       "deletes an IPAddress whose Service has another IP",
       at(good, 0),
       [service("a", "10.0.0.2")],
-      { remove: expect.objectContaining({ reason: "IPAddressWrongReference" }) },
+      { removalReason: expect.objectContaining({ reason: "IPAddressWrongReference" }) },
     ],
     [
       "rechecks an IPAddress of an ExternalName Service later",
@@ -123,7 +123,7 @@ describe("IPAddress repair controller", () => {
   it("deletes a leaked IPAddress after a minute", async () => {
     await cluster.create(
       "ipaddresses/10.96.0.9",
-      addressObject("10.96.0.9", { metadata: { name: "nobody", namespace: "default" } }) as never,
+      buildIPAddress("10.96.0.9", { metadata: { name: "nobody", namespace: "default" } }) as never,
     );
     await cluster.settle();
     expect(cluster.has("ipaddresses/10.96.0.9")).toBe(true);

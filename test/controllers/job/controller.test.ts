@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Job, Pod } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { jobController } from "../../../controllers/job/index.js";
-import { FINALIZER } from "../../../controllers/job/pods.js";
+import { JOB_TRACKING_FINALIZER } from "../../../controllers/job/pods.js";
 import { createTtlAfterFinishedController } from "../../../controllers/ttlafterfinished/index.js";
 import { FakeCluster } from "../support/fake.js";
 import { job } from "../support/objects.js";
@@ -29,7 +29,9 @@ async function end(cluster: FakeCluster, name: string, phase: "Succeeded" | "Fai
       containerStatuses: [
         {
           name: "nginx",
-          state: { terminated: { exitCode: phase === "Failed" ? 1 : 0, finishedAt: timestamp(cluster.clock.now()) } },
+          state: {
+            terminated: { exitCode: phase === "Failed" ? 1 : 0, finishedAt: formatTimestamp(cluster.clock.now()) },
+          },
         },
       ],
     },
@@ -53,7 +55,7 @@ describe("Job controller", () => {
     });
     expect(pods(cluster)[0]?.metadata).toMatchObject({
       generateName: "j-",
-      finalizers: [FINALIZER],
+      finalizers: [JOB_TRACKING_FINALIZER],
       ownerReferences: [{ kind: "Job", name: "j" }],
     });
     await end(cluster, open(cluster)[0] as string, "Succeeded");
@@ -169,7 +171,7 @@ describe("Job controller", () => {
     ]);
     await end(cluster, pod1.metadata.name as string, "Failed");
     // the finalizer stays until a replacement pod inherits the failure count
-    expect(cluster.get("pods", pod1.metadata.name as string)?.metadata.finalizers).toEqual([FINALIZER]);
+    expect(cluster.get("pods", pod1.metadata.name as string)?.metadata.finalizers).toEqual([JOB_TRACKING_FINALIZER]);
     await end(cluster, pod0.metadata.name as string, "Succeeded");
     expect(open(cluster).map((name) => cluster.get("pods", name)?.spec.hostname)).toEqual(["j-2"]);
     cluster.clock.advance(10_000);
@@ -206,7 +208,7 @@ describe("Job controller", () => {
     await cluster.run();
     expect(cluster.names("pods")).toEqual(["mine"]);
     expect(cluster.get("pods", "mine")?.metadata).toMatchObject({
-      finalizers: [FINALIZER],
+      finalizers: [JOB_TRACKING_FINALIZER],
       ownerReferences: [{ name: "j" }],
     });
     cluster.patch("pods", "mine", { metadata: { labels: { "controller-uid": "other" } } });

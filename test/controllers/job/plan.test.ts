@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { Job, Pod } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
-import { NO_FAILURES, nextRecord, remainingTime } from "../../../controllers/job/backoff.js";
-import { Indexes } from "../../../controllers/job/intervals.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
+import { NO_FAILURES, remainingBackoffMs, updateBackoffRecord } from "../../../controllers/job/backoff.js";
+import { CompletionIndexSet } from "../../../controllers/job/intervals.js";
 import { earlyFinishCondition, isComplete, plan } from "../../../controllers/job/plan.js";
-import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers/job/pods.js";
+import { COMPLETION_INDEX, FAILURE_COUNT_ANNOTATION, JOB_TRACKING_FINALIZER } from "../../../controllers/job/pods.js";
 import { matchPodFailurePolicy, matchSuccessPolicy } from "../../../controllers/job/policies.js";
 import { surveyPods } from "../../../controllers/job/survey.js";
 import { countReleasedPods, planTracking } from "../../../controllers/job/track.js";
@@ -37,18 +37,18 @@ function pod(
     restarts = 0,
   }: Made = {},
 ): Pod {
-  const at = timestamp(NOW - ago * 1000);
+  const at = formatTimestamp(NOW - ago * 1000);
   return {
     metadata: {
       name,
       namespace: "default",
       uid: name,
-      creationTimestamp: timestamp(NOW - 1000_000),
-      ...(tracked ? { finalizers: [FINALIZER] } : {}),
+      creationTimestamp: formatTimestamp(NOW - 1000_000),
+      ...(tracked ? { finalizers: [JOB_TRACKING_FINALIZER] } : {}),
       ...(deleted ? { deletionTimestamp: at, deletionGracePeriodSeconds: 0 } : {}),
       annotations: {
         ...(index === undefined ? {} : { [COMPLETION_INDEX]: String(index) }),
-        ...(failures === undefined ? {} : { [FAILURE_COUNT]: String(failures) }),
+        ...(failures === undefined ? {} : { [FAILURE_COUNT_ANNOTATION]: String(failures) }),
       },
     },
     spec: { containers: [], nodeName: "n" },
@@ -80,19 +80,19 @@ describe("Job index sets", () => {
     ["two adjacent indexes", [4, 3], "3,4"],
     ["ranges mixed with single indexes", [5, 3, 4, 9, 1], "1,3-5,9"],
   ])("formats and parses %s", (_title, list, text) => {
-    expect(String(Indexes.of(list).union(Indexes.NONE))).toBe(text);
-    expect(String(Indexes.parse(text, 10))).toBe(text);
+    expect(String(CompletionIndexSet.of(list).union(CompletionIndexSet.NONE))).toBe(text);
+    expect(String(CompletionIndexSet.parse(text, 10))).toBe(text);
   });
   it("drops out-of-range and malformed indexes when parsing", () => {
-    expect(String(Indexes.parse("0-2,4-9,12", 6))).toBe("0-2,4,5");
-    expect(String(Indexes.parse("x,1-y,3", 6))).toBe("3");
+    expect(String(CompletionIndexSet.parse("0-2,4-9,12", 6))).toBe("0-2,4,5");
+    expect(String(CompletionIndexSet.parse("x,1-y,3", 6))).toBe("3");
   });
   it("computes size, membership, missing indexes and overlap", () => {
-    const set = Indexes.parse("1-3,6", 10);
+    const set = CompletionIndexSet.parse("1-3,6", 10);
     expect([set.total, set.has(2), set.has(4), set.has(6)]).toEqual([4, true, false, true]);
-    expect(set.missing(4, 8)).toEqual([0, 4, 5, 7]);
-    expect(set.missing(2, 10)).toEqual([0, 4]);
-    expect(set.overlap(Indexes.parse("2-7", 10))).toBe(3);
+    expect(set.firstMissing(4, 8)).toEqual([0, 4, 5, 7]);
+    expect(set.firstMissing(2, 10)).toEqual([0, 4]);
+    expect(set.countOverlap(CompletionIndexSet.parse("2-7", 10))).toBe(3);
   });
 });
 
@@ -146,8 +146,8 @@ describe("Job pod planning", () => {
     ],
   ])("%s", (_, of, pods, create, condemned) => {
     // late enough for any backoff to have expired
-    const { delete: gone, ...rest } = plan(of, see(of, pods), NOW + 1_000_000);
-    expect([rest.create, names(gone)]).toEqual([create, condemned]);
+    const { podsToDelete: gone, ...rest } = plan(of, see(of, pods), NOW + 1_000_000);
+    expect([rest.createCount, names(gone)]).toEqual([create, condemned]);
   });
   it("skips completed, active and failed indexes", () => {
     const of = indexed({ completions: 6, parallelism: 3, backoffLimitPerIndex: 0 });
@@ -156,15 +156,15 @@ describe("Job pod planning", () => {
   });
   it("delays the replacement of a failed pod by the backoff", () => {
     const pods = [pod("a", { phase: "Failed", exitCode: 1, ago: 4 })];
-    expect(plan(job(), see(job(), pods), NOW)).toMatchObject({ create: 0, waitMs: 6000 });
-    expect(plan(job(), see(job(), pods), NOW + 6001)).toMatchObject({ create: 1 });
+    expect(plan(job(), see(job(), pods), NOW)).toMatchObject({ createCount: 0, waitMs: 6000 });
+    expect(plan(job(), see(job(), pods), NOW + 6001)).toMatchObject({ createCount: 1 });
   });
   it("backs off each index separately with backoffLimitPerIndex", () => {
     const of = indexed({ backoffLimitPerIndex: 3 });
     const pods = [pod("a", { index: 0, phase: "Failed", failures: 1, exitCode: 1, ago: 4 })];
-    expect(plan(of, see(of, pods), NOW)).toMatchObject({ create: 1, indexes: [1] });
+    expect(plan(of, see(of, pods), NOW)).toMatchObject({ createCount: 1, indexes: [1] });
     const both = [...pods, pod("b", { index: 1, phase: "Failed", failures: 0, exitCode: 1, ago: 4 })];
-    expect(plan(of, see(of, both), NOW)).toMatchObject({ create: 0, waitMs: 6000 });
+    expect(plan(of, see(of, both), NOW)).toMatchObject({ createCount: 0, waitMs: 6000 });
   });
 });
 
@@ -177,26 +177,33 @@ describe("Job backoff", () => {
     [7, 600_000],
     [50, 600_000],
   ])("delays the next pod after %i failures by %i ms", (failures, ms) => {
-    expect(remainingTime({ failures, lastFailure: NOW }, NOW)).toBe(ms);
+    expect(remainingBackoffMs({ failures, lastFailure: NOW }, NOW)).toBe(ms);
   });
   it("resets the failure count after a success", () => {
     const failed = [
       pod("a", { phase: "Failed", exitCode: 1, ago: 50 }),
       pod("b", { phase: "Failed", exitCode: 1, ago: 5 }),
     ];
-    expect(nextRecord({ failures: 3, lastFailure: 0 }, [], failed)).toEqual({ failures: 5, lastFailure: NOW - 5000 });
-    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 20 })], failed)).toEqual({
+    expect(updateBackoffRecord({ failures: 3, lastFailure: 0 }, [], failed)).toEqual({
+      failures: 5,
+      lastFailure: NOW - 5000,
+    });
+    expect(
+      updateBackoffRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 20 })], failed),
+    ).toEqual({
       failures: 1,
       lastFailure: NOW - 5000,
     });
-    expect(nextRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 1 })], failed)).toEqual({
+    expect(
+      updateBackoffRecord({ failures: 3 }, [pod("c", { phase: "Succeeded", exitCode: 0, ago: 1 })], failed),
+    ).toEqual({
       failures: 0,
     });
   });
 });
 
 const failed = (name: string, more: Made = {}): Pod => pod(name, { phase: "Failed", exitCode: 1, ...more });
-const startedAt = (seconds: number) => ({ startTime: timestamp(NOW - seconds * 1000) });
+const startedAt = (seconds: number) => ({ startTime: formatTimestamp(NOW - seconds * 1000) });
 
 describe("Job completion and failure", () => {
   const policy = (action: string) => ({ rules: [{ action, onExitCodes: { operator: "In", values: [1] } }] });
@@ -291,7 +298,7 @@ describe("Job completion and failure", () => {
       countsTowardLimit: true,
       failsIndex: true,
     });
-    expect(matchPodFailurePolicy({ rules }, failed("a")).failsJob).toBe(
+    expect(matchPodFailurePolicy({ rules }, failed("a")).jobFailureMessage).toBe(
       "Pod default/a has condition Ready matching FailJob rule at index 3",
     );
     expect(matchPodFailurePolicy({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({
@@ -300,12 +307,12 @@ describe("Job completion and failure", () => {
     });
   });
   it("matches successPolicy rules by succeededIndexes and succeededCount", () => {
-    const done = Indexes.of([0, 2]);
+    const done = CompletionIndexSet.of([0, 2]);
     expect(matchSuccessPolicy({ rules: [{ succeededIndexes: "0-2" }] }, 4, done)).toBeUndefined();
     expect(matchSuccessPolicy({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe(
       "Matched rules at index 0",
     );
-    expect(matchSuccessPolicy({ rules: [{ succeededCount: 0 }] }, 4, Indexes.NONE)).toBeUndefined();
+    expect(matchSuccessPolicy({ rules: [{ succeededCount: 0 }] }, 4, CompletionIndexSet.NONE)).toBeUndefined();
   });
 });
 
@@ -362,7 +369,7 @@ describe("Job pod tracking", () => {
   });
   it("removes at most 500 finalizers per sync", () => {
     const pods = Array.from({ length: 600 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
-    const { podsToRelease: release, hasMore: more } = planTracking(
+    const { podsToRelease: release, mayHaveMorePods: more } = planTracking(
       job({ completions: 600 }),
       {},
       see(job(), pods),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
-import { conditionsAfter, estimateTerminationSeconds } from "../../../controllers/namespace/plan.js";
+import { estimateTerminationSeconds, planDeletionConditions } from "../../../controllers/namespace/plan.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
@@ -157,14 +157,14 @@ describe("namespace deletion planning", () => {
       ]),
       finalizers: new Map(),
     };
-    const first = conditionsAfter([], held, "t1");
+    const first = planDeletionConditions([], held, "t1");
     expect(first?.find((c) => c.type === "NamespaceContentRemaining")?.message).toBe(
       "Some resources are remaining: configmaps. has 1 resource instances, secrets. has 2 resource instances",
     );
-    expect(conditionsAfter(first ?? [], held, "t2")).toBeUndefined();
-    const next = conditionsAfter(first ?? [], { ...held, remaining: new Map([["secrets.", 1]]) }, "t3");
+    expect(planDeletionConditions(first ?? [], held, "t2")).toBeUndefined();
+    const next = planDeletionConditions(first ?? [], { ...held, remaining: new Map([["secrets.", 1]]) }, "t3");
     expect(next?.find((c) => c.type === "NamespaceContentRemaining")?.lastTransitionTime).toBe("t1");
-    const failed = conditionsAfter(first ?? [], { ...held, errors: ["b", "a"] }, "t4")?.find(
+    const failed = planDeletionConditions(first ?? [], { ...held, errors: ["b", "a"] }, "t4")?.find(
       (c) => c.type === "NamespaceDeletionContentFailure",
     );
     expect(failed).toMatchObject({

@@ -26,9 +26,14 @@ const node = (ready: string, ...taints: string[]): Node =>
     status: { conditions: [{ type: "Ready", status: ready }] },
   }) as unknown as Node;
 const plan = (look: Partial<PodGCInput>): string[] =>
-  planCollection({ pods: [], nodeOf: () => undefined, quarantine: new Map(), threshold: 0, now: 0, ...look }).map(
-    ({ pod: { metadata }, orphan }) => `${metadata.name}${orphan ? " orphan" : ""}`,
-  );
+  planCollection({
+    pods: [],
+    nodeOf: () => undefined,
+    quarantine: new Map(),
+    terminatedPodThreshold: 0,
+    now: 0,
+    ...look,
+  }).map(({ pod: { metadata }, isOrphaned: orphan }) => `${metadata.name}${orphan ? " orphan" : ""}`);
 
 describe("pod garbage collection planning", () => {
   it.each<[string, Node | undefined, Pod, string[]]>([
@@ -86,8 +91,8 @@ describe("pod garbage collection planning", () => {
       at("a", 1),
       pod("runs", "n", "Running"),
     ];
-    expect(plan({ pods, nodeOf: () => node("True"), threshold: 2 })).toEqual(["evicted", "a"]);
-    expect(plan({ pods, nodeOf: () => node("True"), threshold: 4 })).toEqual([]);
+    expect(plan({ pods, nodeOf: () => node("True"), terminatedPodThreshold: 2 })).toEqual(["evicted", "a"]);
+    expect(plan({ pods, nodeOf: () => node("True"), terminatedPodThreshold: 4 })).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Pod, ReplicaSet } from "../../../client/api.js";
-import { timestamp } from "../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
 import { replicaSetController, replicationControllerController } from "../../../controllers/replicaset/index.js";
 import { plan } from "../../../controllers/replicaset/plan.js";
 import { rankForDeletion } from "../../../controllers/replicaset/rank.js";
@@ -28,14 +28,14 @@ function pod(
     metadata: {
       name,
       uid: name,
-      creationTimestamp: timestamp(NOW - age * 1000),
+      creationTimestamp: formatTimestamp(NOW - age * 1000),
       ...(cost === undefined ? {} : { annotations: { "controller.kubernetes.io/pod-deletion-cost": cost } }),
     },
     spec: { containers: [], ...(node ? { nodeName: node } : {}) },
     status: {
       phase,
       conditions: [
-        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(NOW - readyAgo * 1000) },
+        { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: formatTimestamp(NOW - readyAgo * 1000) },
       ],
       containerStatuses: [{ name: "c", restartCount: restarts, ready, image: "", imageID: "" }],
     },
@@ -84,12 +84,12 @@ describe("ReplicaSet planning", () => {
   ])("reconciles %i desired and %i existing pods by creating %i and deleting %i", (replicas, there, create, remove) => {
     const pods = Array.from({ length: there }, (_, i) => pod(`p${i}`));
     const p = plan(replicaSet({ replicas }), pods, () => [], NOW);
-    expect([p.create, p.delete.length]).toEqual([create, remove]);
+    expect([p.createCount, p.podsToDelete.length]).toEqual([create, remove]);
   });
   it("does nothing while the set is being deleted", () => {
     const set = replicaSet();
-    set.metadata.deletionTimestamp = timestamp(NOW);
-    expect(plan(set, [], () => [], NOW)).toEqual({ create: 0, delete: [] });
+    set.metadata.deletionTimestamp = formatTimestamp(NOW);
+    expect(plan(set, [], () => [], NOW)).toEqual({ createCount: 0, podsToDelete: [] });
   });
 });
 

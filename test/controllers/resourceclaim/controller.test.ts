@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
-import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
+import { DELETE_PROTECTION_FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { type Live, live } from "../support/live.js";
 
@@ -75,7 +75,7 @@ describe("ResourceClaim controller", () => {
     await makePod({ nodeName: "node-0" });
     await w.settle();
     const path = `resourceclaims/${claimName()}`;
-    await w.patch(path, { metadata: { finalizers: [FINALIZER] } });
+    await w.patch(path, { metadata: { finalizers: [DELETE_PROTECTION_FINALIZER] } });
     await setStatus(path, { allocation });
     await w.settle();
     expect(w.get(path).status.reservedFor).toEqual([
@@ -87,7 +87,10 @@ describe("ResourceClaim controller", () => {
   });
 
   it("deallocates but keeps a user's claim when its pod is deleted", async () => {
-    await w.create("resourceclaims", { metadata: { name: "shared", finalizers: [FINALIZER] }, spec: { devices } });
+    await w.create("resourceclaims", {
+      metadata: { name: "shared", finalizers: [DELETE_PROTECTION_FINALIZER] },
+      spec: { devices },
+    });
     await makePod({ nodeName: "node-0" }, [{ name: "gpu", resourceClaimName: "shared" }]);
     await setStatus("resourceclaims/shared", { allocation });
     await w.settle();

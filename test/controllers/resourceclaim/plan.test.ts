@@ -6,7 +6,13 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../../client/helpers/resource-claims.js";
-import { buildClaim, buildReservation, FINALIZER, isDone, planClaim } from "../../../controllers/resourceclaim/plan.js";
+import {
+  buildClaim,
+  buildReservation,
+  DELETE_PROTECTION_FINALIZER,
+  isDone,
+  planClaim,
+} from "../../../controllers/resourceclaim/plan.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
   ({
@@ -27,13 +33,18 @@ const DELETED = { deletionTimestamp: "2026-01-01T00:00:00Z" };
 describe("resolving a pod's ResourceClaims", () => {
   const status = (resourceClaimStatuses: object[]) => pod({ status: { resourceClaimStatuses } });
   it.each([
-    ["resolves resourceClaimName", pod(), { name: "gpu", resourceClaimName: "mine" }, { name: "mine", own: false }],
+    [
+      "resolves resourceClaimName",
+      pod(),
+      { name: "gpu", resourceClaimName: "mine" },
+      { name: "mine", isGenerated: false },
+    ],
     ["reports a claim not yet generated as missing", pod(), { name: "gpu", resourceClaimTemplateName: "t" }, "missing"],
     [
       "finds a generated claim in the pod's status",
       status([{ name: "gpu", resourceClaimName: "p-gpu-x" }]),
       { name: "gpu", resourceClaimTemplateName: "t" },
-      { name: "p-gpu-x", own: true },
+      { name: "p-gpu-x", isGenerated: true },
     ],
     [
       "reports a status entry without a claim name as unneeded",
@@ -110,7 +121,7 @@ describe("ResourceClaim reservations", () => {
 
 describe("ResourceClaim cleanup", () => {
   const other = { apiGroup: "example.com", resource: "jobs", name: "j", uid: "u9" };
-  const guarded = { finalizers: [FINALIZER, "example.com/x"] };
+  const guarded = { finalizers: [DELETE_PROTECTION_FINALIZER, "example.com/x"] };
   const running = pod(NODE);
   const done = pod({ status: { phase: "Succeeded" } });
   it.each<[string, ResourceClaim, Pod | undefined, object]>([

@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { labelSelectorAsSelector } from "../../../api/kinds/labels.js";
 import { PODS, type Pod } from "../../../client/api.js";
-import { addControllerIndex, claimObjects, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
+import {
+  addControllerIndex,
+  claimObjects,
+  listControlledBy,
+  listOrphans,
+} from "../../../controllers/runtime/adoption.js";
 import { FakeCluster } from "../support/fake.js";
 
 const GVK = { apiVersion: "apps/v1", kind: "ReplicaSet" };
@@ -23,12 +28,12 @@ describe("controller runtime: adoption", () => {
     pod("leaving", { app: "a" }, { deletionTimestamp: "2024-01-01T00:00:00Z" });
     const claimed = await claimObjects({
       owner,
-      gvk: GVK,
-      kind: "Pod",
+      ownerGvk: GVK,
+      candidateKind: "Pod",
       selector: labelSelectorAsSelector({ matchLabels: { app: "a" } }),
-      candidates: [...ownedBy(informer, "owner"), ...orphans(informer, "default")],
+      candidates: [...listControlledBy(informer, "owner"), ...listOrphans(informer, "default")],
       resource: cluster.context.client.resource<Pod>(PODS),
-      fresh: async () => owner,
+      getLatestOwner: async () => owner,
       ...over,
     });
     return { cluster, names: claimed.map((p) => p.metadata.name).sort() };

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
-import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
+import { DELETE_PROTECTION_FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
@@ -66,7 +66,7 @@ describe("scheduler: dynamic resource allocation", () => {
     expect(claims.map((claim: KubeObject) => claim.status.allocation.devices.results)).toEqual(
       ["a", "b"].map((device) => [{ request: "gpu", driver: DRIVER, pool: "pool", device }]),
     );
-    expect(claims[0].metadata.finalizers).toEqual([FINALIZER]);
+    expect(claims[0].metadata.finalizers).toEqual([DELETE_PROTECTION_FINALIZER]);
     expect(claims[0].status).toMatchObject({
       allocation: {
         allocationTimestamp: expect.any(String),
@@ -295,7 +295,7 @@ describe("scheduler: dynamic resource allocation", () => {
     const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "p", uid, controller: true }];
     const annotations = { "resource.kubernetes.io/extended-resource-claim": "true" };
     await w.create("resourceclaims", {
-      metadata: { name: "left", annotations, ownerReferences, finalizers: [FINALIZER] },
+      metadata: { name: "left", annotations, ownerReferences, finalizers: [DELETE_PROTECTION_FINALIZER] },
       spec: { devices: { requests: [gpu] } },
     });
     await w.patch("pods/p", { spec: { schedulingGates: null } });

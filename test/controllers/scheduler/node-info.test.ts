@@ -23,7 +23,8 @@ describe("scheduler cache", () => {
     cluster.setNode({ kind: "Node", apiVersion: "v1", metadata: { name: "n" }, spec: {} });
     for (let i = 0; i < 10; i++) cluster.setPod(podInfo(pod(`a-${i}`, `set-${i % 3}`)), "n");
     const node = cluster.node("n");
-    const owned = (): number[] => ["set-0", "set-1", "set-2"].flatMap((owner) => [...cluster.podsOf(owner).values()]);
+    const owned = (): number[] =>
+      ["set-0", "set-1", "set-2"].flatMap((owner) => [...cluster.countOwnedPods(owner).values()]);
     expect(owned()).toEqual([4, 3, 3]);
     // a graceful deletion: first terminating, then removed
     cluster.setPod(podInfo(pod("a-0", "set-0", { deletionTimestamp: "2026-01-01T00:00:00Z" })), "n");
@@ -34,7 +35,9 @@ describe("scheduler cache", () => {
     const cluster = new ClusterInfo();
     const likes = { podAffinityTerm: { topologyKey: "zone", labelSelector: {} }, weight: 1 };
     const affinity = { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [likes] } };
-    const selected = (): number[] => [...cluster.matchingPods("default", selectorFromSet({ set: "set-0" })).values()];
+    const selected = (): number[] => [
+      ...cluster.countMatchingPods("default", selectorFromSet({ set: "set-0" })).values(),
+    ];
     for (let i = 0; i < 10; i++) {
       const member = pod(`a-${i}`, "set", { labels: { set: `set-${i % 3}` } });
       cluster.setPod(podInfo({ ...member, spec: { ...member.spec, affinity } }), "n");

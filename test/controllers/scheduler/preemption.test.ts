@@ -24,7 +24,7 @@ const preempted = (p: ReturnType<typeof pod>, world: World): string => {
   const result = plan(p, world);
   if (!("message" in result)) return `on ${result.node.name}`;
   return result.victims.length > 0
-    ? `${result.nominated}: ${result.victims.map((victim) => victim.pod.metadata.name).join(", ")}`
+    ? `${result.nominatedNode}: ${result.victims.map((victim) => victim.pod.metadata.name).join(", ")}`
     : result.message;
 };
 const budget = (allowed: number, labels: object, disruptedPods: object = {}) => ({

@@ -11,7 +11,7 @@ const secretFor = (account: string, more: object = {}) => ({
 });
 const controller = createTokenController({
   caCert: "CA",
-  token: (account, { metadata }) => `${account.metadata.name} ${metadata.name}`,
+  issueToken: (account, { metadata }) => `${account.metadata.name} ${metadata.name}`,
 });
 
 describe("ServiceAccount token controller", () => {

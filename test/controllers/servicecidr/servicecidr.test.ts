@@ -1,18 +1,18 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findServiceCIDRsOf, overlapping } from "../../../api/kinds/networking/servicecidr/networks.js";
+import { findServiceCIDRsOf, overlappingCIDRNames } from "../../../api/kinds/networking/servicecidr/networks.js";
 import { createClient } from "../../../client/index.js";
 import {
   createDefaultServiceCIDRController,
   ensureDefaultServiceCIDR,
   serviceCIDRController,
 } from "../../../controllers/servicecidr/index.js";
-import { FINALIZER, planServiceCIDR } from "../../../controllers/servicecidr/plan.js";
+import { planServiceCIDR, SERVICE_CIDR_FINALIZER } from "../../../controllers/servicecidr/plan.js";
 import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 
 const RANGE = "10.96.0.0/16";
 const cidr = (name: string, cidrs: string[], going = false): Fixture => ({
-  metadata: { name, finalizers: [FINALIZER], ...(going ? { deletionTimestamp: "t" } : {}) },
+  metadata: { name, finalizers: [SERVICE_CIDR_FINALIZER], ...(going ? { deletionTimestamp: "t" } : {}) },
   spec: { cidrs },
 });
 const address = (name: string, managedBy = "ipallocator.k8s.io", family = "IPv4"): Fixture => ({
@@ -42,8 +42,8 @@ describe("ServiceCIDR lookup", () => {
   });
 
   it("finds overlaps with both larger and smaller ranges", () => {
-    expect(overlapping(cidr("x", ["10.1.0.0/16"]), all)).toEqual(["big", "small"]);
-    expect(overlapping(cidr("x", ["2001:db8::/32"]), all)).toEqual(["small"]);
+    expect(overlappingCIDRNames(cidr("x", ["10.1.0.0/16"]), all)).toEqual(["big", "small"]);
+    expect(overlappingCIDRNames(cidr("x", ["2001:db8::/32"]), all)).toEqual(["small"]);
   });
 });
 
@@ -99,7 +99,7 @@ describe("ServiceCIDR controller", () => {
 
   it("uses the same field managers as upstream", async () => {
     const { metadata, status } = cluster.get("servicecidrs/kubernetes");
-    expect(metadata.finalizers).toEqual([FINALIZER]);
+    expect(metadata.finalizers).toEqual([SERVICE_CIDR_FINALIZER]);
     expect(status.conditions).toMatchObject([
       { type: "Ready", status: "True", reason: "", message: "Kubernetes Service CIDR is ready" },
     ]);

@@ -41,12 +41,12 @@ function podOf(set: StatefulSet, text: string): Pod {
 
 /** Formats a plan, with `|` between phases: `create 0 | delete 2 for update`. */
 function formatPlan(p: StatefulSetPlan): string {
-  const formatStep = (step: StatefulSetPlan["phases"][number]["work"][number][number]): string => {
+  const formatStep = (step: StatefulSetPlan["phases"][number]["stepsPerPod"][number][number]): string => {
     if (step.do === "create") return `create ${step.ordinal}@${step.revision.name.slice(4)}`;
     const name = step.pod.metadata.name?.slice(4);
-    return step.do === "delete" ? `delete ${name} (${step.why})` : `${step.do} ${name}`;
+    return step.do === "delete" ? `delete ${name} (${step.reason})` : `${step.do} ${name}`;
   };
-  return p.phases.map((phase) => phase.work.flat().map(formatStep).join(", ")).join(" | ");
+  return p.phases.map((phase) => phase.stepsPerPod.flat().map(formatStep).join(", ")).join(" | ");
 }
 
 interface Case {
@@ -344,7 +344,9 @@ describe("StatefulSet planning", () => {
   });
 
   it("keeps no-op entries in a parallel phase, because they count towards slow-start batches", () => {
-    expect(run({ spec: parallel, pods: ["0:ready"] }).phases[0].work.map((steps) => steps.length)).toEqual([0, 1, 1]);
+    expect(run({ spec: parallel, pods: ["0:ready"] }).phases[0].stepsPerPod.map((steps) => steps.length)).toEqual([
+      0, 1, 1,
+    ]);
   });
 });
 
@@ -430,7 +432,7 @@ describe("StatefulSet claim planning", () => {
 describe("statefulset: a huge number of replicas", () => {
   const replicas = 2 ** 31 - 1;
   const creates = (p: StatefulSetPlan) =>
-    p.phases.flatMap((phase) => phase.work.flat()).flatMap((step) => (step.do === "create" ? step.ordinal : []));
+    p.phases.flatMap((phase) => phase.stepsPerPod.flat()).flatMap((step) => (step.do === "create" ? step.ordinal : []));
 
   it("creates the next pod of an ordered set", () => {
     expect(formatPlan(run({ spec: { replicas }, pods: ["0:ready", "2:ready"] }))).toBe("create 1@new");

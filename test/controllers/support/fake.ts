@@ -20,8 +20,15 @@ import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { createActivity } from "../../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { ActivityTracker, Controller, ControllerContext } from "../../../client/component/types.js";
-import { timestamp } from "../../../client/helpers/time.js";
-import { ApiError, alreadyExists, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../../../server/errors.js";
+import { formatTimestamp } from "../../../client/helpers/time.js";
+import {
+  ApiError,
+  alreadyExists,
+  conflict,
+  invalid,
+  notFound,
+  OPTIMISTIC_LOCK_MESSAGE,
+} from "../../../server/errors.js";
 import { generateName } from "../../../server/pipeline/names.js";
 
 const KINDS: Readonly<Record<string, readonly [apiVersion: string, kind: string]>> = {
@@ -177,7 +184,7 @@ export class FakeCluster {
 
   /** Waits until nothing is queued or running. */
   settle(): Promise<void> {
-    return this.activity.idle();
+    return this.activity.whenIdle();
   }
 
   get<T extends KubeObject = KubeObject>(resource: string, name: string, namespace = "default"): T | undefined {
@@ -221,7 +228,7 @@ export class FakeCluster {
       const condition = {
         type: "Ready",
         status: ready ? "True" : "False",
-        lastTransitionTime: timestamp(this.clock.now()),
+        lastTransitionTime: formatTimestamp(this.clock.now()),
       };
       pod.spec.nodeName = "node-0";
       pod.status = { ...pod.status, phase: "Running", conditions: [condition] };
@@ -274,7 +281,7 @@ export class FakeCluster {
     if (this.table(resource).get(namespace, object.metadata.name))
       throw alreadyExists(this.ref(resource), object.metadata.name);
     object.metadata.uid ??= `uid-${++this.revision}`;
-    object.metadata.creationTimestamp = timestamp(this.clock.now());
+    object.metadata.creationTimestamp = formatTimestamp(this.clock.now());
     if (
       resource === "statefulsets" ||
       resource === "deployments" ||
@@ -317,7 +324,7 @@ export class FakeCluster {
       const current = this.mustGet(resource, namespace, name);
       const version = next.metadata.resourceVersion;
       if (version && version !== current.metadata.resourceVersion)
-        throw conflict(this.ref(resource), name, OPTIMISTIC_LOCK);
+        throw conflict(this.ref(resource), name, OPTIMISTIC_LOCK_MESSAGE);
       const object: KubeObject = clone(
         subresource === "status" ? { ...current, status: next.status } : { ...next, status: current.status },
       );
@@ -374,7 +381,7 @@ export class FakeCluster {
         if (resource !== "pods" && !object.metadata.finalizers?.length)
           return this.table(resource).put(`${namespace}/${name}`, undefined);
         if (object.metadata.deletionTimestamp) return;
-        object.metadata.deletionTimestamp = timestamp(this.clock.now() + 30_000);
+        object.metadata.deletionTimestamp = formatTimestamp(this.clock.now() + 30_000);
         object.metadata.deletionGracePeriodSeconds = 30;
         this.store(resource, object);
       },

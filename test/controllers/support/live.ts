@@ -29,7 +29,7 @@ export function runControllers(made: World, ...controllers: readonly Controller[
   const running = controllers.map((controller) => controller.start(context));
   return {
     ...made,
-    settle: () => context.activity.idle(),
+    settle: () => context.activity.whenIdle(),
     stop() {
       for (const controller of running) controller.stop();
       informers.stop();

@@ -249,7 +249,7 @@ describe("syncing a claim", () => {
   it("records a provisioning error for `mockube why`", async () => {
     await add("storageclasses", storageClass("manual"));
     await add("persistentvolumeclaims", claim("c", "1Gi", { volumeMode: "Block" }));
-    const statements = cluster.context.journal.about({
+    const statements = cluster.context.journal.decisionsAbout({
       kind: "PersistentVolumeClaim",
       namespace: "default",
       name: "c",

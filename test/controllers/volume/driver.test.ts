@@ -16,7 +16,7 @@ describe("a VolumeDriver", () => {
   let refuses = false;
   const driver: VolumeDriver = {
     name: "real.example.com",
-    pod: "real-0",
+    podName: "real-0",
     isCsi: true,
     async provision({ name, claim }) {
       calls.push(`provision ${claim.metadata.name}`);
@@ -26,7 +26,7 @@ describe("a VolumeDriver", () => {
     delete: async (volume) => void calls.push(`delete ${volume.spec.claimRef?.name}`),
     async expand({ size }) {
       calls.push(`expand ${size}`);
-      return { capacity: "8Gi", nodeExpansion: false };
+      return { capacity: "8Gi", needsNodeExpansion: false };
     },
   };
   beforeEach(async () => {

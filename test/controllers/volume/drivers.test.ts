@@ -246,6 +246,6 @@ describe("a fault injected for a claim", () => {
 
 describe("the Ceph RBD driver", () => {
   it.each([RBD, `rook-ceph.${RBD}`])("supports clones and snapshots as %s", (name) => {
-    expect(findDriverModel(name)).toMatchObject({ clones: true, snapshotHandle: expect.any(Function) });
+    expect(findDriverModel(name)).toMatchObject({ supportsCloning: true, snapshotHandle: expect.any(Function) });
   });
 });

@@ -51,7 +51,7 @@ describe("volume expansion planning", () => {
   const small = { asks: "3Gi", has: "1Gi", holds: "1Gi" };
   const half = { asks: "3Gi", has: "1Gi", holds: "2Gi" };
   const resize = (size: string, isNewSize: boolean) => ({ do: "resize", size, isNewSize });
-  it.each<[string, State, { finalError?: boolean; isRetryDelayed?: boolean }, object]>([
+  it.each<[string, State, { isFinalError?: boolean; isRetryDelayed?: boolean }, object]>([
     ["starts the first expansion", small, {}, resize("3Gi", true)],
     ["starts another expansion after a completed one", { ...small, allocated: "1Gi" }, {}, resize("3Gi", true)],
     [
@@ -63,13 +63,13 @@ describe("volume expansion planning", () => {
     [
       "switches to the requested size after a final error",
       { ...small, allocated: "2Gi", state: "ControllerResizeInProgress" },
-      { finalError: true },
+      { isFinalError: true },
       resize("3Gi", true),
     ],
     [
       "recovers when an infeasible request is lowered",
       { ...small, allocated: "9Ti", state: "ControllerResizeInfeasible" },
-      { isRetryDelayed: true, finalError: true },
+      { isRetryDelayed: true, isFinalError: true },
       resize("3Gi", true),
     ],
     [
@@ -118,7 +118,7 @@ describe("volume expansion planning", () => {
     ["resizes a claim whose PV already exceeds the request", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
   ])("%s", (_, state, memory, expected) =>
     expect(
-      planResize(asClaim(state), asVolume(state.holds), { finalError: false, isRetryDelayed: false, ...memory }),
+      planResize(asClaim(state), asVolume(state.holds), { isFinalError: false, isRetryDelayed: false, ...memory }),
     ).toEqual(expected),
   );
 
@@ -163,14 +163,14 @@ describe("volume expansion with driver errors", () => {
   const asked: string[] = [];
   const driver: VolumeDriver = {
     name: "d",
-    pod: "d-0",
+    podName: "d-0",
     isCsi: false,
     provision: async () => ({ source: {}, capacity: "0" }),
     delete: async () => {},
     async expand({ size }) {
       asked.push(size);
       if (answer) throw new DriverError(answer, "no");
-      return { capacity: size, nodeExpansion: false };
+      return { capacity: size, needsNodeExpansion: false };
     },
   };
   beforeEach(async () => {

@@ -84,7 +84,7 @@ describe("VolumeAttributesClass modification", () => {
   const asked: object[] = [];
   const driver: VolumeDriver = {
     name: "d.example.com",
-    pod: "d-0",
+    podName: "d-0",
     isCsi: true,
     async provision({ name, mutableParameters }) {
       if (mutableParameters) asked.push({ new: mutableParameters });

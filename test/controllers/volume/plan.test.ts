@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
 import { nodeSelectorMatches } from "../../../client/helpers/nodes.js";
-import { amount } from "../../../controllers/volume/amount.js";
+import { quantityToNumber } from "../../../controllers/volume/amount.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
 import {
   type ClaimPlanInput,
@@ -154,7 +154,7 @@ describe("matching PVs to a PVC", () => {
     ["1e3", 1000],
     ["2E", 2e18],
     ["", 0],
-  ])("parses the quantity '%s' as %d", (text, value) => expect(amount(text)).toBe(value));
+  ])("parses the quantity '%s' as %d", (text, value) => expect(quantityToNumber(text)).toBe(value));
 });
 
 const facts = (

@@ -111,11 +111,11 @@ export class Cluster {
   }
   async close(): Promise<void> {
     for (const r of this.running) r.stop();
-    await this.activity.idle();
+    await this.activity.whenIdle();
     if (this.directory) await rm(this.directory, { recursive: true, force: true });
   }
   settle(): Promise<void> {
-    return this.activity.idle();
+    return this.activity.whenIdle();
   }
 
   get(resource: string, name: string, namespace = "default"): KubeObject {

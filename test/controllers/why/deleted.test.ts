@@ -14,7 +14,7 @@ describe("mockube why", () => {
     const cluster = new FakeCluster();
     cluster.start(statefulSetController, deploymentController, replicaSetController);
     const { name = "" } = cluster.add(resource, object).metadata;
-    const statements = () => cluster.context.journal.about({ kind, namespace: "default", name });
+    const statements = () => cluster.context.journal.decisionsAbout({ kind, namespace: "default", name });
     await cluster.settle();
     expect(statements()).not.toEqual([]);
 

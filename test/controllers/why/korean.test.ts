@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
 import { createJournal } from "../../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
-import { explain } from "../../../controllers/why/explain.js";
+import { buildDecisionChains } from "../../../controllers/why/explain.js";
 import { inKorean } from "../../../controllers/why/korean.js";
 import { KOREAN } from "../../../controllers/why/korean-phrases.js";
-import { paragraph } from "../../../controllers/why/sentence.js";
+import { formatParagraph } from "../../../controllers/why/sentence.js";
 import { projectFiles, read } from "../../repository/files.js";
 
 /** The end of an expression in a template, which may have templates of its own. */
@@ -81,18 +81,18 @@ describe("Korean translation of mockube why", () => {
       waitsFor: [pod("web-0")],
     };
     journal
-      .notes("statefulset-controller", "StatefulSet")
+      .createNotes("statefulset-controller", "StatefulSet")
       .record("default/web", [{ ...held, unblocks: say`${"web-0"} is Ready` }]);
     const down = {
       state: say`is not Ready`,
       because: say`${say`container`} is in ${"CrashLoopBackOff"}`,
-      part: true as const,
+      isAboutPart: true as const,
     };
-    journal.source("kubelet", (about) =>
+    journal.registerSource("kubelet", (about) =>
       about.name === "web-0" ? [{ ...down, about, next: { what: say`next try`, at: 70_000 } }] : [],
     );
-    const links = explain(pod("web-1"), (object) => journal.about(object));
-    expect(links.flatMap((link) => paragraph(link, 5_000, inKorean))).toEqual([
+    const links = buildDecisionChains(pod("web-1"), (object) => journal.decisionsAbout(object));
+    expect(links.flatMap((link) => formatParagraph(link, 5_000, inKorean))).toEqual([
       "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다, 다음 시도까지 1분 5초",
       "  web-0이 준비되면 계속됩니다 (statefulset-controller, 5초째)",
     ]);

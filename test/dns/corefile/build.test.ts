@@ -4,7 +4,7 @@ import type { CorefileError } from "../../../dns/corefile/directive.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
 import { requireOnce, unknownProperty } from "../../../dns/corefile/read.js";
 import type { PluginSetup, SetupContext } from "../../../dns/plugin.js";
-import { ORDER, PLUGINS } from "../../../dns/plugins/registry.js";
+import { PLUGIN_ORDER, PLUGINS } from "../../../dns/plugins/registry.js";
 import { DEFAULTS } from "./defaults.js";
 import { contextOf } from "./support.js";
 
@@ -91,7 +91,7 @@ describe("building plugins from a Corefile", () => {
 
   it("registers plugins with the names and order of CoreDNS's plugin.cfg", async () => {
     const names = Object.keys(PLUGINS);
-    expect(names).toEqual(ORDER.filter((name) => names.includes(name)));
+    expect(names).toEqual(PLUGIN_ORDER.filter((name) => names.includes(name)));
     for (const load of Object.values(PLUGINS)) expect(typeof (await load())).toBe("function");
   });
 });

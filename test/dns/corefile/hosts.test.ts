@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { type HostsFile, hosts } from "../../../dns/plugins/hosts/serve.js";
-import { hostsOptions, setup } from "../../../dns/plugins/hosts/setup.js";
+import { parseHostsOptions, setup } from "../../../dns/plugins/hosts/setup.js";
 import type { DnsAnswer } from "../../../dns/wire/records.js";
 import { contextOf, directiveOf, faultOf, logOf, nextOf, request, shown } from "./support.js";
 
@@ -23,11 +23,11 @@ nonsense b.example.org
 10.0.0.6
 `;
 
-const never: HostsFile = { read: async () => undefined, every: () => () => {}, notifyChanged: () => {} };
+const never: HostsFile = { read: async () => undefined, setInterval: () => () => {}, notifyChanged: () => {} };
 
 /** The plugin of the lines in braces, with the file above. */
 async function started(lines = "", args = "/etc/hosts", file: Partial<HostsFile> = {}) {
-  const options = hostsOptions(directiveOf(`. {\nhosts ${args} {\n${lines}\n}\n}`), [""], "/");
+  const options = parseHostsOptions(directiveOf(`. {\nhosts ${args} {\n${lines}\n}\n}`), [""], "/");
   const plugin = hosts(options, { ...never, read: async () => FILE, ...file });
   await plugin.start?.();
   return plugin;
@@ -117,7 +117,7 @@ describe("DNS hosts plugin", () => {
     let [period, changes, ended, run] = [0, 0, 0, () => {}];
     const plugin = await started("reload 2s", "/etc/hosts", {
       read: async () => texts.shift(),
-      every(ms, again) {
+      setInterval(ms, again) {
         [period, run] = [ms, again];
         return () => ended++;
       },
@@ -137,7 +137,7 @@ describe("DNS hosts plugin", () => {
 
   it("does not reload with 'reload 0s'", async () => {
     const plugin = await started("reload 0s", "/etc/hosts", {
-      every: () => {
+      setInterval: () => {
         throw new Error("a timer");
       },
     });
@@ -159,9 +159,9 @@ describe("DNS hosts plugin", () => {
     expect(lines).toEqual([`warn File does not exist: ${path.join(folder, "names")}`]);
     await plugin?.start?.();
     try {
-      const generation = context.cluster.generation;
+      const generation = context.clusterZone.generation;
       await writeFile(path.join(folder, "names"), "10.0.0.1 a.org\n");
-      await expect.poll(() => context.cluster.generation).toBeGreaterThan(generation);
+      await expect.poll(() => context.clusterZone.generation).toBeGreaterThan(generation);
       await expect
         .poll(() => shown(plugin?.serve(request("a.org A"), nextOf()) as DnsAnswer))
         .toEqual(["a.org. 3600 A 10.0.0.1"]);

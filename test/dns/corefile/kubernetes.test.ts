@@ -120,7 +120,7 @@ describe("DNS kubernetes directive", () => {
   it("watches pods only in the verified mode", async () => {
     const followed = async (lines: string, pods?: "verified" | "insecure"): Promise<number> => {
       let calls = 0;
-      await pluginOf(lines, { followPods: () => calls++, pods });
+      await pluginOf(lines, { watchPods: () => calls++, podsMode: pods });
       return calls;
     };
     expect(await followed(withLines("pods verified"))).toBe(1);

@@ -23,16 +23,16 @@ export function logOf(lines: string[]): SetupContext["log"] {
 /** A plugin setup context with a frozen clock. */
 export function contextOf(more: Partial<SetupContext> = {}): Omit<SetupContext, "block"> {
   return {
-    cluster: new ClusterZone(() => 0),
+    clusterZone: new ClusterZone(() => 0),
     clock: { now: () => 0, setTimeout: () => undefined, clearTimeout: () => undefined },
     random: () => 0,
     log: logOf([]),
     print: () => {},
     metrics: createMetrics(),
-    server: "dns://:53",
+    serverLabel: "dns://:53",
     resolve: () => failed,
-    followPods: () => {},
-    pods: undefined,
+    watchPods: () => {},
+    podsMode: undefined,
     folder: "/",
     ...more,
   };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { explain } from "../../../dns/explain/rule.js";
+import { explainAnswer } from "../../../dns/explain/rule.js";
 import { answer } from "../../../dns/plugins/kubernetes/answer.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { type DnsAnswer, RCODE } from "../../../dns/wire/records.js";
@@ -24,7 +24,7 @@ const zone = put(
 function why(text: string, more: Partial<DnsAnswer> = {}): string {
   const asked = question(text);
   const found = { ...answer(asked, zone), by: "kubernetes", ...more };
-  const { rule, target: place } = explain(asked.labels.join("."), asked.type, found, zone, "cluster.local");
+  const { rule, target: place } = explainAnswer(asked.labels.join("."), asked.type, found, zone, "cluster.local");
   return `${rule}${place ? ` [${place.namespace}/${place.service}${place.endpoint ? ` ${place.endpoint}` : ""}]` : ""}`;
 }
 
@@ -78,10 +78,10 @@ describe("DNS answer explanations", () => {
   });
 
   it("explains answers from other plugins and unanswered queries", () => {
-    const asked = (found: DnsAnswer): string => explain("example.org", 1, found, zone, "cluster.local").rule;
+    const asked = (found: DnsAnswer): string => explainAnswer("example.org", 1, found, zone, "cluster.local").rule;
     expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("no server block in the Corefile matches this name");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");
-    expect(asked(answerOf({ rcode: RCODE.SERVFAIL, by: "forward", error: "i/o timeout" }))).toBe(
+    expect(asked(answerOf({ rcode: RCODE.SERVFAIL, answeredBy: "forward", error: "i/o timeout" }))).toBe(
       "the plugin forward answered: i/o timeout",
     );
   });

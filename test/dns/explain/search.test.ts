@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { candidates, type PodDns, podResolverConfig } from "../../../dns/explain/search.js";
+import { expandSearchPath, type PodDns, podResolverConfig } from "../../../dns/explain/search.js";
 
 const CLUSTER = ["default.svc.cluster.local", "svc.cluster.local", "cluster.local"];
 
@@ -53,6 +53,6 @@ describe("a pod's resolver configuration", () => {
     ["tries a name with ndots dots as absolute first", "a.b.c", 2, ["a.b.c", "a.b.c.a", "a.b.c.b"]],
     ["tries a name with fewer than ndots dots as absolute last", "a.b", 2, ["a.b.a", "a.b.b", "a.b"]],
   ])("%s", (_title, name, ndots, expected) => {
-    expect(candidates(name, { cluster: true, search: ["a", "b"], ndots })).toEqual(expected);
+    expect(expandSearchPath(name, { cluster: true, search: ["a", "b"], ndots })).toEqual(expected);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsHandler, DnsRequest } from "../../../dns/plugin.js";
 import { classifyResponse } from "../../../dns/plugins/cache/kind.js";
-import { type DnsAnswer, OPAQUE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
+import { type DnsAnswer, OPAQUE_TYPE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, answerOf, faultOf, pluginOf, request, shown } from "../corefile/support.js";
 import { question } from "../support.js";
 
@@ -21,7 +21,12 @@ const soa = (ttl: number): ResourceRecord => ({
   },
 });
 const found = (ttl: number, more: Partial<DnsAnswer> = {}): DnsAnswer =>
-  answerOf({ aa: true, answers: [{ ...addressRecord("a.example.org", [10, 0, 0, 1]), ttl }], by: "file", ...more });
+  answerOf({
+    aa: true,
+    answers: [{ ...addressRecord("a.example.org", [10, 0, 0, 1]), ttl }],
+    answeredBy: "file",
+    ...more,
+  });
 const denied = (ttl: number): DnsAnswer => answerOf({ rcode: RCODE.NXDOMAIN, authorities: [soa(ttl)] });
 const failed = answerOf({ rcode: RCODE.SERVFAIL, error: "no route to host" });
 
@@ -41,7 +46,7 @@ async function cacheOf(lines: string, first: DnsAnswer) {
   return { world, ask };
 }
 
-const edns = { size: 1232, ttl: 0x8000 };
+const edns = { udpPayloadSize: 1232, ttl: 0x8000 };
 
 describe("DNS cache plugin", () => {
   it("serves a cached answer with its remaining TTL until it expires", async () => {
@@ -50,7 +55,7 @@ describe("DNS cache plugin", () => {
     world.now = 29_999;
     const kept = await ask("A.EXAMPLE.org A");
     expect(shown(kept)).toEqual(["a.example.org. 1 A 10.0.0.1"]);
-    expect(kept).toMatchObject({ aa: true, by: "cache" });
+    expect(kept).toMatchObject({ aa: true, answeredBy: "cache" });
     world.now = 30_000;
     await ask();
     expect(world.asked).toHaveLength(2);
@@ -66,13 +71,13 @@ describe("DNS cache plugin", () => {
     [
       "caches SERVFAIL with a SOA for the servfail duration",
       "cache {\nservfail 7s\n}",
-      answerOf({ rcode: RCODE.SERVFAIL, received: true, authorities: [soa(90)] }),
+      answerOf({ rcode: RCODE.SERVFAIL, isFromUpstream: true, authorities: [soa(90)] }),
       7,
     ],
     [
       "caches SERVFAIL without a SOA for the servfail duration",
       "cache {\nservfail 7s\n}",
-      answerOf({ rcode: RCODE.SERVFAIL, received: true }),
+      answerOf({ rcode: RCODE.SERVFAIL, isFromUpstream: true }),
       7,
     ],
   ])("%s", async (_title, lines, answer, seconds) => {
@@ -90,7 +95,7 @@ describe("DNS cache plugin", () => {
   it("caches SERVFAIL briefly, without hiding a later successful answer", async () => {
     const { world, ask } = await cacheOf("cache", failed);
     expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, error: "no route to host" });
-    expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, by: "cache" });
+    expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, answeredBy: "cache" });
     expect(world.asked).toHaveLength(1);
     world.now = 5000;
     world.next = found(60);
@@ -101,7 +106,7 @@ describe("DNS cache plugin", () => {
 
   it.each([
     ["a truncated response", found(60, { tc: true })],
-    ["REFUSED", answerOf({ rcode: RCODE.REFUSED, received: true })],
+    ["REFUSED", answerOf({ rcode: RCODE.REFUSED, isFromUpstream: true })],
     ["NXDOMAIN without a SOA", answerOf({ rcode: RCODE.NXDOMAIN })],
     [
       "a dangling CNAME without a SOA",
@@ -127,7 +132,7 @@ describe("DNS cache plugin", () => {
     await ask("a.example.org A", { flags: 0x0110 });
     await ask("a.example.org TXT");
     expect(world.asked).toHaveLength(4);
-    await ask("A.example.ORG A", { edns: { size: 4096, ttl: 0x8000 } });
+    await ask("A.example.ORG A", { edns: { udpPayloadSize: 4096, ttl: 0x8000 } });
     expect(world.asked).toHaveLength(4);
   });
 
@@ -218,7 +223,7 @@ describe("DNS cache plugin", () => {
     const signed = found(60, {
       answers: [
         ...found(60).answers,
-        { name: "a.example.org", ttl: 60, data: { type: OPAQUE, actualType: 46, bytes } },
+        { name: "a.example.org", ttl: 60, data: { type: OPAQUE_TYPE, actualType: 46, bytes } },
       ],
     });
     const kind = (now: number, wanted: boolean): string =>

@@ -3,16 +3,16 @@ import { errors } from "../../../dns/plugins/errors/serve.js";
 import { RCODE } from "../../../dns/wire/records.js";
 import { answerOf, faultOf, pluginOf, request } from "../corefile/support.js";
 
-const failed = (error: string) => answerOf({ rcode: RCODE.SERVFAIL, error, fixed: true });
+const failed = (error: string) => answerOf({ rcode: RCODE.SERVFAIL, error, isCacheable: true });
 
 describe("DNS errors plugin", () => {
   it("logs each failed query with its error, and passes other answers through", async () => {
     const printed: string[] = [];
     const plugin = await pluginOf("errors", { print: (level, line) => printed.push(`${level} ${line}`) });
     expect(await plugin.serve(request("A.example.org SRV"), () => failed("i/o timeout"))).toMatchObject({
-      fixed: false,
+      isCacheable: false,
     });
-    const fine = answerOf({ fixed: true });
+    const fine = answerOf({ isCacheable: true });
     expect(await plugin.serve(request("a.example.org"), () => fine)).toBe(fine);
     expect(printed).toEqual(["error plugin/errors: 2 a.example.org. SRV: i/o timeout"]);
   });

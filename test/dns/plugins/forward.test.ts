@@ -8,12 +8,12 @@ import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsPlugin, DnsRequest } from "../../../dns/plugin.js";
 import { createServerOrder } from "../../../dns/plugins/forward/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
-import { type Listening, listen } from "../../../dns/responder.js";
+import { type DnsListener, listen } from "../../../dns/responder.js";
 import type { Transport } from "../../../dns/wire/message.js";
 import { readHeader, readMessage } from "../../../dns/wire/read.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
-import { recordText } from "../../../dns/wire/text.js";
-import { encode } from "../../../dns/wire/write.js";
+import { formatRecord } from "../../../dns/wire/text.js";
+import { encodeMessage } from "../../../dns/wire/write.js";
 import { faultOf, nextOf, pluginOf, request, shown } from "../corefile/support.js";
 import { exchangeOf, PEER } from "../support.js";
 
@@ -38,7 +38,7 @@ async function server(reply: (asked: Asked) => Partial<other.Packet> | Buffer | 
     if (!answer || Buffer.isBuffer(answer)) return answer;
     return other.encode({ type: "response", id: received.query.id, questions: received.query.questions, ...answer });
   };
-  const listening: Listening = await listen("127.0.0.1", 0, exchange);
+  const listening: DnsListener = await listen("127.0.0.1", 0, exchange);
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     stopped ??= listening.stop();
@@ -90,7 +90,7 @@ describe("DNS forward plugin", () => {
     const { ask } = await forwardOf(`forward . ${at}`);
     const answer = await ask("a.example.org MX", {
       flags: 0x0130,
-      edns: { size: 1232, ttl: 0x8000, options: Buffer.from([0, 10, 0, 2, 1, 2]) },
+      edns: { udpPayloadSize: 1232, ttl: 0x8000, options: Buffer.from([0, 10, 0, 2, 1, 2]) },
     });
     expect(answer).toMatchObject({
       rcode: 0,
@@ -98,9 +98,9 @@ describe("DNS forward plugin", () => {
       ra: true,
       ad: true,
       tc: false,
-      received: true,
-      by: "forward",
-      options: Buffer.from([0, 15, 0, 2, 0, 3]),
+      isFromUpstream: true,
+      answeredBy: "forward",
+      ednsOptions: Buffer.from([0, 15, 0, 2, 0, 3]),
     });
     expect(shown(answer).slice(0, 1)).toEqual(["a.example.org. 60 MX 10 mail.example.org."]);
     expect(answer.answers.map(({ ttl }) => ttl)).toEqual([60, 61, 62]);
@@ -228,13 +228,13 @@ describe("DNS forward plugin", () => {
     }));
     const query = (id: number): Buffer => {
       const labels = ["version", "bind"];
-      return encode({ id, flags: 0x0100, question: { labels, type: TYPE.TXT, class: 3 } }, 512);
+      return encodeMessage({ id, flags: 0x0100, question: { labels, type: TYPE.TXT, class: 3 } }, 512);
     };
     const plugin = await pluginOf(`forward . ${at}`);
     ends.push(() => plugin.stop?.());
     const zone = new ClusterZone(() => 0);
     const reply = (await exchangeOf(zone, [plugin])(query(1), "udp4", PEER)) as Buffer;
-    expect(readMessage(reply)?.answers.map(recordText)).toEqual(['version.bind. 0 CH TXT "other"']);
+    expect(readMessage(reply)?.answers.map(formatRecord)).toEqual(['version.bind. 0 CH TXT "other"']);
     expect(asked.map(({ query: sent }) => sent.questions?.[0])).toEqual([
       { name: "version.bind", type: "TXT", class: "CH" },
     ]);

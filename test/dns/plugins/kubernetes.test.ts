@@ -22,7 +22,7 @@ zone.synced = true;
 
 const elsewhere: DnsHandler = ({ name }) => {
   const address = ADDRESSES[name];
-  return answerOf({ answers: address ? [addressRecord(name, address)] : [], fixed: name !== "b.example.com" });
+  return answerOf({ answers: address ? [addressRecord(name, address)] : [], isCacheable: name !== "b.example.com" });
 };
 
 describe("DNS kubernetes plugin with external CNAME targets", () => {
@@ -41,21 +41,21 @@ describe("DNS kubernetes plugin with external CNAME targets", () => {
       (asked) => (asked.name === "gone.example.com" ? Promise.resolve(elsewhere(asked)) : elsewhere(asked)),
     ],
   ])("puts each address after its CNAME when targets resolve %s", async (_, resolve) => {
-    const answer = await kubernetes({ ...DIRECTIVE_DEFAULTS }, { cluster: zone, resolve }).serve(
+    const answer = await kubernetes({ ...DIRECTIVE_DEFAULTS }, { clusterZone: zone, resolve }).serve(
       request(`named.${D} A`),
       elsewhere,
     );
     expect(shown(answer)).toEqual(expected);
     // one uncacheable part makes the whole answer uncacheable
-    expect(answer.fixed).toBe(false);
+    expect(answer.isCacheable).toBe(false);
   });
 
   it("does not resolve targets for CNAME, SRV and MX queries", () => {
     const plugin = kubernetes(
       { ...DIRECTIVE_DEFAULTS },
-      { cluster: zone, resolve: () => expect.fail("nothing to look up") },
+      { clusterZone: zone, resolve: () => expect.fail("nothing to look up") },
     );
     for (const type of ["CNAME", "SRV", "MX"])
-      expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, fixed: true });
+      expect(plugin.serve(request(`named.${D} ${type}`), elsewhere)).toMatchObject({ rcode: 0, isCacheable: true });
   });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { COMMON, formatLogLine } from "../../../dns/plugins/log/format.js";
+import { COMMON_LOG_FORMAT, formatLogLine } from "../../../dns/plugins/log/format.js";
 import { classifyAnswer, log } from "../../../dns/plugins/log/serve.js";
 import { setup } from "../../../dns/plugins/log/setup.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, answerOf, contextOf, directiveOf, faultOf, pluginOf, request } from "../corefile/support.js";
 
-const found = answerOf({ aa: true, fixed: true, answers: [addressRecord("a.example.org", [10, 0, 0, 1])] });
+const found = answerOf({ aa: true, isCacheable: true, answers: [addressRecord("a.example.org", [10, 0, 0, 1])] });
 const denied = answerOf({ rcode: RCODE.NXDOMAIN, aa: true });
 const refused = answerOf({ rcode: RCODE.REFUSED });
 
@@ -22,7 +22,7 @@ describe("DNS log plugin", () => {
     const asked = request("a.example.org A", {
       id: 15389,
       size: 42,
-      edns: { size: 1232, ttl: 0 },
+      edns: { udpPayloadSize: 1232, ttl: 0 },
       peer: { address: "127.0.0.1", port: 42836 },
     });
     const exchanged = { request: asked, answer: found, durationMs: 0.1 };
@@ -30,7 +30,7 @@ describe("DNS log plugin", () => {
     const printed: string[] = [];
     const times = [1, 1.1];
     log(
-      [{ zone: "", format: COMMON, classes: ["all"] }],
+      [{ zone: "", format: COMMON_LOG_FORMAT, classes: ["all"] }],
       (_, line) => printed.push(line),
       () => times.shift() ?? 0,
     ).serve(asked, () => found);
@@ -41,14 +41,14 @@ describe("DNS log plugin", () => {
         request: { ...asked, transport: "tcp" },
       }),
     ).toBe("tcp 65535 false A 127.0.0.1 0 - - {none} {}");
-    const cookie = { ...asked, size: 54, edns: { size: 1232, ttl: 0, options: Buffer.alloc(12) } };
+    const cookie = { ...asked, size: 54, edns: { udpPayloadSize: 1232, ttl: 0, options: Buffer.alloc(12) } };
     expect(formatLogLine("{size}", { ...exchanged, request: cookie })).toBe("42");
     expect(
       formatLogLine("{size}", { ...exchanged, request: cookie, answer: answerOf({ rcode: RCODE.SERVFAIL }) }),
     ).toBe("54");
     const other = request("a.example.org 4711", {
       peer: { address: "::1", port: 1 },
-      edns: { size: 4096, ttl: 0x8000 },
+      edns: { udpPayloadSize: 4096, ttl: 0x8000 },
     });
     expect(
       formatLogLine("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
@@ -97,7 +97,7 @@ describe("DNS log plugin", () => {
       { ...contextOf(), block: { zones: [""], line: 1, directives: [] } },
       [directiveOf(". {\nlog\n}")],
     );
-    expect(await plugin?.serve(request("a.example.org"), () => found)).toMatchObject({ fixed: false });
+    expect(await plugin?.serve(request("a.example.org"), () => found)).toMatchObject({ isCacheable: false });
   });
 
   it.each([

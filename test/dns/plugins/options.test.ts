@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { forwardOptions } from "../../../dns/plugins/forward/options.js";
+import { parseForwardOptions } from "../../../dns/plugins/forward/options.js";
 import { directiveOf, faultOf } from "../corefile/support.js";
 
 const forward = (options: string): string => `forward . 127.0.0.1 {\n${options}\n}`;
@@ -8,13 +8,13 @@ describe("DNS plugin options", () => {
   it("parses the connection and health check options of forward", () => {
     const options =
       "max_connect_attempts 3\nexpire 5s\nmax_age 1m\nmax_idle_conns 2\nfailfast_all_unhealthy_upstreams\nhealth_check 2s no_rec domain example.org";
-    expect(forwardOptions(directiveOf(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
+    expect(parseForwardOptions(directiveOf(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
       maxAttempts: 3,
       expire: 5000,
       maxAge: 60_000,
       maxIdle: 2,
       failfast: true,
-      health: { interval: 2000, recursion: false, name: "example.org" },
+      health: { intervalMs: 2000, recursion: false, name: "example.org" },
     });
   });
 

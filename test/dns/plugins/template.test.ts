@@ -22,7 +22,7 @@ describe("DNS template plugin", () => {
   it("builds a cacheable answer from regex captures, and passes on other queries", async () => {
     const answer = await ask(BY_ADDRESS, "IP-10-0-0-7.example.org");
     expect(shown(answer)).toEqual(["ip-10-0-0-7.example.org. 60 A 10.0.0.7"]);
-    expect(answer).toMatchObject({ rcode: 0, aa: true, fixed: true, by: "template" });
+    expect(answer).toMatchObject({ rcode: 0, aa: true, isCacheable: true, answeredBy: "template" });
     expect(shown(await ask(BY_ADDRESS, "a.example.org"))).toEqual(["REFUSED"]);
     expect(shown(await ask(BY_ADDRESS, "ip-10-0-0-7.example.org AAAA"))).toEqual(["REFUSED"]);
     expect(shown(await ask(BY_ADDRESS, "ip-10-0-0-7.example.net"))).toEqual(["REFUSED"]);
@@ -47,7 +47,7 @@ describe("DNS template plugin", () => {
       'template ANY ANY test {\nrcode NXDOMAIN\nauthority "{{ .Zone }} 60 IN SOA ns.{{ .Zone }} root.{{ .Zone }} 1 60 60 60 60"\nadditional "x. IN TXT \\"{{ .Class }} {{ .Type }} {{ .Remote }}\\""\n}',
       "a.test MX",
     );
-    expect(answer).toMatchObject({ rcode: RCODE.NXDOMAIN, aa: true, answers: [], fixed: false });
+    expect(answer).toMatchObject({ rcode: RCODE.NXDOMAIN, aa: true, answers: [], isCacheable: false });
     expect([...answer.authorities, ...answer.additionals].map(line)).toEqual([
       "test. 60 SOA ns.test. root.test. 1 60 60 60 60",
       'x. 3600 TXT "IN MX 127.0.0.1"',

@@ -37,7 +37,7 @@ describe("DNS: health, ready and prometheus", () => {
     const port = await freePort();
     const cluster = new ClusterZone(() => 0);
     cluster.synced = false;
-    await start(`ready 127.0.0.1:${port}\nkubernetes cluster.local`, { cluster });
+    await start(`ready 127.0.0.1:${port}\nkubernetes cluster.local`, { clusterZone: cluster });
     expect(await get(port, "/ready")).toBe("503 kubernetes");
     cluster.synced = true;
     expect(await get(port, "/ready")).toBe("200 OK");
@@ -56,7 +56,7 @@ describe("DNS: health, ready and prometheus", () => {
   it("shares a port within one cluster only, and frees it when the last plugin stops", async () => {
     const port = await freePort();
     const cluster = new ClusterZone(() => 0);
-    await start(`health :${port}\nready :${port}`, { cluster });
+    await start(`health :${port}\nready :${port}`, { clusterZone: cluster });
     expect([await get(port, "/health"), await get(port, "/ready")]).toEqual(["200 OK", "200 OK"]);
     await expect(start(`health :${port}`)).rejects.toMatchObject({ code: "EADDRINUSE" });
     for (const plugin of running.splice(0)) await plugin.stop?.();

@@ -50,10 +50,10 @@ async function build(flags: readonly string[]): Promise<Stage> {
   const kubeconfig = path.join(home, ".mockube/kubeconfig");
   const text = readFileSync(kubeconfig);
   const api = await connect(kubeconfig, true);
-  await requireSuccess(api.ask("POST", "/mockube/snapshots?name=first"));
+  await requireSuccess(api.request("POST", "/mockube/snapshots?name=first"));
   const restore = async (): Promise<void> => {
     writeFileSync(kubeconfig, text);
-    await requireSuccess(api.ask("POST", "/mockube/snapshots/restore?name=first"));
+    await requireSuccess(api.request("POST", "/mockube/snapshots/restore?name=first"));
   };
   return { home, cluster, dns, ingress, restore };
 }

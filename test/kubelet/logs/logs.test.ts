@@ -7,7 +7,7 @@ import type { Sink } from "../../../containers/container.js";
 import { type ContainerLogs, createLogs, type LogChunks } from "../../../kubelet/logs/index.js";
 
 const START = Date.parse("2026-01-02T03:04:05Z");
-const ATTEMPT = { uid: "u1", container: "web", restarts: 0 };
+const ATTEMPT = { uid: "u1", container: "web", restartCount: 0 };
 
 let folder: string;
 let now: number;
@@ -32,13 +32,13 @@ const read = (options: PodLogOptions = {}): Promise<string> => textOf(logs.read(
 
 describe("container logs", () => {
   it("removes a deleted pod's logs synchronously, so that a restored snapshot can put them back", () => {
-    say(logs.writer(ATTEMPT).stdout, "one\n");
+    say(logs.openWriter(ATTEMPT).stdout, "one\n");
     logs.forget(ATTEMPT.uid);
     expect(readdirSync(folder)).toEqual([]);
   });
 
   it("ends a read without follow even if the container writes faster", async () => {
-    const { stdout } = logs.writer(ATTEMPT);
+    const { stdout } = logs.openWriter(ATTEMPT);
     const lines = `${"x".repeat(8191)}\n`.repeat(40);
     say(stdout, lines);
     let written = 1;
@@ -51,7 +51,7 @@ describe("container logs", () => {
   });
 
   it("applies the tailLines, since, limitBytes, stream and timestamps options", async () => {
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     const { stdout, stderr } = writer;
     say(stdout, "one\r\ntwo\nth");
     now += 1500;
@@ -76,7 +76,7 @@ describe("container logs", () => {
   });
   it("backdates the startup output of a lazily started container", async () => {
     now += 60_000;
-    const writer = logs.writer(ATTEMPT, START);
+    const writer = logs.openWriter(ATTEMPT, START);
     say(writer.stdout, "ready\n");
     writer.endStartup();
     say(writer.stdout, "seen\n");
@@ -86,7 +86,7 @@ describe("container logs", () => {
     expect(await read({ sinceSeconds: 10 })).toBe("seen\n");
   });
   it("returns no more than tailLines while the container keeps writing", async () => {
-    const { stdout } = logs.writer(ATTEMPT);
+    const { stdout } = logs.openWriter(ATTEMPT);
     say(stdout, "one\ntwo\n".repeat(20_000));
     const texts: string[] = [];
     for await (const bytes of logs.read(ATTEMPT, { tailLines: 20_000 })) {
@@ -100,7 +100,7 @@ describe("container logs", () => {
     vi.useFakeTimers({ toFake: ["performance"] });
     try {
       now += 60_000;
-      const { stdout } = logs.writer(ATTEMPT, START);
+      const { stdout } = logs.openWriter(ATTEMPT, START);
       say(stdout, "one\n");
       vi.advanceTimersByTime(1000);
       say(stdout, "two\n");
@@ -113,7 +113,7 @@ describe("container logs", () => {
   });
   it("does not repeat startup output after a mockube restart", async () => {
     for (const text of ["before\n", "after\n"]) {
-      const writer = createLogs({ folder, now: () => now }).writer(ATTEMPT, START);
+      const writer = createLogs({ folder, now: () => now }).openWriter(ATTEMPT, START);
       say(writer.stdout, "ready\n");
       writer.endStartup();
       say(writer.stdout, text);
@@ -126,7 +126,7 @@ describe("container logs", () => {
     const expected = text.replaceAll("\r\n", "\n");
     for (const size of [1, 2, 3, 5, 1000, 16_383, 16_385, 50_000]) {
       const attempt = { ...ATTEMPT, container: `cut-${size}` };
-      const writer = logs.writer(attempt);
+      const writer = logs.openWriter(attempt);
       for (let at = 0; at < text.length; at += size) say(writer.stdout, text.slice(at, at + size));
       writer.end();
       expect([size, await textOf(logs.read(attempt, {}))]).toEqual([size, expected]);
@@ -134,7 +134,7 @@ describe("container logs", () => {
   });
   it("returns a very long line whole, with one timestamp", async () => {
     const line = "x".repeat(40_000);
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     say(writer.stdout, `${line}\nnext\n`);
     writer.end();
     expect(await read()).toBe(`${line}\nnext\n`);
@@ -143,7 +143,7 @@ describe("container logs", () => {
     );
   });
   it("streams new lines to a follower until the container exits", async () => {
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     say(writer.stdout, "before\n");
     const follower = logs.read(ATTEMPT, { follow: true });
     const chunks: string[] = [];
@@ -158,7 +158,7 @@ describe("container logs", () => {
     expect(chunks).toEqual(["before\n", "after\n"]);
   });
   it("ends a pending read when the follower disconnects", async () => {
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     say(writer.stdout, "x\n");
     const follower = logs.read(ATTEMPT, { follow: true });
     const reader = follower[Symbol.asyncIterator]();
@@ -169,7 +169,7 @@ describe("container logs", () => {
     writer.end();
   });
   it("rotates the log, keeping two files", async () => {
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     const line = `${"y".repeat(1023)}\n`;
     for (let i = 0; i < 40; i++) say(writer.stdout, line.repeat(1024));
     writer.end();
@@ -177,7 +177,7 @@ describe("container logs", () => {
     expect(await read({ tailLines: 1 })).toBe(line);
   });
   it("keeps rotated files until a slow follower has read them", async () => {
-    const writer = logs.writer(ATTEMPT);
+    const writer = logs.openWriter(ATTEMPT);
     const text = logs.read(ATTEMPT, { follow: true });
     const chunk = `${"x".repeat(99)}\n`.repeat(10_000);
     for (let i = 0; i < 50; i++) say(writer.stdout, chunk);
@@ -188,11 +188,11 @@ describe("container logs", () => {
     expect(readdirSync(path.join(folder, "u1/web/0"))).toHaveLength(2);
   });
   it("appends to an existing log after a process restart", async () => {
-    const first = logs.writer(ATTEMPT);
+    const first = logs.openWriter(ATTEMPT);
     say(first.stdout, "one\n");
     first.end();
     const later = createLogs({ folder, now: () => now });
-    const second = later.writer(ATTEMPT);
+    const second = later.openWriter(ATTEMPT);
     say(second.stdout, "two\n");
     second.end();
     expect(await read()).toBe("one\ntwo\n");

@@ -24,7 +24,7 @@ const pod = (namespace: string, name: string, address: string, node: 0 | 1, tier
       labels: { app: name, tier },
       namespaceLabels: { team: namespace },
       nodeAddress: NODES[node],
-      port: (named, protocol) => PORTS.get(`${named} ${protocol}`),
+      findNamedPort: (named, protocol) => PORTS.get(`${named} ${protocol}`),
     },
   },
 ];
@@ -232,7 +232,9 @@ describe("NetworkPolicy special cases", () => {
   it("evaluates masqueraded traffic by its translated source IP", () => {
     const own = [policy({ podSelector: {}, ingress: [{ from: [{ podSelector: {} }] }] })];
     expect(judge("shop/db", "shop/web", own)).toBeUndefined();
-    expect(judge("shop/db", "shop/web", own, 80, "TCP", { as: at(NODES[1]) })).toMatchObject({ direction: "Ingress" });
-    expect(judge("blog/db", "shop/web", own, 80, "TCP", { as: at(NODES[0]) })).toBeUndefined();
+    expect(judge("shop/db", "shop/web", own, 80, "TCP", { snatSource: at(NODES[1]) })).toMatchObject({
+      direction: "Ingress",
+    });
+    expect(judge("blog/db", "shop/web", own, 80, "TCP", { snatSource: at(NODES[0]) })).toBeUndefined();
   });
 });

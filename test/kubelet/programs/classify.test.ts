@@ -52,10 +52,10 @@ describe("classifyContainer", () => {
       spec,
       role: "main",
       state: { kind: "waiting" },
-      restarts: 0,
+      restartCount: 0,
       started: false,
       ready: false,
-      ...(prediction ? { prediction: prediction } : {}),
+      ...(prediction ? { prediction } : {}),
     };
   };
   const asked: unknown[] = [];

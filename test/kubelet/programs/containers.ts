@@ -11,12 +11,12 @@ import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../containe
 import { Kernel, type KernelOptions } from "../../../containers/kernel/kernel.js";
 import { VirtualNetwork } from "../../../containers/kernel/network.js";
 import { toByteSink } from "../../../containers/kernel/node-streams.js";
-import { ProgramTurns } from "../../../containers/kernel/turns.js";
+import { TimeSlicer } from "../../../containers/kernel/turns.js";
 import type { Program } from "../../../containers/program.js";
 
 export interface FakeOptions {
   readonly clock: Clock;
-  readonly work: KernelOptions["work"];
+  readonly work: KernelOptions["activity"];
   /** What containers can run, in any image. */
   readonly programs: Readonly<Record<string, Program>>;
   /** By a command's first word, or the last part of an image's name; `acts` where neither is listed. */
@@ -33,7 +33,7 @@ export function fakeContainers({
   wake,
 }: FakeOptions): Containers & { readonly started: ContainerConfig[] } {
   const wires = new VirtualNetwork(wake ? { wake } : {});
-  const turns = new ProgramTurns();
+  const turns = new TimeSlicer();
   const bin = folder(
     Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)])),
   );
@@ -42,18 +42,22 @@ export function fakeContainers({
 
   const start = (config: ContainerConfig): RunningContainer => {
     started.push(config);
-    const files = new FileTreeView(new FileTree(memoryVolume({ layer, size: 1_000_000, now: () => clock.now() }), []), {
-      uid: 0,
-      gid: 0,
-      groups: [],
-    });
+    const files = new FileTreeView(
+      new FileTree(memoryVolume({ layer, capacityBytes: 1_000_000, now: () => clock.now() }), []),
+      {
+        uid: 0,
+        gid: 0,
+        groups: [],
+      },
+    );
     const time = {
       now: () => clock.now(),
-      setTimeout: (run: () => void, ms: number) => clock.setTimeout(run, ms, config.isRoutine ? "periodic" : undefined),
+      setTimeout: (run: () => void, ms: number) =>
+        clock.setTimeout(run, ms, config.isBackgroundWork ? "periodic" : undefined),
       clearTimeout: (timer: unknown) => clock.clearTimeout(timer),
     };
-    const network = wires.at(config.address, async () => new Uint8Array());
-    const kernel = new Kernel({ hostname: config.hostname, network, time, turns, work });
+    const network = wires.createStack(config.address, async () => new Uint8Array());
+    const kernel = new Kernel({ hostname: config.hostname, network, clock: time, turns, activity: work });
     const run = (args: readonly string[], stdout: Descriptor, stderr: Descriptor) => {
       const descriptors = new Map([
         [0, DEV_NULL],
@@ -78,13 +82,18 @@ export function fakeContainers({
         const into = (stream: Writable | undefined): Descriptor =>
           stream ? writableDescriptor(toByteSink(stream)) : DEV_NULL;
         const child = run(command, into(stdout), into(stderr));
-        return { exited: child.exited, resize() {}, end() {}, kill: () => void kernel.signal(child.pid, "KILL") };
+        return {
+          exited: child.exited,
+          resize() {},
+          disconnect() {},
+          kill: () => void kernel.signal(child.pid, "KILL"),
+        };
       },
       markLogRead() {},
       attach() {
         throw new Error("nobody attaches here");
       },
-      read(path, length) {
+      readFileHead(path, length) {
         try {
           return files.read(path, length);
         } catch (error) {
@@ -92,7 +101,7 @@ export function fakeContainers({
           throw error;
         }
       },
-      used: () => files.mounts()[0].used,
+      rootFsUsedBytes: () => files.mounts()[0].used,
     };
   };
   return {
@@ -100,18 +109,18 @@ export function fakeContainers({
     start,
     classifyCommand: (image, command) =>
       natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
-    used: () => 0,
-    create() {},
+    usedBytes: () => 0,
+    ensureVolumeSource() {},
     hostPath: (folder, path) => `${folder}/${path}`,
     checkpoint() {},
     forgetDisks() {},
     forgetProcesses() {},
-    isOwn: () => false,
+    hasUserProgram: () => false,
     portsOf: () => [],
-    kindAt: () => undefined,
+    imageFileKind: () => undefined,
     connect: (address, port) => wires.connect(address, port),
     dial: (address, port, from) => wires.dial(address, port, from),
-    bind: (address, hear) => wires.bind(address, hear),
-    listens: (address) => wires.listens(address),
+    bindUdp: (address, hear) => wires.bindUdp(address, hear),
+    isListening: (address) => wires.isListening(address),
   };
 }

@@ -152,7 +152,8 @@ describe("a container that runs a simulated program", () => {
       },
     };
     const all = await run({ command: ["greet"] }, {}, { programs, natures: { greet: nature } });
-    if (isRead) await all.kubelet.inside.container(all.w.store(PODS).get("default", "p")?.metadata.uid ?? "", "c");
+    if (isRead)
+      await all.kubelet.containerAccess.container(all.w.store(PODS).get("default", "p")?.metadata.uid ?? "", "c");
     await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
@@ -210,12 +211,12 @@ describe("lazy program start", () => {
     const all = await run({ image: "server", command: ["polite", "3"] }, NEVER, { natures: { server: "waits" } });
     await all.w.pass(60_000);
     const uid = all.w.store(PODS).get("default", "p")?.metadata.uid ?? "";
-    const container = await all.kubelet.inside.container(uid, "c");
+    const container = await all.kubelet.containerAccess.container(uid, "c");
     expect(all.containers.started[0].startedAt).toBe(Date.parse("2025-01-01T00:00:00Z"));
-    expect(await all.kubelet.inside.container(uid, "c")).toBe(container);
+    expect(await all.kubelet.containerAccess.container(uid, "c")).toBe(container);
     container?.signal("TERM");
     await all.w.settle();
-    expect([now(all), await all.kubelet.inside.container(uid, "c")]).toEqual(["Failed Error 3 0", undefined]);
+    expect([now(all), await all.kubelet.containerAccess.container(uid, "c")]).toEqual(["Failed Error 3 0", undefined]);
   });
 
   it("starts a server on the first connection to its IP", async () => {
@@ -446,9 +447,9 @@ describe("setHostnameAsFQDN", () => {
       undefined,
       [`FailedCreatePodSandBox: Failed to create pod sandbox: ${message}`],
     ]);
-    expect(JSON.stringify(all.w.ctx.journal.about({ kind: "Pod", namespace: "default", name: "p" }))).toContain(
-      message,
-    );
+    expect(
+      JSON.stringify(all.w.ctx.journal.decisionsAbout({ kind: "Pod", namespace: "default", name: "p" })),
+    ).toContain(message);
   });
 
   it.each([

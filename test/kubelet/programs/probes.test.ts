@@ -46,7 +46,7 @@ it("marks a container ready once the file of its exec readiness probe exists", a
   const readinessProbe = { exec: { command: ["cat", "/tmp/ready"] }, periodSeconds: 5, failureThreshold: 2 };
   const all = await run({ command: ["forever"], readinessProbe });
   expect(seen(all)).toEqual([false, 0]);
-  const container = await all.kubelet.inside.container(
+  const container = await all.kubelet.containerAccess.container(
     all.w.store({ group: "", version: "v1", resource: "pods" }).list()[0].metadata.uid ?? "",
     "c",
   );

@@ -60,7 +60,7 @@ describe("ephemeral storage eviction", () => {
     const inside = {
       containers: { used: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0) },
       place: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
-    } as unknown as ProgramOptions & { readonly place: KubeletEnvironment };
+    } as unknown as ProgramOptions & { readonly environment: KubeletEnvironment };
     expect(hasStorageLimit(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);
   });
 

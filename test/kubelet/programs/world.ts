@@ -14,10 +14,10 @@ const NODES = { group: "", version: "v1", resource: "nodes" };
 /** Logs in memory, by container and restart: `c/0`. */
 function memoryLogs(): LogStorage & { readonly texts: Record<string, string> } {
   const texts: Record<string, string> = {};
-  const keyOf = ({ container, restarts }: ContainerAttempt): string => `${container}/${restarts}`;
+  const keyOf = ({ container, restartCount: restarts }: ContainerAttempt): string => `${container}/${restarts}`;
   return {
     texts,
-    writer(attempt) {
+    openWriter(attempt) {
       const sink = {
         write(bytes: Uint8Array, done: (isRead: boolean) => void) {
           texts[keyOf(attempt)] = (texts[keyOf(attempt)] ?? "") + Buffer.from(bytes).toString();
@@ -40,8 +40,8 @@ const folders: Folders = {
   ofInlineVolume: () => undefined,
   read: () => undefined,
   contains: () => true,
-  onNode: () => undefined,
-  pods: () => [],
+  fileKindOnNode: () => undefined,
+  listPodUids: () => [],
   remove() {},
 };
 
@@ -64,14 +64,14 @@ export interface InhabitedOptions {
 export async function inhabited({ programs, natures, pace = "instant" }: InhabitedOptions): Promise<Inhabited> {
   const w = new World();
   const logs = memoryLogs();
-  const wake = (address: string): Promise<boolean> => kubelet.inside.wakeAddress(address);
+  const wake = (address: string): Promise<boolean> => kubelet.containerAccess.wakeAddress(address);
   const containers = fakeContainers({ clock: w.clock, work: w.activity, programs, natures, wake });
   const kubelet = createKubelet({
     pace,
-    inside: {
+    programRuntime: {
       containers,
       logs,
-      place: { folders, dns: { address: "10.96.0.10", domain: "cluster.local" } },
+      environment: { folders, dns: { address: "10.96.0.10", domain: "cluster.local" } },
     },
   });
   let running = kubelet.start(w.ctx) as RunningController;

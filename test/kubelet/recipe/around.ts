@@ -57,8 +57,8 @@ export function podEnv(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
     services() {
       return this.list;
     },
-    object: (kind, name) => objects.get(`${kind}/${name}`),
-    mounted: (kind, name) => objects.get(`${kind}/${name}`),
+    configObject: (kind, name) => objects.get(`${kind}/${name}`),
+    mountedConfigObject: (kind, name) => objects.get(`${kind}/${name}`),
     node: () => NODE,
     volumeOf: () => undefined,
     deviceClaim: () => undefined,

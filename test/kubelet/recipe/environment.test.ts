@@ -213,7 +213,7 @@ describe("container configuration", () => {
       },
       { securityContext: { runAsUser: 1, runAsGroup: 2, fsGroup: 3, supplementalGroups: [4, 5] } },
     );
-    const { env, mounts, limits, processes, ...rest } = start(pod)();
+    const { env, mounts, limits, pidNamespace: processes, ...rest } = start(pod)();
     expect(rest).toEqual({
       image: "docker.io/library/nginx:latest",
       command: ["sh", "-c"],
@@ -233,7 +233,7 @@ describe("container configuration", () => {
   });
 
   it("leaves unset fields to the image's defaults", () => {
-    const { env, mounts, limits, processes, ...rest } = start(podWith({}))();
+    const { env, mounts, limits, pidNamespace: processes, ...rest } = start(podWith({}))();
     expect(rest).toEqual({ image: "docker.io/library/nginx:latest", hostname: "web-0", address: "10.244.0.7" });
   });
 });

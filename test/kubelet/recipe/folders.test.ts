@@ -86,7 +86,7 @@ describe("folders of pods and nodes", () => {
     const uid = "62c0e5b3-c214-46dc-a432-24635ff71f3e";
     mkdirSync(join(folder, "pods", uid));
     // other names may be the user's, and must not be removed as orphans
-    expect(folders.pods()).toEqual([uid]);
+    expect(folders.listPodUids()).toEqual([uid]);
     folders.remove("pod", "uid-0");
     folders.remove("node", "none");
     await waitFor(() =>

@@ -65,16 +65,19 @@ describe("cgroup limits and OOM score", () => {
 
 describe("a container's PID namespace", () => {
   const processes = (pod: Pod, more: object = {}) =>
-    start(pod, podEnv(pod), { id: "containerd://own", role: "main", ...more })().processes;
+    start(pod, podEnv(pod), { id: "containerd://own", role: "main", ...more })().pidNamespace;
   it("is private unless shareProcessNamespace or targetContainerName is set", () => {
-    expect(processes(podWith({}))).toEqual({ name: "containerd://own", isPod: false });
-    expect(processes(podWith({}, { shareProcessNamespace: true }))).toEqual({ name: "uid-0", isPod: true });
+    expect(processes(podWith({}))).toEqual({ name: "containerd://own", hasPauseProcess: false });
+    expect(processes(podWith({}, { shareProcessNamespace: true }))).toEqual({ name: "uid-0", hasPauseProcess: true });
     const pod = podWith({ name: "web" });
     const running = {
       ...pod,
       status: { ...pod.status, containerStatuses: [{ name: "web", containerID: "containerd://web" }] },
     } as Pod;
     const spec = { name: "debugger", image: "busybox", targetContainerName: "web" };
-    expect(processes(running, { role: "ephemeral", spec })).toEqual({ name: "containerd://web", isPod: false });
+    expect(processes(running, { role: "ephemeral", spec })).toEqual({
+      name: "containerd://web",
+      hasPauseProcess: false,
+    });
   });
 });

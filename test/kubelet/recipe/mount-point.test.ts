@@ -4,8 +4,8 @@ import { mountPointErrorMessage, validateMountpoints } from "../../../kubelet/pr
 import { podEnv, podWith } from "./around.js";
 
 const images = createContainers({
-  time: { now: () => 0, setTimeout() {}, clearTimeout() {} },
-  state: "",
+  clock: { now: () => 0, setTimeout() {}, clearTimeout() {} },
+  stateFolder: "",
   ask: async () => new Uint8Array(),
   wake: async () => false,
 });

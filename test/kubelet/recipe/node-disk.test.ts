@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Node } from "../../../client/api.js";
-import { nodeDisk } from "../../../kubelet/programs/launch-config/node-disk.js";
+import { nodeDiskFiles } from "../../../kubelet/programs/launch-config/node-disk.js";
 import { podWith, start } from "./around.js";
 
 describe("a node's disk", () => {
@@ -13,7 +13,7 @@ describe("a node's disk", () => {
       metadata: { name: "node-1" },
       status: { nodeInfo: { machineID: "abc", osImage: "Simulated" } },
     } as Node;
-    expect(nodeDisk("node-1", "172.18.0.2", node)).toContainEqual({ path, mode: 0o644, content });
+    expect(nodeDiskFiles("node-1", "172.18.0.2", node)).toContainEqual({ path, mode: 0o644, content });
   });
   it.each([
     ["includes the binary directories when / is mounted", "/", ["/host", "/host/bin", "/host/usr/bin", "/host/sbin"]],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readEnvFileValue } from "../../../kubelet/programs/launch-config/env-file.js";
-import { expand } from "../../../kubelet/programs/launch-config/expand.js";
+import { expandReferences } from "../../../kubelet/programs/launch-config/expand.js";
 
 describe("$(NAME) in commands and variables", () => {
   const values: Record<string, string> = { VAR_A: "A", VAR_B: "B", VAR_C: "C", VAR_REF: "$(VAR_A)", VAR_EMPTY: "" };
@@ -27,7 +27,7 @@ describe("$(NAME) in commands and variables", () => {
     ["--$($($($($--", "--$($($($($--"],
     ["$(foo$$var)", "$(foo$$var)"],
     ["$中文", "$中文"],
-  ])("expands %s to %s", (text, expected) => expect(expand(text, (name) => values[name])).toBe(expected));
+  ])("expands %s to %s", (text, expected) => expect(expandReferences(text, (name) => values[name])).toBe(expected));
 });
 
 describe("env file parser", () => {

@@ -4,7 +4,7 @@ import { NODES, type Node } from "../../../client/api.js";
 import { silentLog } from "../../../client/component/context.js";
 import { createClient, createInformers, type Informers } from "../../../client/index.js";
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
-import { STOPPED } from "../../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { type Sharing, shareByLeases } from "../../../kubelet/sharing/index.js";
 import { type World, world } from "../../server/pipeline/world.js";
 
@@ -133,7 +133,7 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
   const say = (isStopped: boolean): Promise<Node> =>
     nodes.modify("", node, (now) => ({
       ...now,
-      metadata: { ...now.metadata, annotations: { [STOPPED]: String(isStopped) } },
+      metadata: { ...now.metadata, annotations: { [STOPPED_ANNOTATION]: String(isStopped) } },
     }));
   await say(true);
   await pass(60);

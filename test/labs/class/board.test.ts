@@ -44,7 +44,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 type Settings = Partial<Parameters<typeof openClass>[0]>;
 async function resume(settings: Settings = {}): Promise<void> {
-  const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+  const address = { bindAddress: "127.0.0.1", host: "127.0.0.1" };
   opened = await openClass({ folder: state, address, port: 0, language: "en", pace: "instant", ...settings });
 }
 function open(lab: string, names: readonly string[], settings: Settings = {}): Promise<void> {
@@ -58,16 +58,19 @@ async function restart(settings?: Settings): Promise<void> {
 
 const at = (link: string): PageApi => createPageApi(link.split("/#")[1], link.split("/#")[0]);
 const pageOf = (index: number): PageApi => at(opened.learners[index].link);
-const board = (): Promise<Board> => at(opened.link).request("/board");
+const board = (): Promise<Board> => at(opened.boardLink).request("/board");
 const start = (lab: string, round: number): Promise<Board> =>
-  at(opened.link).request(`/board/start?${new URLSearchParams({ lab, round: String(round) })}`, {});
+  at(opened.boardLink).request(`/board/start?${new URLSearchParams({ lab, round: String(round) })}`, {});
 const results = async (): Promise<string[]> =>
-  (await at(opened.link).request<ResultsFile>("/board/results")).csv.replaceAll('"', "").split("\r\n").slice(1, -1);
+  (await at(opened.boardLink).request<ResultsFile>("/board/results")).csv
+    .replaceAll('"', "")
+    .split("\r\n")
+    .slice(1, -1);
 const learnerFile = (...names: string[]): string => path.join(state, "learners", ...names);
 
 async function createMap(id: string, name = "first"): Promise<number> {
   const api = await connect(learnerFile(id, "kubeconfig"));
-  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
+  return (await api.request("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
 }
 /** Makes the folder look as the releases before rounds wrote it. */
 function dropNewFields(id: string): void {
@@ -129,22 +132,22 @@ describe("the teacher's board", () => {
     await open("maps", ["ana"]);
     for (let i = 0; i < 3; i++) await pageOf(0).request("/lab/hint", {});
     await pageOf(0).request("/lab/solution");
-    await at(opened.link).request("/board/reset?learner=ana", {});
+    await at(opened.boardLink).request("/board/reset?learner=ana", {});
     await pageOf(0).request("/lab/hint", {});
     await pageOf(0).request("/lab/solution");
     expect((await board()).learners).toMatchObject([{ hints: 2, solutions: 1 }]);
     await createMap("ana");
     await pageOf(0).request("/lab/next", {});
     await pageOf(0).request("/lab/hint", {});
-    await at(`${opened.link}/ana`).request("/lab/hint", {});
-    await at(`${opened.link}/ana`).request("/lab/solution");
+    await at(`${opened.boardLink}/ana`).request("/lab/hint", {});
+    await at(`${opened.boardLink}/ana`).request("/lab/solution");
     await restart();
     expect((await board()).learners).toMatchObject([{ step: 1, hints: 3, solutions: 1 }]);
   });
 
   it("shows the hints that the teacher opens only to the teacher, until the step restarts", async () => {
     await open("maps", ["ana"]);
-    const teacher = at(`${opened.link}/ana`);
+    const teacher = at(`${opened.boardLink}/ana`);
     const hints = () =>
       Promise.all([teacher, pageOf(0)].map(async (page) => (await page.request<LabCourse>("/lab")).hints));
     await pageOf(0).request("/lab/hint", {});
@@ -190,7 +193,7 @@ describe("the teacher's board", () => {
     await expect(pageOf(1).request("/lab")).rejects.toThrow("ask your teacher to retry");
     await createMap("ana");
     rmSync(learnerFile("ben.blocked"));
-    await at(opened.link).request("/board/retry", {});
+    await at(opened.boardLink).request("/board/retry", {});
     expect(await pageOf(1).request<LabCourse>("/lab")).toMatchObject({ step: 0 });
     expect(await createMap("ana")).toBe(409);
     expect(await results()).toHaveLength(4);
@@ -239,19 +242,19 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
     await page.goto(opened.learners[0].link);
     for (let zone = 0; zone < 10; zone++) {
       const pod = { metadata: { name: "last" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
-      await api.ask("POST", "/api/v1/namespaces", { metadata: { name: `zone-${zone}` } });
+      await api.request("POST", "/api/v1/namespaces", { metadata: { name: `zone-${zone}` } });
       // The pod is refused until the namespace has its service account.
       await expect
-        .poll(async () => (await api.ask("POST", `/api/v1/namespaces/zone-${zone}/pods`, pod)).code)
+        .poll(async () => (await api.request("POST", `/api/v1/namespaces/zone-${zone}/pods`, pod)).code)
         .toBe(201);
     }
     await expect.poll(() => page.evaluate("document.querySelector('main').scrollTop")).toBeGreaterThan(0);
     await page.close();
   });
   it("shows help used, moves an open page to the next lab, and downloads the results", async () => {
-    await open("maps", ["김민수", "=007"], { sandbox: SANDBOX });
+    await open("maps", ["김민수", "=007"], { openSandbox: SANDBOX });
     const [teacher, learner] = [await browser.newPage(), await browser.newPage()];
-    await Promise.all([teacher.goto(opened.link), learner.goto(opened.learners[0].link)]);
+    await Promise.all([teacher.goto(opened.boardLink), learner.goto(opened.learners[0].link)]);
     for (const name of ["Hint", "Solution"]) {
       await learner.getByRole("button", { name, exact: true }).click();
       await teacher.getByRole("row", { name: new RegExp(`김민수.*1 ${name}`, "i") }).waitFor();

@@ -33,11 +33,11 @@ const at = (link: string): PageApi => {
 };
 const learner = (name: string) => opened.learners.find((candidate) => candidate.name === name) ?? opened.learners[0];
 const kubeconfigOf = (of: string, id: string): string => path.join(of, "kubeconfigs", id);
-const board = async (): Promise<Board["learners"]> => (await at(opened.link).request<Board>("/board")).learners;
+const board = async (): Promise<Board["learners"]> => (await at(opened.boardLink).request<Board>("/board")).learners;
 
 async function createMap(kubeconfig: string, name: string): Promise<number> {
   const api = await connect(kubeconfig);
-  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
+  return (await api.request("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
 }
 
 beforeAll(async () => {
@@ -50,7 +50,7 @@ beforeAll(async () => {
   writeFileSync(path.join(lab, "files/map.yaml"), "kind: ConfigMap\n");
   opened = await openClass({
     folder: path.join(folder, "open"),
-    address: { listen: "127.0.0.1", host: "127.0.0.1" },
+    address: { bindAddress: "127.0.0.1", host: "127.0.0.1" },
     names: ["Ana", "김민수"],
     lab,
     port: 0,
@@ -78,7 +78,7 @@ describe("a class", () => {
     expect((await board())[0]).toMatchObject({ step: 1, vain: 0 });
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
     const { begun } = await page.request<LabCourse>("/lab");
-    await at(opened.link).request("/board/reset?learner=ana", {});
+    await at(opened.boardLink).request("/board/reset?learner=ana", {});
     // the new start time makes the learner's page clear its check results
     expect((await page.request<LabCourse>("/lab")).begun).toBeGreaterThan(begun);
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
@@ -88,7 +88,7 @@ describe("a class", () => {
     const page = at(learner("Ana").link);
     const api = await connect(kubeconfigOf(folder, "ana"));
     for (const namespace of ["default", "kube-system", "kube-system"]) {
-      expect((await api.ask("DELETE", `/api/v1/namespaces/${namespace}/configmaps`)).code).toBe(200);
+      expect((await api.request("DELETE", `/api/v1/namespaces/${namespace}/configmaps`)).code).toBe(200);
       expect(await page.request<LabCourse>("/lab")).toMatchObject({ step: 1 });
     }
     expect(await page.request<LabCourse>("/lab/reset", {})).toMatchObject({ step: 1 });
@@ -115,7 +115,7 @@ describe("a class folder that stores the path of a lesson as labs/NAME", () => {
     );
     const resumed = await openClass({
       folder: state,
-      address: { listen: "127.0.0.1", host: "127.0.0.1" },
+      address: { bindAddress: "127.0.0.1", host: "127.0.0.1" },
       lab: wanted,
       language: "en",
       pace: "instant",
@@ -128,10 +128,10 @@ describe("a class folder that stores the path of a lesson as labs/NAME", () => {
 
 describe("access control in a class", () => {
   it("lets the teacher open any learner's page", async () => {
-    const [base] = opened.link.split("/#");
+    const [base] = opened.boardLink.split("/#");
     const second = (await board())[1];
     expect(await at(base + second.page).request<Kit>("/kit")).toMatchObject({ learner: "김민수" });
-    expect(await at(`${opened.link}/nobody`).request("/kit").catch(String)).toContain("does not work");
+    expect(await at(`${opened.boardLink}/nobody`).request("/kit").catch(String)).toContain("does not work");
   });
   it("denies a learner the board and running commands on the host", async () => {
     for (const [route, body] of [["/board"], ["/board/reset?learner=ana", {}], ["/lab/run", { line: "date" }]] as const)
@@ -153,7 +153,7 @@ describe("access control in a class", () => {
     const api = await connect(kubeconfigOf(folder, "김민수"));
     const place = "/api/v1/namespaces/kube-system/configmaps/mockube-lab";
     expect(
-      (await api.ask("PATCH", place, { data: { lab: own, desk: "/", step: "-7" } }, "application/merge-patch+json"))
+      (await api.request("PATCH", place, { data: { lab: own, desk: "/", step: "-7" } }, "application/merge-patch+json"))
         .code,
     ).toBe(200);
     expect(await createMap(kubeconfigOf(folder, "김민수"), "first")).toBe(201);
@@ -178,8 +178,8 @@ describe("a learner's cluster", () => {
       rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["secrets"] }],
     };
     const place = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
-    expect((await api.ask("POST", place, { metadata: { name: "hook" }, webhooks: [webhook] })).code).toBe(201);
-    const { body } = await api.ask("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "one" } });
+    expect((await api.request("POST", place, { metadata: { name: "hook" }, webhooks: [webhook] })).code).toBe(201);
+    const { body } = await api.request("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "one" } });
     expect(body.message).toContain("connect: network is unreachable");
     expect(heard).toBe(0);
     program.close();
@@ -256,14 +256,18 @@ describe("mockube class", () => {
   });
   it("discards progress only with --again, and keeps the links", async () => {
     const state = path.join(folder, "killed");
-    const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
+    const settings = {
+      address: { bindAddress: "127.0.0.1", host: "127.0.0.1" },
+      language: "en",
+      pace: "instant",
+    } as const;
     await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/specify the learners/);
     await expect(openClass({ ...settings, folder: state, lab: "volumes" })).rejects.toThrow(
       /--again to start volumes instead/,
     );
     const anew = await openClass({ ...settings, folder: state, lab: "volumes", again: true });
     expect(readFileSync(path.join(state, "links.txt"), "utf8")).toContain(anew.learners[0].link);
-    expect(await at(anew.link).request<Board>("/board")).toMatchObject({
+    expect(await at(anew.boardLink).request<Board>("/board")).toMatchObject({
       learners: [{ name: "ana", step: 0, hasCome: false }],
     });
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);

@@ -38,8 +38,8 @@ describe("the address of a class", () => {
     ["198.51.100.1", "0.0.0.0"],
     ["teacher.example", "0.0.0.0"],
     ["2001:db8::1", "::"],
-  ])("serves the host %s by listening on %s", (host, listen) => {
-    expect(resolveClassAddress(host, ["192.0.2.7"])).toEqual({ host, listen });
+  ])("serves the host %s by listening on %s", (host, bindAddress) => {
+    expect(resolveClassAddress(host, ["192.0.2.7"])).toEqual({ host, bindAddress });
   });
   it("rejects --host 0.0.0.0, and suggests a reachable address", () => {
     expect(() => resolveClassAddress("0.0.0.0", ["192.0.2.7"])).toThrow(

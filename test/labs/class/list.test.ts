@@ -107,11 +107,11 @@ describe("the encoding of a class list", () => {
   it.each([
     ["UTF-8 with a byte order mark", Buffer.from("\ufeff김민수"), { text: "김민수" }],
     ["UTF-16LE", Buffer.from("\ufeff김민수", "utf16le"), { text: "김민수" }],
-    ["CP949", Buffer.from("b1e8b9cebcf6", "hex"), { text: "김민수", guessed: "CP949" }],
+    ["CP949", Buffer.from("b1e8b9cebcf6", "hex"), { text: "김민수", guessedCodePage: "CP949" }],
     [
       "Windows-1252",
       Buffer.from("Ángel Muñoz,O\x92Brien", "latin1"),
-      { text: "Ángel Muñoz,O’Brien", guessed: "Windows-1252" },
+      { text: "Ángel Muñoz,O’Brien", guessedCodePage: "Windows-1252" },
     ],
   ])("is detected for %s", (_name, bytes, decoded) => expect(decodeList(bytes, "list.csv")).toEqual(decoded));
 

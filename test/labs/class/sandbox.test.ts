@@ -22,7 +22,7 @@ import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { createCommandSlots } from "../../../labs/class/sandbox/command-slots.js";
 import { createEndFinder } from "../../../labs/class/sandbox/end-mark.js";
-import { sandboxFor } from "../../../labs/class/sandbox/index.js";
+import { createSandboxFactory } from "../../../labs/class/sandbox/index.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../labs/class/sandbox/types.js";
 import { bundle } from "../../crash/child.js";
 import { until } from "../../support/cluster.js";
@@ -95,7 +95,7 @@ describeSandboxed("a learner's kubectl", () => {
   });
 
   const start = (line: string, { env, ...options }: Partial<SandboxedCommand> = {}): Promise<SandboxedProcess> =>
-    sandbox.run({ args: line.split(" "), folder: HOME, env: { HOME, ...env }, ...options });
+    sandbox.run({ args: line.split(" "), cwd: HOME, env: { HOME, ...env }, ...options });
   /** The output and exit code of a command. */
   async function kubectl(
     line: string,
@@ -129,9 +129,9 @@ describeSandboxed("a learner's kubectl", () => {
   it("uses the learner's cluster, files and working directory", async () => {
     expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
     expect(await kubectl("create -f -", { input: MAP })).toEqual({ text: "configmap/map created\n", code: 0 });
-    expect(await kubectl("delete -f map.yaml", { folder: `${HOME}/in` })).toMatchObject({ code: 0 });
+    expect(await kubectl("delete -f map.yaml", { cwd: `${HOME}/in` })).toMatchObject({ code: 0 });
     // the shell has folders that the sandbox does not have
-    expect(await kubectl("get pods -o name", { folder: "/var/log" })).toEqual({ text: "pod/web\n", code: 0 });
+    expect(await kubectl("get pods -o name", { cwd: "/var/log" })).toEqual({ text: "pod/web\n", code: 0 });
   });
   it("gets a TTY of the requested size, and exits on Ctrl-C", async () => {
     const terminal = { columns: 81, rows: 21 };
@@ -171,7 +171,7 @@ describeSandboxed("a learner's kubectl", () => {
       "a working directory behind a symlink",
       "create -f outside.yaml",
       missing.replace(outside, "outside.yaml"),
-      { folder: `${HOME}/out` },
+      { cwd: `${HOME}/out` },
     ],
     ["a path with ..", `create -f ../../../..${outside}`, missing.replace(outside, `../../../..${outside}`)],
     [
@@ -319,7 +319,7 @@ describe("createEndFinder", () => {
       const find = createEndFinder(mark);
       const found = [find(all.subarray(0, at)), find(all.subarray(at))];
       expect(Buffer.concat(found.map(({ bytes }) => bytes)).toString()).toBe(output);
-      expect(found.map(({ code }) => code).filter((code) => code !== undefined)).toEqual([130]);
+      expect(found.map(({ exitCode: code }) => code).filter((code) => code !== undefined)).toEqual([130]);
     }
   });
   it("does not hold back output that only starts like the marker", () => {
@@ -372,7 +372,7 @@ describeSandboxed("a machine with another kubectl", () => {
   it("rejects a kubectl that is a wrapper script", async () => {
     const script = path.join(folder, "kubectl");
     writeFileSync(script, "#!/bin/sh\nexec kubectl\n", { mode: 0o755 });
-    expect(await sandboxFor(script)).toBe(
+    expect(await createSandboxFactory(script)).toBe(
       `${script} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`,
     );
   });

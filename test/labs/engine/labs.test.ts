@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { startCluster } from "../../../cluster/index.js";
 import { holds, pollChecks } from "../../../labs/engine/check.js";
-import { run } from "../../../labs/engine/commands.js";
+import { runHostScript } from "../../../labs/engine/commands.js";
 import { explainFailure } from "../../../labs/engine/evidence.js";
 import { findByReference, findLab, readLab } from "../../../labs/engine/format.js";
-import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js";
+import { type GetRequest, parseGetArgs, runGetCommand } from "../../../labs/engine/get.js";
 import { initialProgress } from "../../../labs/engine/progress.js";
-import { shellFor } from "../../../labs/engine/shell.js";
+import { prepareShell } from "../../../labs/engine/shell.js";
 import type { LabSession } from "../../../labs/engine/steps.js";
 import { parseLabTexts } from "../../../labs/engine/texts.js";
 import { playAll, playLab } from "../../../labs/play/index.js";
@@ -117,7 +117,7 @@ describe("the shell of a lab", () => {
     const home = path.join(folder, `home-${name}`);
     mkdirSync(home);
     writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
-    const { words, env } = await shellFor(
+    const { argv: words, env } = await prepareShell(
       name,
       { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" },
       "/my bin",
@@ -175,13 +175,18 @@ describe("a lab command", () => {
     const desk = { folder, env: process.env };
     // the output closes only when the last process that inherited it has exited
     const cutOff = { stdout: "", stderr: "the command timed out after 0.3 s\n", timedOut: true };
-    expect(await run("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
+    expect(await runHostScript("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
     const listeners = process.listenerCount("SIGINT");
-    const many = Array.from({ length: 12 }, () => run("true", desk));
+    const many = Array.from({ length: 12 }, () => runHostScript("true", desk));
     expect(process.listenerCount("SIGINT")).toBe(listeners + 1);
     await Promise.all(many);
     expect(process.listenerCount("SIGINT")).toBe(listeners);
-    expect(await run("echo fine; exit 3", desk)).toEqual({ code: 3, stdout: "fine\n", stderr: "", timedOut: false });
+    expect(await runHostScript("echo fine; exit 3", desk)).toEqual({
+      exitCode: 3,
+      stdout: "fine\n",
+      stderr: "",
+      timedOut: false,
+    });
   });
 });
 
@@ -242,15 +247,15 @@ describe("the `get` of a check", () => {
         "ns --field-selector=metadata.name=default",
         "nodes,svc -A",
       ]) {
-        const { stdout } = await run(`kubectl get ${what} -o json`, desk);
+        const { stdout } = await runHostScript(`kubectl get ${what} -o json`, desk);
         const { kind, metadata, ...printed } = JSON.parse(stdout);
-        expect(await get(api, what)).toMatchObject({
+        expect(await runGetCommand(api, what)).toMatchObject({
           object: printed.items ? { items: printed.items } : { kind, metadata, ...printed },
         });
       }
-      const { stderr } = await run("kubectl get deploy web", desk);
-      expect(await get(api, "deploy web")).toEqual({ error: stderr.trim() });
-      expect(await get(api, "nothing/web")).toBeUndefined();
+      const { stderr } = await runHostScript("kubectl get deploy web", desk);
+      expect(await runGetCommand(api, "deploy web")).toEqual({ error: stderr.trim() });
+      expect(await runGetCommand(api, "nothing/web")).toBeUndefined();
     } finally {
       await cluster.stop();
     }
@@ -364,6 +369,6 @@ describe("a custom lab", () => {
       intro: "intro",
       steps: [{ title: "One", text: "text\n```sh\n# comment\n```\n\n### More\n\nof it", hints: ["h"] }],
     });
-    expect(texts.steps[0].missing.get("x")).toBe("m");
+    expect(texts.steps[0].failureMessages.get("x")).toBe("m");
   });
 });

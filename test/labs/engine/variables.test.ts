@@ -10,7 +10,7 @@ import { restartStep } from "../../../labs/engine/course.js";
 import { describeFailures } from "../../../labs/engine/evidence.js";
 import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { initialProgress } from "../../../labs/engine/progress.js";
-import { beginStep, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
+import { beginStep, type LabSession, scoreExam, waitForStep } from "../../../labs/engine/steps.js";
 import { dailyTime } from "../../../labs/engine/variables/index.js";
 import { addedPermissions } from "../../../labs/engine/variables/permissions.js";
 
@@ -43,7 +43,7 @@ function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"])
     },
     steps: steps.map((checks) => ({ checks, solution: "" })),
   };
-  return { api, lab, desk: { folder, env: {} }, progress: initialProgress(lab, folder, "en") };
+  return { api, lab, commandEnvironment: { folder, env: {} }, progress: initialProgress(lab, folder, "en") };
 }
 
 async function passes(get: string, holds: string): Promise<boolean> {
@@ -53,9 +53,9 @@ async function passes(get: string, holds: string): Promise<boolean> {
 const eventually = (get: string, holds: string) =>
   expect.poll(() => passes(get, holds), { timeout: 20_000 }).toBe(true);
 const create = (route: string, name: string, fields: object = {}) =>
-  requireSuccess(api.ask("POST", route, { metadata: { name }, ...fields }));
+  requireSuccess(api.request("POST", route, { metadata: { name }, ...fields }));
 const patch = (route: string, body: object) =>
-  requireSuccess(api.ask("PATCH", route, body, "application/strategic-merge-patch+json"));
+  requireSuccess(api.request("PATCH", route, body, "application/strategic-merge-patch+json"));
 
 const CORE = "/api/v1/namespaces/default";
 const APPS = "/apis/apps/v1/namespaces/default";
@@ -177,7 +177,7 @@ describe("the check variable `before`", () => {
     { name: "kept", get: `configmap/${name}`, holds: "object.metadata.uid in before" },
   ];
   async function recreate(name: string): Promise<void> {
-    await api.ask("DELETE", `${CORE}/configmaps/${name}`);
+    await api.request("DELETE", `${CORE}/configmaps/${name}`);
     await create(`${CORE}/configmaps`, name);
   }
 
@@ -197,7 +197,7 @@ describe("the check variable `before`", () => {
     let session = await beginStep(sessionFor([kept("b"), kept("c")], { pass: 50 }), 1);
     await recreate("c");
     session = await beginStep(await beginStep(session, 0), 1);
-    expect(await scoreNow(session)).toEqual([[], [0]]);
+    expect(await scoreExam(session)).toEqual([[], [0]]);
   });
   it("is recorded anew if it is missing, and the learner is asked to repeat the action", async () => {
     await recreate("d");
@@ -232,7 +232,7 @@ describe("the evidence of a failed check", () => {
   });
   it("says what an object waits for, without suggesting a remedy", async () => {
     const spec = { selector: { app: "nobody" }, ports: [{ port: 80 }] };
-    await api.ask("POST", `${CORE}/services`, { metadata: { name: "lonely" }, spec });
+    await api.request("POST", `${CORE}/services`, { metadata: { name: "lonely" }, spec });
     const session = sessionFor([[{ name: "pods", get: "service/lonely", holds: "false" }]]);
     const why = async () => (await describeFailures(session, await waitForStep(session, 0)))[0].why;
     await expect.poll(why).toMatch(/^service lonely .*app=nobody.*$/);
@@ -247,7 +247,7 @@ it("forgets on a reset what the learner's objects were waiting for", async () =>
     accessModes: ["ReadWriteOnce"],
     resources: { requests: { storage: "1Gi" } },
   };
-  await api.ask("POST", `${CORE}/persistentvolumeclaims`, { metadata: { name: "stale" }, spec });
+  await api.request("POST", `${CORE}/persistentvolumeclaims`, { metadata: { name: "stale" }, spec });
   await expect.poll(evidence).toHaveProperty("why");
   await restartStep(session);
   expect(await evidence()).toEqual({ text: "bound", found: expect.stringContaining('"stale" not found') });

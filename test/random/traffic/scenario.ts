@@ -5,7 +5,7 @@ import { NODES as NODE_RESOURCE, PODS } from "../../../client/api.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import type { Cluster, ExecResult, ManualClock } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/random.js";
-import { STOPPED } from "../../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { WAIT_MS, waitFor } from "../../support/wait-for.js";
 import { NODES } from "../manifests.js";
 import {
@@ -53,7 +53,7 @@ export class TrafficScenario {
       ({ apiVersion, kind, metadata: { name, labels, annotations } }) => ({
         apiVersion,
         kind,
-        metadata: { name, labels, annotations: { ...annotations, [STOPPED]: "false" } },
+        metadata: { name, labels, annotations: { ...annotations, [STOPPED_ANNOTATION]: "false" } },
       }),
     );
     await cluster.apply([...SERVICES, ...STATEFUL_SETS, CLIENT]);

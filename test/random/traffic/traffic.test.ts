@@ -24,7 +24,7 @@ async function runSeed(seed: number): Promise<void> {
   const clock = manualClock(Date.parse("2030-01-01T00:00:00Z"));
   const cluster = await startCluster({ seed, clock, log, environment: "kind", pace: "instant" });
   const scenario = new TrafficScenario(cluster, seed);
-  const keep = vi.spyOn(ContainerConnections.prototype, "keep");
+  const keep = vi.spyOn(ContainerConnections.prototype, "track");
   const openConnections = (): Duplex[] => keep.mock.calls.flat().filter(({ destroyed }) => !destroyed);
   // the kernel ends only the container of a program with a bug, and the kubelet would restart it unnoticed
   const fail = vi.spyOn(Task.prototype, "fail");

@@ -25,7 +25,7 @@ it("sends each audit subscriber only the annotations of its audit level", () => 
   });
   telling.annotate("round", "1");
   telling.annotate("patch", "[]", "Request");
-  telling.started(200);
+  telling.onResponseStarted(200);
   expect(brief.map(({ tail }) => tail.annotations)).toEqual([{ round: "1" }]);
   expect(full.map(({ tail }) => tail.annotations)).toEqual([{ patch: "[]", round: "1" }]);
 });

@@ -28,15 +28,19 @@ const certificate: RequestAuthenticator = ({ headers }) => {
   if (headers.from === "bad") throw new InvalidCredentialsError("certificate signed by unknown authority");
   return headers.from ? { name: headers.from, groups: [] } : undefined;
 };
-const who = createAuthenticator({ audiences: API, requests: [certificate], tokens: [table, signed] });
+const who = createAuthenticator({
+  audiences: API,
+  requestAuthenticators: [certificate],
+  tokenAuthenticators: [table, signed],
+});
 const socket = { upgrade: "websocket", connection: "Upgrade" };
 const protocol = (token: string) => `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString("base64url")}`;
 
 describe("authenticator chain", () => {
   it("authenticates static tokens and anonymous requests synchronously", () => {
-    expect(who.request(as("secret"))).toBe(ADMIN);
-    expect(who.request(asking({}))).toBe(ANONYMOUS);
-    expect(who.token("secret", [])).toEqual({ user: ADMIN, audiences: API });
+    expect(who.authenticateRequest(as("secret"))).toBe(ADMIN);
+    expect(who.authenticateRequest(asking({}))).toBe(ANONYMOUS);
+    expect(who.authenticateToken("secret", [])).toEqual({ user: ADMIN, audiences: API });
   });
 
   const ann = { name: "ann", groups: ["signed", "system:authenticated"] };
@@ -73,12 +77,12 @@ describe("authenticator chain", () => {
       ANONYMOUS,
     ],
   ])("%s", async (_, headers, user) => {
-    expect(await who.request(asking(headers))).toEqual(user);
+    expect(await who.authenticateRequest(asking(headers))).toEqual(user);
   });
 
   it("removes the bearer token from the offered WebSocket subprotocols", async () => {
     const headers: IncomingHttpHeaders = { ...socket, "sec-websocket-protocol": `v4, ${protocol("secret")}, v5` };
-    await who.request(asking(headers));
+    await who.authenticateRequest(asking(headers));
     expect(headers["sec-websocket-protocol"]).toBe("v4,v5");
   });
 
@@ -91,7 +95,7 @@ describe("authenticator chain", () => {
     ["an expired token", "old@shop", [], "[invalid bearer token, token has expired]"],
     ["a token with a leading space", " secret", ["shop"], { user: ANONYMOUS, audiences: ["shop"] }],
   ])("reviews %s", async (_name, token, audiences, expected) => {
-    const judge = async () => who.token(token, audiences);
+    const judge = async () => who.authenticateToken(token, audiences);
     expect(await judge().catch((error: Error) => error.message)).toEqual(expected);
   });
 
@@ -101,20 +105,20 @@ describe("authenticator chain", () => {
     };
     const strict = createAuthenticator({
       audiences: API,
-      tokens: [refuse("too old"), async () => refuse("too new")(), () => undefined],
+      tokenAuthenticators: [refuse("too old"), async () => refuse("too new")(), () => undefined],
     });
-    await expect(strict.token("x", [])).rejects.toThrow("[invalid bearer token, too old, too new]");
+    await expect(strict.authenticateToken("x", [])).rejects.toThrow("[invalid bearer token, too old, too new]");
   });
 
   it("rethrows internal errors instead of treating them as invalid credentials", async () => {
     const broken = createAuthenticator({
       audiences: API,
-      tokens: [
+      tokenAuthenticators: [
         () => {
           throw new TypeError("a bug");
         },
       ],
     });
-    expect(() => broken.request(as("x"))).toThrow("a bug");
+    expect(() => broken.authenticateRequest(as("x"))).toThrow("a bug");
   });
 });

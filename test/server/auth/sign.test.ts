@@ -26,7 +26,9 @@ describe("CSR signing with the cluster CA", () => {
     all = await generateCertificates(["localhost"], ["127.0.0.1"], NOW);
   });
   const signed = async (request: string, usages: string[], seconds: number) =>
-    new X509Certificate(Buffer.from(await signRequest(all.ca, request, { usages, seconds, now: NOW }), "base64"));
+    new X509Certificate(
+      Buffer.from(await signRequest(all.ca, request, { usages, durationSeconds: seconds, now: NOW }), "base64"),
+    );
   const seconds = (time: string): number => Date.parse(time) / 1000;
 
   it("issues a certificate with the requested subject, SANs and usages", async () => {
@@ -60,7 +62,7 @@ describe("CSR signing with the cluster CA", () => {
     const certificate = await signed(pem(ED25519), ["any"], 100 * YEAR);
     expect(certificate.publicKey.asymmetricKeyType).toBe("ed25519");
     expect(certificate.validTo).toBe(new X509Certificate(all.ca.cert).validTo);
-    const late = signRequest(all.ca, pem(EC), { usages: ["any"], seconds: 600, now: NOW + 11 * YEAR * 1000 });
+    const late = signRequest(all.ca, pem(EC), { usages: ["any"], durationSeconds: 600, now: NOW + 11 * YEAR * 1000 });
     await expect(late).rejects.toThrow("the signer has expired");
   });
 });
@@ -104,7 +106,10 @@ describe("signed certificate contents", () => {
       const { subject } = parseCertificateRequest(request);
       expect([subject.organization, subject.commonName]).toEqual([seen.get(O) ?? [], seen.get(CN)?.at(-1) ?? ""]);
       const certificate = new X509Certificate(
-        Buffer.from(await signRequest(ca, request, { usages: ["client auth"], seconds: 600, now: NOW }), "base64"),
+        Buffer.from(
+          await signRequest(ca, request, { usages: ["client auth"], durationSeconds: 600, now: NOW }),
+          "base64",
+        ),
       );
       const { subject: signed } = certificate.toLegacyObject();
       const list = (value: unknown): unknown[] => (value === undefined ? [] : [value].flat());
@@ -137,7 +142,7 @@ describe("signed certificate contents", () => {
     ]);
     const text = await signRequest(ca, requestFor([], asked), {
       usages: ["decipher only", "digital signature"],
-      seconds: 600,
+      durationSeconds: 600,
       now: NOW,
     });
     const certificate = new X509Certificate(Buffer.from(text, "base64"));
@@ -157,7 +162,7 @@ describe("signed certificate contents", () => {
       "base64",
     );
     forged[forged.length - 1] = (forged.at(-1) as number) ^ 1;
-    await expect(signRequest(ca, pem(forged), { usages: [], seconds: 600, now: NOW })).rejects.toThrow(
+    await expect(signRequest(ca, pem(forged), { usages: [], durationSeconds: 600, now: NOW })).rejects.toThrow(
       "x509: ECDSA verification failure",
     );
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { decodeBody, type ExpectedType } from "../../../server/codec/body.js";
 import { encodeStored, listFrame, stringify, withTypeMeta } from "../../../server/codec/encode.js";
 import { resolvePlain } from "../../../server/codec/yaml/resolve.js";
@@ -10,13 +10,13 @@ const MAP: ExpectedType = {
   group: "",
   version: "v1",
   kind: "ConfigMap",
-  schema: builtIn("io.k8s.api.core.v1.ConfigMap"),
+  schema: builtInSchema("io.k8s.api.core.v1.ConfigMap"),
 };
 const SET: ExpectedType = {
   group: "apps",
   version: "v1",
   kind: "StatefulSet",
-  schema: builtIn("io.k8s.api.apps.v1.StatefulSet"),
+  schema: builtInSchema("io.k8s.api.apps.v1.StatefulSet"),
 };
 
 const read = (expected: ExpectedType, text: string, options = {}) => decodeBody(Buffer.from(text), expected, options);

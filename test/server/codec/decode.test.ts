@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { canonical } from "../../../server/codec/canonical.js";
 import { decodeJson, decodeValue } from "../../../server/codec/decode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
@@ -96,19 +96,19 @@ describe("decoding errors", () => {
       "quantities must match the regular expression",
     ],
   ])("reports Go's error for %s", (_name, schema, body, message) => {
-    expect(refusal(() => decodeJson(JSON.stringify(body), builtIn(schema)))).toContain(message);
-    expect(refusal(() => decodeValue(builtIn(schema), body))).toContain(message);
+    expect(refusal(() => decodeJson(JSON.stringify(body), builtInSchema(schema)))).toContain(message);
+    expect(refusal(() => decodeValue(builtInSchema(schema), body))).toContain(message);
   });
 
   it("rejects 1.0 and 1e1 in an integer field", () => {
-    expect(refusal(() => decodeJson('{"spec":{"replicas":1.0}}', builtIn(SET)))).toContain("number 1.0 into");
-    expect(refusal(() => decodeJson('{"spec":{"replicas":1e1}}', builtIn(SET)))).toContain("number 1e1 into");
-    expect((decodeJson('{"spec":{"replicas":1}}', builtIn(SET)).object as Fixture).spec.replicas).toBe(1);
+    expect(refusal(() => decodeJson('{"spec":{"replicas":1.0}}', builtInSchema(SET)))).toContain("number 1.0 into");
+    expect(refusal(() => decodeJson('{"spec":{"replicas":1e1}}', builtInSchema(SET)))).toContain("number 1e1 into");
+    expect((decodeJson('{"spec":{"replicas":1}}', builtInSchema(SET)).object as Fixture).spec.replicas).toBe(1);
   });
 
   it("normalizes line breaks and padding bits in base64 as Go does", () => {
     const data = { a: "QQ==", b: "QR==", c: "QUE=", d: "QUF=", e: "QU\nFB", f: "" };
-    expect((decodeValue(builtIn(`${CORE}Secret`), { data }).object as Fixture).data).toEqual({
+    expect((decodeValue(builtInSchema(`${CORE}Secret`), { data }).object as Fixture).data).toEqual({
       a: "QQ==",
       b: "QQ==",
       c: "QUE=",
@@ -120,10 +120,10 @@ describe("decoding errors", () => {
 
   it("reports the first type error, unless a custom unmarshaler fails later", () => {
     const two = '{"spec":{"replicas":"x","minReadySeconds":"y"}}';
-    expect(refusal(() => decodeJson(two, builtIn(SET)))).toContain("spec.replicas");
-    expect(refusal(() => decodeJson('{"data":5,"metadata":{"creationTimestamp":"now"}}', builtIn(MAP)))).toContain(
-      'parsing time "now"',
-    );
+    expect(refusal(() => decodeJson(two, builtInSchema(SET)))).toContain("spec.replicas");
+    expect(
+      refusal(() => decodeJson('{"data":5,"metadata":{"creationTimestamp":"now"}}', builtInSchema(MAP))),
+    ).toContain('parsing time "now"');
   });
 
   it.each([
@@ -140,12 +140,12 @@ describe("decoding errors", () => {
     ["a byte order mark", "\ufeff{}", "invalid character 'ï' looking for beginning of value"],
     ["an invalid fraction", "1.x", "invalid character 'x' after decimal point in numeric literal"],
   ])("reports Go's syntax error for %s", (_name, text, message) => {
-    expect(refusal(() => decodeJson(text, builtIn(MAP)))).toBe(message);
+    expect(refusal(() => decodeJson(text, builtInSchema(MAP)))).toBe(message);
   });
 });
 
 describe("strict decoding", () => {
-  const findings = (schema: string, text: string) => decodeJson(text, builtIn(schema)).strictErrors;
+  const findings = (schema: string, text: string) => decodeJson(text, builtInSchema(schema)).strictErrors;
 
   it("reports unknown fields with their full paths, in input order", () => {
     const text =
@@ -163,7 +163,7 @@ describe("strict decoding", () => {
   it("reports duplicate fields and map keys, and keeps the last value", () => {
     const { object, strictErrors } = decodeJson(
       '{"data":{"a":"1","a":"2"},"metadata":{"name":"x","name":"y"}}',
-      builtIn(MAP),
+      builtInSchema(MAP),
     );
     expect(strictErrors).toEqual(['duplicate field "data.a"', 'duplicate field "metadata.name"']);
     expect((object as Fixture).data).toEqual({ a: "2" });
@@ -173,7 +173,7 @@ describe("strict decoding", () => {
   it("merges a duplicate struct field into the first occurrence", () => {
     const { object } = decodeJson(
       '{"metadata":{"name":"x","labels":{"a":"1"}},"metadata":{"labels":{"b":"2"}}}',
-      builtIn(MAP),
+      builtInSchema(MAP),
     );
     expect(object.metadata).toEqual({ name: "x", labels: { a: "1", b: "2" } });
   });
@@ -185,7 +185,7 @@ describe("strict decoding", () => {
 });
 
 describe("canonical form", () => {
-  const text = (schema: string, value: unknown) => JSON.stringify(canonical(builtIn(schema), value));
+  const text = (schema: string, value: unknown) => JSON.stringify(canonical(builtInSchema(schema), value));
 
   it("orders fields and map keys as Go does, and drops unknown fields", () => {
     expect(
@@ -223,7 +223,7 @@ describe("canonical form", () => {
   });
 
   it("normalizes timestamps and quantities", () => {
-    const pod = canonical(builtIn(POD), {
+    const pod = canonical(builtInSchema(POD), {
       metadata: { creationTimestamp: "2024-01-01T02:00:00.5+02:00" },
       spec: { containers: [{ name: "c", resources: { limits: { cpu: 0.5, memory: "1024Mi" } }, ports: null }] },
     }) as { metadata: object; spec: object };
@@ -245,13 +245,13 @@ describe("canonical form", () => {
         volumeClaimTemplates: [{ spec: { resources: { requests: { storage: "1024Mi" } } } }],
       }),
     });
-    const once = canonical(builtIn(SET), value);
-    expect(canonical(builtIn(SET), once)).toEqual(once);
-    expect(canonical(builtIn(SET), once)).not.toBe(once);
+    const once = canonical(builtInSchema(SET), value);
+    expect(canonical(builtInSchema(SET), once)).toEqual(once);
+    expect(canonical(builtInSchema(SET), once)).not.toBe(once);
   });
 
   it("accepts __proto__ and constructor as map keys", () => {
-    const { object } = decodeJson('{"data":{"__proto__":"x","constructor":"y"}}', builtIn(MAP));
+    const { object } = decodeJson('{"data":{"__proto__":"x","constructor":"y"}}', builtInSchema(MAP));
     expect(JSON.stringify((object as Fixture).data)).toBe('{"__proto__":"x","constructor":"y"}');
   });
 });
@@ -272,11 +272,11 @@ describe("unstructured conversion", () => {
       "json: cannot unmarshal number into Go value of type string",
     ],
   ])("rejects %s", (_name, schema, value, message) => {
-    expect(refusal(() => fromUnstructured(builtIn(schema), value))).toBe(message);
+    expect(refusal(() => fromUnstructured(builtInSchema(schema), value))).toBe(message);
   });
 
   it("sorts unknown fields", () => {
-    expect(fromUnstructured(builtIn(MAP), { zz: 1, metadata: { nope: 1 } }).strictErrors).toEqual([
+    expect(fromUnstructured(builtInSchema(MAP), { zz: 1, metadata: { nope: 1 } }).strictErrors).toEqual([
       'unknown field "metadata.nope"',
       'unknown field "zz"',
     ]);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
-import { compact, RawText } from "../../../api/machinery/exact.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
+import { compactJson, RawJson } from "../../../api/machinery/exact.js";
 import { decodeExact, decodeJson, decodeValue } from "../../../server/codec/decode.js";
-import { encodeStored, indentJson, isInexact, stringify } from "../../../server/codec/encode.js";
+import { encodeStored, hasInexactMarker, indentJson, stringify } from "../../../server/codec/encode.js";
 import { parseExactly, parseJson } from "../../../server/codec/json.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import type { Fixture } from "../../support/fixture.js";
 
-const POD = builtIn("io.k8s.api.core.v1.Pod");
-const REVISION = builtIn("io.k8s.api.apps.v1.ControllerRevision");
-const MAP = builtIn("io.k8s.api.core.v1.ConfigMap");
+const POD = builtInSchema("io.k8s.api.core.v1.Pod");
+const REVISION = builtInSchema("io.k8s.api.apps.v1.ControllerRevision");
+const MAP = builtInSchema("io.k8s.api.core.v1.ConfigMap");
 const MAX = "9223372036854775807";
 
 describe("integers beyond 2^53", () => {
@@ -21,7 +21,7 @@ describe("integers beyond 2^53", () => {
     expect((object as Fixture).spec.terminationGracePeriodSeconds).toBe(2n ** 63n - 1n);
     const bytes = encodeStored(object);
     expect(bytes.toString()).toContain(`"terminationGracePeriodSeconds":${MAX}`);
-    expect(isInexact(bytes)).toBe(true);
+    expect(hasInexactMarker(bytes)).toBe(true);
     expect(decodeExact(bytes.toString(), POD)).toEqual(decodeJson(text, POD).object);
   });
 
@@ -58,7 +58,7 @@ describe("integers beyond 2^53", () => {
   });
 
   it("does not flag safe integers as inexact", () => {
-    expect(isInexact(encodeStored(decodeJson(text.replace(MAX, "30"), POD).object))).toBe(false);
+    expect(hasInexactMarker(encodeStored(decodeJson(text.replace(MAX, "30"), POD).object))).toBe(false);
   });
 });
 
@@ -103,7 +103,7 @@ describe("deeply nested JSON", () => {
 
   it.each([[600], [5000], [9999]])("decodes and encodes %s levels without a stack overflow", (depth) => {
     const { object } = decodeJson(`{"metadata":{},"data":${nest(depth)}}`, REVISION);
-    expect((object as Fixture).data).toBeInstanceOf(RawText);
+    expect((object as Fixture).data).toBeInstanceOf(RawJson);
     expect(stringify(object)).toContain(`"data":${nest(depth)}`);
     expect(decodeJson(`{"metadata":{},"x":${nest(depth)}}`, MAP).strictErrors).toEqual(['unknown field "x"']);
     expect(() => parseJson(`[${nest(depth)}]`)).not.toThrow();
@@ -138,6 +138,6 @@ describe("JSON formatting", () => {
   });
 
   it("compacts whitespace outside strings", () => {
-    expect(compact('{ "a b" : [ 1 , "\\" x " ] }')).toBe('{"a b":[1,"\\" x "]}');
+    expect(compactJson('{ "a b" : [ 1 , "\\" x " ] }')).toBe('{"a b":[1,"\\" x "]}');
   });
 });

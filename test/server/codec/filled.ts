@@ -1,5 +1,5 @@
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
-import { mustStruct } from "../../../api/kinds/schema/index.js";
+import { requireStructFact } from "../../../api/kinds/schema/index.js";
 import type { TypeRef } from "../../../api/kinds/schema/types.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
@@ -7,7 +7,7 @@ const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.J
 /** Sets every field that a struct has in the default Kubernetes version to a distinct value, derived from a counter. */
 export function filled(struct: string, count: { n: number }, depth = 0): Record<string, unknown> {
   const out: Record<string, unknown> = {};
-  for (const field of mustStruct(struct).fields)
+  for (const field of requireStructFact(struct).fields)
     if (field.proto !== undefined && !DEFAULT_RELEASE.unknownFields[struct]?.includes(field.name))
       out[field.name] = drawn(field.type, count, depth);
   return out;

@@ -1,21 +1,21 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { decodeBody, type ExpectedType } from "../../../server/codec/body.js";
-import { wrap } from "../../../server/codec/protobuf/envelope.js";
+import { wrapInEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 
 const CONFIG_MAP: ExpectedType = {
   group: "",
   version: "v1",
   kind: "ConfigMap",
-  schema: builtIn("io.k8s.api.core.v1.ConfigMap"),
+  schema: builtInSchema("io.k8s.api.core.v1.ConfigMap"),
 };
 const DEPLOYMENT: ExpectedType = {
   group: "apps",
   version: "v1",
   kind: "Deployment",
-  schema: builtIn("io.k8s.api.apps.v1.Deployment"),
+  schema: builtInSchema("io.k8s.api.apps.v1.Deployment"),
 };
 const configMap = encodeMessage(CONFIG_MAP.schema.name, { metadata: { name: "a" }, data: { k: "v" } });
 
@@ -35,11 +35,11 @@ const field = (no: number, type: WireType, write: (writer: BinaryWriter) => unkn
 describe("protobuf: bodies", () => {
   it("decodes an object, and takes kind and version from the path where the envelope has none", async () => {
     const object = { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, data: { k: "v" } };
-    expect((await decode(wrap("v1", "ConfigMap", configMap))).object).toEqual(object);
-    const bare = await decode(wrap("", "", configMap));
+    expect((await decode(wrapInEnvelope("v1", "ConfigMap", configMap))).object).toEqual(object);
+    const bare = await decode(wrapInEnvelope("", "", configMap));
     expect(bare).toEqual({ object, strictErrors: [], gvk: { group: "", version: "v1", kind: "ConfigMap" } });
     // a malformed apiVersion is treated as missing
-    expect((await decode(wrap("a/b/c", "", configMap))).object).toEqual(object);
+    expect((await decode(wrapInEnvelope("a/b/c", "", configMap))).object).toEqual(object);
   });
 
   it.each([
@@ -79,19 +79,19 @@ describe("protobuf: bodies", () => {
     ],
     ["field 0", Buffer.from([0x02, 0x00]), "proto: ConfigMap: illegal tag 0 (wire type 2)"],
   ])("refuses %s", async (_, message, text) => {
-    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(
+    expect(await refusal(wrapInEnvelope("v1", "ConfigMap", message))).toBe(
       `ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`,
     );
   });
 
   it("rejects the wrong kind or version with the same messages as for JSON", async () => {
-    expect(await refusal(wrap("v1", "Secret", configMap))).toBe(
+    expect(await refusal(wrapInEnvelope("v1", "Secret", configMap))).toBe(
       'Secret in version "v1" cannot be handled as a ConfigMap: converting (v1.Secret) to (core.ConfigMap): unknown conversion',
     );
-    expect(await refusal(wrap("v1", "Nope", configMap))).toBe(
+    expect(await refusal(wrapInEnvelope("v1", "Nope", configMap))).toBe(
       'Nope in version "v1" cannot be handled as a ConfigMap: no kind "Nope" is registered for version "v1" in scheme "pkg/api/legacyscheme/scheme.go:30"',
     );
-    expect(await refusal(wrap("apps/v1beta1", "Deployment", Buffer.alloc(0)), DEPLOYMENT)).toBe(
+    expect(await refusal(wrapInEnvelope("apps/v1beta1", "Deployment", Buffer.alloc(0)), DEPLOYMENT)).toBe(
       "the API version in the data (apps/v1beta1) does not match the expected API version (apps/v1)",
     );
   });
@@ -103,7 +103,7 @@ describe("protobuf: bodies", () => {
       kind: "Thing",
       schema: { builtIn: false, name: "com.example.v1.Thing" },
     };
-    expect(await refusal(wrap("example.com/v1", "Thing", Buffer.alloc(0)), thing)).toBe(
+    expect(await refusal(wrapInEnvelope("example.com/v1", "Thing", Buffer.alloc(0)), thing)).toBe(
       'Thing in version "v1" cannot be handled as a Thing: object *unstructured.Unstructured does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message',
     );
   });
@@ -115,7 +115,7 @@ describe("protobuf: bodies", () => {
       unknown,
       configMap,
     ]);
-    expect((await decode(wrap("v1", "ConfigMap", twice))).object).toMatchObject({
+    expect((await decode(wrapInEnvelope("v1", "ConfigMap", twice))).object).toMatchObject({
       metadata: { name: "a", labels: { a: "1" } },
       data: { k: "v" },
     });
@@ -123,8 +123,13 @@ describe("protobuf: bodies", () => {
     const groups = field(4, WireType.LengthDelimited, (w) => w.bytes(new BinaryWriter().int64(5).int64(-6).finish()));
     const security = field(14, WireType.LengthDelimited, (w) => w.bytes(groups));
     const pod = field(2, WireType.LengthDelimited, (w) => w.bytes(security));
-    const expected: ExpectedType = { group: "", version: "v1", kind: "Pod", schema: builtIn("io.k8s.api.core.v1.Pod") };
-    expect((await decode(wrap("v1", "Pod", pod), expected)).object).toMatchObject({
+    const expected: ExpectedType = {
+      group: "",
+      version: "v1",
+      kind: "Pod",
+      schema: builtInSchema("io.k8s.api.core.v1.Pod"),
+    };
+    expect((await decode(wrapInEnvelope("v1", "Pod", pod), expected)).object).toMatchObject({
       spec: { securityContext: { supplementalGroups: [5, -6] } },
     });
   });
@@ -137,11 +142,11 @@ describe("protobuf: bodies", () => {
     const status = field(1, WireType.LengthDelimited, (w) => w.bytes(entry));
     const node = field(3, WireType.LengthDelimited, (w) => w.bytes(status));
     expect(
-      await refusal(wrap("v1", "Node", node), {
+      await refusal(wrapInEnvelope("v1", "Node", node), {
         group: "",
         version: "v1",
         kind: "Node",
-        schema: builtIn("io.k8s.api.core.v1.Node"),
+        schema: builtInSchema("io.k8s.api.core.v1.Node"),
       }),
     ).toBe(
       `Node in version "v1" cannot be handled as a Node: quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'`,
@@ -163,7 +168,7 @@ describe("protobuf: bodies", () => {
     ["an unterminated group", Buffer.from("9b0608", "hex"), "unexpected EOF"],
     ["an illegal wire type", Buffer.from("9e0601", "hex"), "proto: illegal wireType 6"],
   ])("refuses %s", async (_, message, text) => {
-    expect(await refusal(wrap("v1", "ConfigMap", message))).toBe(
+    expect(await refusal(wrapInEnvelope("v1", "ConfigMap", message))).toBe(
       `ConfigMap in version "v1" cannot be handled as a ConfigMap: ${text}`,
     );
   });

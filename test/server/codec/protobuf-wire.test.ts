@@ -1,7 +1,7 @@
 import https from "node:https";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
-import { unwrap } from "../../../server/codec/protobuf/envelope.js";
+import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import { negotiate } from "../../../server/http/negotiate.js";
 import { type Wired, wire } from "../../support/cluster.js";
@@ -25,20 +25,20 @@ describe("protobuf: negotiation", () => {
       version: "v1",
     });
     expect(media(`${PROTOBUF},application/json`, { protobuf: false })).toBe("application/json");
-    expect(negotiate(`${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`, { protobuf: false }).mediaType).toBe(
-      PROTOBUF,
-    );
+    expect(
+      negotiate(`${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`, { allowsProtobuf: false }).mediaType,
+    ).toBe(PROTOBUF);
   });
   it("fails if only protobuf is accepted and the response does not support it", () => {
     expect(() => negotiate(`${PROTOBUF};as=Table;g=meta.k8s.io;v=v1`)).toThrow(
       "only the following media types are accepted",
     );
-    expect(() => negotiate(PROTOBUF, { protobuf: false })).toThrow("only the following media types are accepted");
+    expect(() => negotiate(PROTOBUF, { allowsProtobuf: false })).toThrow("only the following media types are accepted");
   });
   it("ignores as= transformations for error responses", () => {
     const header = `${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json`;
     expect(negotiate(header)).toMatchObject({ mediaType: PROTOBUF, as: "PartialObjectMetadata" });
-    expect(negotiate(header, { transforms: false })).toEqual({ mediaType: "application/json" });
+    expect(negotiate(header, { allowsTransforms: false })).toEqual({ mediaType: "application/json" });
   });
 });
 
@@ -84,7 +84,7 @@ describe("protobuf over HTTP", () => {
       request.on("error", reject).end(body);
     });
   const opened = (bytes: Buffer, schema: string) => {
-    const { apiVersion, kind, raw } = unwrap(bytes);
+    const { apiVersion, kind, raw } = unwrapEnvelope(bytes);
     return { apiVersion, kind, ...decodeMessage(schema, raw) } as Record<string, unknown>;
   };
 

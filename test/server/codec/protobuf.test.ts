@@ -2,13 +2,13 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
-import { descriptions } from "../../../api/kinds/schema/descriptions.js";
-import { gvkType, mustStruct, schemaFacts, structFact } from "../../../api/kinds/schema/index.js";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { loadDescriptions } from "../../../api/kinds/schema/descriptions.js";
+import { findDefinitionName, requireStructFact, schemaFacts, structFact } from "../../../api/kinds/schema/index.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact } from "../../../api/kinds/schema/types.js";
 import { decodeJson, decodeValue } from "../../../server/codec/decode.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
-import { unwrap } from "../../../server/codec/protobuf/envelope.js";
+import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { getMessageDescriptor } from "../../../server/codec/protobuf/messages.js";
 import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../../server/codec/protobuf/response.js";
@@ -20,7 +20,7 @@ import { GOLDEN, WATCH_FRAME } from "./protobuf-golden.js";
 
 const schemaOf = (apiVersion: string, kind: string): string => {
   const at = apiVersion.lastIndexOf("/");
-  const name = gvkType(apiVersion.slice(0, Math.max(at, 0)), apiVersion.slice(at + 1), kind);
+  const name = findDefinitionName(apiVersion.slice(0, Math.max(at, 0)), apiVersion.slice(at + 1), kind);
   return name ?? `io.k8s.apimachinery.pkg.apis.meta.v1.${kind}`;
 };
 
@@ -28,28 +28,28 @@ describe("protobuf compatibility with Go", () => {
   for (const [name, { object, bytes }] of Object.entries(GOLDEN)) {
     const schema = schemaOf(object.apiVersion, object.kind);
     it(`writes a ${name}`, () => {
-      const canonical = decodeValue(builtIn(schema), object).object;
+      const canonical = decodeValue(builtInSchema(schema), object).object;
       expect(
         encodeProtobuf({ ...canonical, kind: object.kind, apiVersion: object.apiVersion })?.toString("base64"),
       ).toBe(bytes);
     });
     it(`reads a ${name}`, () => {
-      const { apiVersion, kind, raw } = unwrap(Buffer.from(bytes, "base64"));
+      const { apiVersion, kind, raw } = unwrapEnvelope(Buffer.from(bytes, "base64"));
       expect({ apiVersion, kind }).toEqual({ apiVersion: object.apiVersion, kind: object.kind });
       const { kind: _, apiVersion: __, ...rest } = object;
-      expect(JSON.stringify(decodeValue(builtIn(schema), decodeMessage(schema, raw)).object)).toBe(
-        JSON.stringify(decodeValue(builtIn(schema), rest).object),
+      expect(JSON.stringify(decodeValue(builtInSchema(schema), decodeMessage(schema, raw)).object)).toBe(
+        JSON.stringify(decodeValue(builtInSchema(schema), rest).object),
       );
     });
   }
 
   it("computes the encoded size, and measures a shared subtree only once", () => {
     for (const { object } of Object.values(GOLDEN)) {
-      const schema = builtIn(schemaOf(object.apiVersion, object.kind));
+      const schema = builtInSchema(schemaOf(object.apiVersion, object.kind));
       const whole = { ...decodeValue(schema, object).object, kind: object.kind, apiVersion: object.apiVersion };
       expect(measureProtobuf(whole, schema)).toBe(encodeProtobuf(whole)?.length);
     }
-    const pod = builtIn(schemaOf("v1", "Pod"));
+    const pod = builtInSchema(schemaOf("v1", "Pod"));
     const spec = { containers: Array.from({ length: 100 }, (_, i) => ({ name: `c${i}`, image: "a" })) };
     let reads = 0;
     const watched = new Proxy(spec, {
@@ -83,7 +83,9 @@ describe("protobuf compatibility with Go", () => {
       return entry.memo as object;
     };
     const whole = (): string =>
-      joinList({ ...encodeList(kind, metadata, entries, objectOf), form: "protobuf", entries }).toString("base64");
+      joinList({ ...encodeList(kind, metadata, entries, objectOf), encodingKey: "protobuf", entries }).toString(
+        "base64",
+      );
     expect(whole()).toBe(list.bytes);
     expect(whole()).toBe(list.bytes);
     expect(parsed).toBe(items.length);
@@ -98,7 +100,8 @@ describe("protobuf compatibility with Go", () => {
 describe("protobuf encoding with all fields set", () => {
   // The digests are those of the default Kubernetes version.
   const isNewer = (name: string) =>
-    descriptions(getRelease(NEWEST_VERSION)).definition(name) && !descriptions(DEFAULT_RELEASE).definition(name);
+    loadDescriptions(getRelease(NEWEST_VERSION)).definition(name) &&
+    !loadDescriptions(DEFAULT_RELEASE).definition(name);
   // WatchEvent is the only type that is never wrapped in an envelope.
   const types = Object.entries(schemaFacts().structs).flatMap(([name, struct]) =>
     struct.gvk && !isNewer(name) && !name.endsWith(".WatchEvent") ? [name] : [],
@@ -109,9 +112,9 @@ describe("protobuf encoding with all fields set", () => {
   });
 
   it.each(types)("matches Go's bytes for %s", (name) => {
-    const [gvk] = mustStruct(name).gvk ?? [];
+    const [gvk] = requireStructFact(name).gvk ?? [];
     const { group, version, kind } = gvk as NonNullable<typeof gvk>;
-    const { object } = decodeValue(builtIn(name), filled(name, { n: 0 }));
+    const { object } = decodeValue(builtInSchema(name), filled(name, { n: 0 }));
     const bytes = encodeProtobuf({ ...object, kind, apiVersion: group ? `${group}/${version}` : version });
     expect(
       createHash("sha256")
@@ -146,7 +149,7 @@ describe("protobuf round trips", () => {
     for (const kind of KINDS) {
       // create-only kinds have no list type
       if (kind.verbs && !kind.verbs.includes("list")) continue;
-      const name = gvkType(kind.group, kind.version, kind.listKind ?? `${kind.kind}List`) as string;
+      const name = findDefinitionName(kind.group, kind.version, kind.listKind ?? `${kind.kind}List`) as string;
       expect(
         structFact(name)
           ?.fields.filter((f) => f.proto !== undefined)

@@ -144,8 +144,8 @@ describe("YAML parsing", () => {
       { x: { p: 1 }, z: { p: 1 } },
       ['line 1: key "p" already set in map'],
     ],
-  ])("reports duplicate keys %s", async (_name, yaml, value, duplicates) =>
-    expect(await yamlToJson(yaml)).toMatchObject({ value, duplicates }),
+  ])("reports duplicate keys %s", async (_name, yaml, value, duplicateKeyErrors) =>
+    expect(await yamlToJson(yaml)).toMatchObject({ value, duplicateKeyErrors }),
   );
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { MANDATORY_LEVELS, SUGGESTED_LEVELS } from "../../../api/kinds/flowcontrol/bootstrap.js";
-import { allocate, computeSeatBounds, type SeatBounds } from "../../../server/flowcontrol/shares.js";
+import { allocateSeats, computeSeatBounds, type SeatBounds } from "../../../server/flowcontrol/shares.js";
 
 const { exempt, ...limited } = { ...MANDATORY_LEVELS, ...SUGGESTED_LEVELS };
 const names = Object.keys(limited);
@@ -15,7 +15,7 @@ const at = (
     peak: wants[names[i]]?.[0] ?? 0,
     smoothed: wants[names[i]]?.[1] ?? 0,
   }));
-  return Object.fromEntries(allocate(levels, { ...free, peak }).map((seats, i) => [names[i], seats]));
+  return Object.fromEntries(allocateSeats(levels, { ...free, peak }).map((seats, i) => [names[i], seats]));
 };
 
 describe("flow control: seats of priority levels", () => {
@@ -59,7 +59,7 @@ describe("flow control: seats of priority levels", () => {
       { type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } },
       limited["global-default"],
     ]);
-    const seats = allocate(
+    const seats = allocateSeats(
       levels.map((level) => ({ ...level, peak: 9, smoothed: 9 })),
       { ...free, peak: 0 },
     );

@@ -8,7 +8,7 @@ import {
   type ListParts,
   streamList,
 } from "../../../server/http/compressed-list.js";
-import { compressPart, joinGzipParts, storedPart } from "../../../server/http/gzip-parts.js";
+import { compressPart, joinGzipParts, uncompressedPart } from "../../../server/http/gzip-parts.js";
 import type { KeyValue } from "../../../storage/store.js";
 
 describe("joinGzipParts", () => {
@@ -17,13 +17,17 @@ describe("joinGzipParts", () => {
       (text) => Buffer.from(text),
     );
     const parts = await Promise.all(texts.map(compressPart));
-    const stream = joinGzipParts([storedPart(Buffer.from("first")), ...parts, storedPart(Buffer.from("last"), true)]);
+    const stream = joinGzipParts([
+      uncompressedPart(Buffer.from("first")),
+      ...parts,
+      uncompressedPart(Buffer.from("last"), true),
+    ]);
     // gunzip checks length and CRC, and would stop at the end of a first member
     expect(gunzipSync(stream).toString()).toBe(`first${Buffer.concat(texts)}last`);
     expect(stream.indexOf(Buffer.from([0x1f, 0x8b, 8]), 1)).toBe(-1);
   });
   it("produces valid gzip for empty content", () =>
-    expect(gunzipSync(joinGzipParts([storedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
+    expect(gunzipSync(joinGzipParts([uncompressedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
 });
 
 describe("list compression and streaming", () => {
@@ -35,12 +39,12 @@ describe("list compression and streaming", () => {
     memo: undefined,
   });
   const listOf = (entries: readonly KeyValue[], seen: KeyValue[] = [], separator = ","): ListParts => ({
-    form: "json",
+    encodingKey: "json",
     head: Buffer.from('{"items":['),
     separator: Buffer.from(separator),
     tail: Buffer.from("]}\n"),
     entries,
-    item(each) {
+    encodeItem(each) {
       seen.push(each);
       return each.bytes;
     },

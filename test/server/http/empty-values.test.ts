@@ -1,6 +1,6 @@
 /** Empty lists and maps, and the zero time: where they equal an absent field, and where they do not. */
 import { describe, expect, it } from "vitest";
-import { isSame } from "../../../api/kinds/apiextensions/definition/spec.js";
+import { specPartsEqual } from "../../../api/kinds/apiextensions/definition/spec.js";
 import type { Doc } from "../../support/http.js";
 import { APPS, config, deployment, HOME, lease, MERGE, wired } from "./support.js";
 
@@ -44,8 +44,8 @@ describe("empty maps", () => {
   });
 
   it("equal absent maps in CRD schemas, except as a property's schema", () => {
-    expect(isSame({ type: "object", properties: {} }, { type: "object" })).toBe(true);
-    expect(isSame({ properties: { properties: {} } }, { properties: {} })).toBe(false);
+    expect(specPartsEqual({ type: "object", properties: {} }, { type: "object" })).toBe(true);
+    expect(specPartsEqual({ properties: { properties: {} } }, { properties: {} })).toBe(false);
   });
 
   it("equal absent maps in a pod's ephemeral volume", async () => {

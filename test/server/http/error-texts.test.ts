@@ -1,6 +1,6 @@
 /** Errors have Go's text, and never that of the JavaScript engine. */
 import { describe, expect, it } from "vitest";
-import { expectedMessage, publicMessage } from "../../../api/machinery/engine-errors.js";
+import { messageOrRethrow, publicMessage } from "../../../api/machinery/engine-errors.js";
 import { deserializeError, serializeError } from "../../../server/replica/messages.js";
 import { appOf, world } from "../pipeline/world.js";
 import { APPLY, APPS, deployment, HOME, MERGE, wired } from "./support.js";
@@ -16,7 +16,9 @@ describe("an internal error", () => {
     const fail = () => {
       throw bug;
     };
-    const { app, internal } = appOf(await world({ authenticator: { request: fail, token: fail } }));
+    const { app, internal } = appOf(
+      await world({ authenticator: { authenticateRequest: fail, authenticateToken: fail } }),
+    );
     const response = await app.inject(`${HOME}/pods`);
     await app.close();
     expect([response.statusCode, response.json().message]).toEqual([
@@ -36,8 +38,8 @@ describe("an internal error", () => {
   });
 
   it("is not mistaken for bad input", () => {
-    expect(() => expectedMessage(bug)).toThrow(bug);
-    expect(expectedMessage(new Error("apiVersion must not be empty"))).toBe("apiVersion must not be empty");
+    expect(() => messageOrRethrow(bug)).toThrow(bug);
+    expect(messageOrRethrow(new Error("apiVersion must not be empty"))).toBe("apiVersion must not be empty");
   });
 });
 

@@ -3,7 +3,7 @@ import { appOf, START, world } from "../pipeline/world.js";
 
 const made = await world();
 let ready = true;
-const { app } = appOf(made, { ready: () => ready, flags: () => ({ "secure-port": "21000" }) });
+const { app } = appOf(made, { isReady: () => ready, flags: () => ({ "secure-port": "21000" }) });
 const get = (url: string, accept?: string) => app.inject({ url, headers: accept ? { accept } : {} });
 const NOT_FOUND = "404 page not found\n";
 

@@ -4,10 +4,10 @@ import { ALL_VERBS, type Kind, storageKey } from "../../../api/kinds/kind.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
 import { structFact } from "../../../api/kinds/schema/index.js";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { decodeValue } from "../../../server/codec/decode.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
-import { unwrap, wrap } from "../../../server/codec/protobuf/envelope.js";
+import { unwrapEnvelope, wrapInEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import type { Doc } from "../../support/http.js";
 import { HOME, wired } from "./support.js";
@@ -56,8 +56,8 @@ const ask = (
 
 /** An envelope's object in the shape JSON has it. */
 function opened(bytes: Buffer, schema: string): Doc {
-  const { apiVersion, kind, raw } = unwrap(bytes);
-  return decodeValue(builtIn(schema), { kind, apiVersion, ...decodeMessage(schema, raw) }).object as Doc;
+  const { apiVersion, kind, raw } = unwrapEnvelope(bytes);
+  return decodeValue(builtInSchema(schema), { kind, apiVersion, ...decodeMessage(schema, raw) }).object as Doc;
 }
 const status = (reply: Reply): Doc => {
   expect(reply.type).toBe(PROTOBUF);
@@ -246,7 +246,7 @@ describe("malformed protobuf bodies", () => {
   const good = encodeProtobuf({ kind: "ConfigMap", apiVersion: "v1", metadata: { name: "cut" }, data: { k: "v" } } as {
     kind: string;
   }) as Buffer;
-  const { raw } = unwrap(good);
+  const { raw } = unwrapEnvelope(good);
   const unrecognized = "the object provided is unrecognized (must be of type ConfigMap): ";
   const unhandled = 'ConfigMap in version "v1" cannot be handled as a ConfigMap: ';
 
@@ -254,15 +254,19 @@ describe("malformed protobuf bodies", () => {
     ["an empty body", Buffer.alloc(0), `${unrecognized}empty data (<empty>)`],
     ["the magic number alone", good.subarray(0, 4), `${unrecognized}empty body (6b387300)`],
     ["a truncated envelope", good.subarray(0, 7), `${unrecognized}unexpected EOF (6b3873000a0f0a)`],
-    ["a truncated message", wrap("v1", "ConfigMap", raw.subarray(0, raw.length - 1)), `${unhandled}unexpected EOF`],
+    [
+      "a truncated message",
+      wrapInEnvelope("v1", "ConfigMap", raw.subarray(0, raw.length - 1)),
+      `${unhandled}unexpected EOF`,
+    ],
     [
       "a wrong wire type",
-      wrap("v1", "ConfigMap", Buffer.from([0x08, 0x01])),
+      wrapInEnvelope("v1", "ConfigMap", Buffer.from([0x08, 0x01])),
       `${unhandled}proto: wrong wireType = 0 for field ObjectMeta`,
     ],
     [
       "field number 0",
-      wrap("v1", "ConfigMap", Buffer.from([0x02, 0x00])),
+      wrapInEnvelope("v1", "ConfigMap", Buffer.from([0x02, 0x00])),
       `${unhandled}proto: ConfigMap: illegal tag 0 (wire type 2)`,
     ],
   ])("returns a descriptive 400 for %s", async (_, body, message) => {
@@ -275,7 +279,11 @@ describe("malformed protobuf bodies", () => {
 
   it("ignores unknown fields even with fieldValidation=Strict", async () => {
     const later = Buffer.concat([raw, Buffer.from([0xfa, 0x07, 0x02, 0x68, 0x69])]);
-    const reply = await ask("POST", `${HOME}/configmaps?fieldValidation=Strict`, wrap("v1", "ConfigMap", later));
+    const reply = await ask(
+      "POST",
+      `${HOME}/configmaps?fieldValidation=Strict`,
+      wrapInEnvelope("v1", "ConfigMap", later),
+    );
     expect([reply.code, opened(reply.bytes, "io.k8s.api.core.v1.ConfigMap").data]).toEqual([201, { k: "v" }]);
   });
 });

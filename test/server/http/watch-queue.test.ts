@@ -38,11 +38,11 @@ function reader() {
 function queueFor(client: ReturnType<typeof reader>, size: number) {
   const encoded: string[] = [];
   const queue = new WatchQueue(client.output, {
-    item({ entry }) {
+    encodeItem({ entry }) {
       encoded.push(entry.key);
       return Buffer.alloc(size, entry.key);
     },
-    bookmark: (revision) => Buffer.from(`BOOKMARK ${revision}`),
+    encodeBookmark: (revision) => Buffer.from(`BOOKMARK ${revision}`),
   });
   return { queue, encoded };
 }

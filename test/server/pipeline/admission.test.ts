@@ -99,11 +99,11 @@ describe("pipeline: admission of pods", () => {
   it("keeps fieldsV1 shared in memory when binding a pod", async () => {
     const made = await world();
     // the parsed forms are kept for those who watch
-    made.store.watch({ prefix: "/registry/pods/", after: made.store.revision, onEvents() {} });
+    made.store.watch({ prefix: "/registry/pods/", afterRevision: made.store.revision, onEvents() {} });
     await made.create("nodes/n", {});
     for (const name of ["a", "b"]) await made.create(`pods/${name}`, pod());
     const body = { metadata: { name: "a" }, target: { kind: "Node", name: "n" } };
-    await made.services.resources
+    await made.services.resourceHooks
       .get("/pods")
       ?.connect?.binding?.(body, made.target("pods/a/binding"), made.ctx(), made.services);
     const [bound, other] = ["a", "b"].map((name) => made.get(`pods/${name}`).metadata.managedFields?.[0]?.fieldsV1);
@@ -116,7 +116,7 @@ describe("pipeline: admission of pods", () => {
     await made.create("nodes/n", { metadata: { labels: { "topology.kubernetes.io/region": "r1" } } });
     await made.create("pods/a", pod());
     const bind = () =>
-      made.services.resources
+      made.services.resourceHooks
         .get("/pods")
         ?.connect?.binding?.(
           { metadata: { name: "a" }, target: { kind: "Node", name: "n" } } as Fixture,

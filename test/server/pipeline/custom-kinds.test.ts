@@ -10,7 +10,7 @@ import { servedResources } from "../../../cluster/components/controllers.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
-import { decodeEntry, encodeAt } from "../../../server/pipeline/objects.js";
+import { decodeEntry, encodeAtRevision } from "../../../server/pipeline/objects.js";
 import type { Fixture } from "../../support/fixture.js";
 import { appOf, world } from "./world.js";
 
@@ -61,7 +61,7 @@ const newBus = (name: string, rest: object = {}) => ({
 
 describe("custom resource storage", () => {
   it("stores keys sorted, and decodes metadata in struct order", () => {
-    const { bytes } = encodeAt(
+    const { bytes } = encodeAtRevision(
       { ...newBus("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } },
       5,
       bus.schema,
@@ -240,10 +240,10 @@ describe("a custom kind registered at run time", () => {
     ].map((c) => c.start(context));
     const settled = async (): Promise<void> => {
       for (let i = 0; i < 20; i++) {
-        await context.activity.idle();
+        await context.activity.whenIdle();
         clock.advance(1000);
       }
-      await context.activity.idle();
+      await context.activity.whenIdle();
     };
     await made.create("resourcequotas/few", { spec: { hard: { "count/buses.traffic.example.com": "2" } } });
     await made.create("configmaps/garage", {});

@@ -72,7 +72,7 @@ describe("writes in the same event loop turn", () => {
 function asking(answer: (object: KubeObject) => Promise<string>) {
   const asked: KubeObject[] = [];
   const question = (object: KubeObject) => ({
-    text: JSON.stringify(object),
+    cacheKey: JSON.stringify(object),
     run: () => {
       asked.push(object);
       return answer(object);
@@ -277,7 +277,7 @@ describe("external calls during a write", () => {
     const restless: AdmissionPlugin = {
       name: "Restless",
       validate: (_attributes, _ctx, services) =>
-        void services.callExternal([{ text: String(n++), run: async () => "yes" }]),
+        void services.callExternal([{ cacheKey: String(n++), run: async () => "yes" }]),
     };
     const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
     expect(

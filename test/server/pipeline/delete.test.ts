@@ -220,7 +220,7 @@ describe("pipeline: delete", () => {
 
 describe("pipeline: eviction", () => {
   const evict = (made: World, body: object, dryRun = false) =>
-    made.services.resources
+    made.services.resourceHooks
       .get("/pods")
       ?.connect?.eviction?.(
         { metadata: { name: "a" }, ...body },

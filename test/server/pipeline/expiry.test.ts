@@ -16,9 +16,9 @@ const event = {
 function types(made: World): string[] {
   const seen: string[] = [];
   const sink = {
-    items: (items: Iterable<{ type: string } | undefined>) =>
+    onItems: (items: Iterable<{ type: string } | undefined>) =>
       void seen.push(...Array.from(items, (i) => i?.type ?? "")),
-    initialEventsEnd: () => {},
+    onInitialEventsEnd: () => {},
   };
   watch(
     made.services,
@@ -75,7 +75,7 @@ describe("Event expiry", () => {
     const commits: string[][] = [];
     made.store.watch({
       prefix: "/registry/events/",
-      after: made.store.revision,
+      afterRevision: made.store.revision,
       onEvents: (events) => commits.push(events.map(({ key }) => key)),
     });
     made.clock.advance(31 * MINUTE);

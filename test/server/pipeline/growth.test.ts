@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../api/kinds/schema/schema.js";
 import { deletionFinalizers } from "../../../server/pipeline/delete.js";
 import { dedupOwnerReferences } from "../../../server/pipeline/metadata.js";
 import { applyStrategicMergePatch } from "../../../server/pipeline/patch/strategic.js";
@@ -8,7 +8,7 @@ import type { RequestContext } from "../../../server/pipeline/types.js";
 import { growthOf } from "../../support/reads.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
-const deployment = builtIn("io.k8s.api.apps.v1.Deployment");
+const deployment = builtInSchema("io.k8s.api.apps.v1.Deployment");
 const withContainers = (containers: object[], more: object = {}) => ({
   spec: { template: { spec: { containers, ...more } } },
 });

@@ -1,13 +1,15 @@
 import { describe, expect, it } from "vitest";
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
-import { PREFIX } from "../../../api/kinds/podsecurity/standards.js";
+import { POD_SECURITY_LABEL_PREFIX } from "../../../api/kinds/podsecurity/standards.js";
 import { evaluatePodsInNamespace } from "../../../server/pipeline/admission/podsecurity/existing.js";
 import { compilePodSecurityRules } from "../../../server/pipeline/admission/podsecurity/rules.js";
 import type { DecisionServices, RequestContext } from "../../../server/pipeline/types.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
 const labelled = (labels: Record<string, string | null>) => ({
-  metadata: { labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value])) },
+  metadata: {
+    labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [POD_SECURITY_LABEL_PREFIX + key, value])),
+  },
 });
 const PRIVILEGED = { spec: { containers: [{ name: "c", image: "i", securityContext: { privileged: true } }] } };
 const REFUSED =
@@ -29,7 +31,7 @@ async function notes(
   const found: Record<string, string> = {};
   await ask({
     annotate(key, value) {
-      found[key.replace(PREFIX, "")] = value;
+      found[key.replace(POD_SECURITY_LABEL_PREFIX, "")] = value;
     },
   }).catch(() => {});
   return found;
@@ -114,7 +116,7 @@ describe("Pod Security: pod templates", () => {
 describe("Pod Security: namespace labels", () => {
   it("rejects an invalid level unless the plugin is disabled", async () => {
     const made = await world();
-    const text = `metadata.labels[${PREFIX}enforce]: Invalid value: "x": must be one of privileged, baseline, restricted`;
+    const text = `metadata.labels[${POD_SECURITY_LABEL_PREFIX}enforce]: Invalid value: "x": must be one of privileged, baseline, restricted`;
     expect(await refusal(made.create("namespaces/a", labelled({ enforce: "x" })))).toMatchObject({
       code: 422,
       message: `Namespace "a" is invalid: ${text}`,
@@ -181,7 +183,7 @@ describe("Pod Security: namespace labels", () => {
     expect(warnings()).toEqual([
       "new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods",
     ]);
-    const patience = { until: performance.now(), timeoutError: () => new Error() };
+    const patience = { expiresAt: performance.now(), timeoutError: () => new Error() };
     expect(warnings({ deadline: patience })).toEqual([
       "new PodSecurity enforce level only checked against the first 1 of 3002 existing pods",
     ]);

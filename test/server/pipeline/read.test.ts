@@ -151,14 +151,14 @@ function watching(made: World, parameters: Partial<WatchParameters>, selection: 
     { kind: made.target("configmaps").kind, namespace: "default", selection },
     { resourceVersion: "", ...parameters },
     {
-      items: (items) => {
+      onItems: (items) => {
         for (const i of items)
           if (i)
             seen.push(
               `${i.type} ${i.entry.key.split("/").at(-1)}@${JSON.parse(String(i.entry.bytes)).metadata.resourceVersion - i.entry.revision}`,
             );
       },
-      initialEventsEnd: (revision) => seen.push(`END@${revision - made.store.revision}`),
+      onInitialEventsEnd: (revision) => seen.push(`END@${revision - made.store.revision}`),
     },
   );
   return { seen, watcher };
@@ -271,7 +271,7 @@ describe("pipeline: pagination", () => {
         names(list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue })),
       ).toBe("b");
       await made.store.compact(made.store.revision);
-      const sink = { items() {}, initialEventsEnd() {} };
+      const sink = { onItems() {}, onInitialEventsEnd() {} };
       expect(
         refused(() =>
           watch(

@@ -16,7 +16,7 @@ describe("reuse of work between writes", () => {
     const events: StoreEvent[] = [];
     services.store.watch({
       prefix: "/registry/configmaps/",
-      after: services.store.revision,
+      afterRevision: services.store.revision,
       onEvents: (some) => void events.push(...some),
     });
     await maps.delete("default", "a");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { encodeAt } from "../../../server/pipeline/objects.js";
+import { encodeAtRevision } from "../../../server/pipeline/objects.js";
 
 const of = (rest: object): KubeObject => ({
   kind: "ConfigMap",
@@ -17,7 +17,7 @@ describe("the stored bytes of an object", () => {
     ["non-ASCII text", { data: { ü: "€ 漢字" } }],
     ["an integer beyond 2^53", { spec: { port: 2n ** 60n } }],
   ])("can be reproduced from a parsed object with %s", (_, rest) => {
-    const { bytes, memo, form } = encodeAt(of(rest), 5);
-    expect(form?.text(memo)).toBe(bytes);
+    const { bytes, memo, memoFormat: form } = encodeAtRevision(of(rest), 5);
+    expect(form?.serialize(memo)).toBe(bytes);
   });
 });

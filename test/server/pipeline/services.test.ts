@@ -218,15 +218,15 @@ describe("node ports", () => {
       staticBand([30000, 30063]),
       staticBand([1, 65535]),
     ]).toEqual([86, 0, 16, 128]);
-    expect(operation().next()).toBe(30086);
+    expect(operation().allocateNext()).toBe(30086);
     const upper = Array.from({ length: 32767 - 30086 + 1 }, (_, i) => 30086 + i);
-    expect(operation(upper).next()).toBe(30000);
-    expect(operation([...upper, ...Array.from({ length: 86 }, (_, i) => 30000 + i)]).next()).toBeUndefined();
+    expect(operation(upper).allocateNext()).toBe(30000);
+    expect(operation([...upper, ...Array.from({ length: 86 }, (_, i) => 30000 + i)]).allocateNext()).toBeUndefined();
   });
 
   it("are faked in a dry run, without a range check", () => {
     const dry = operation([30001], true);
-    expect([dry.next(), dry.next(), dry.allocate(80), dry.allocate(80), dry.allocate(30001)]).toEqual([
+    expect([dry.allocateNext(), dry.allocateNext(), dry.allocate(80), dry.allocate(80), dry.allocate(30001)]).toEqual([
       32769,
       32770,
       undefined,
@@ -309,7 +309,7 @@ function record(w: World): { events: string[][]; stop(): void } {
   const events: string[][] = [];
   const watcher = w.store.watch({
     prefix: "/registry/",
-    after: w.store.revision,
+    afterRevision: w.store.revision,
     onEvents: (list) => events.push(list.map((event) => `${event.type} ${event.key}`)),
   });
   return { events, stop: () => watcher.stop() };

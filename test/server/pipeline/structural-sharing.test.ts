@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { RawText } from "../../../api/machinery/exact.js";
-import { shareParts } from "../../../server/pipeline/structural-sharing.js";
+import { RawJson } from "../../../api/machinery/exact.js";
+import { shareEqualSubtrees } from "../../../server/pipeline/structural-sharing.js";
 
 /** A pod of a set, as it is parsed. */
 const pod = (i: number) => ({
@@ -19,7 +19,7 @@ const pod = (i: number) => ({
 describe("shareParts", () => {
   it("shares equal subtrees without changing either object's value", () => {
     const [first, second] = [pod(0), pod(1)];
-    shareParts(second, first);
+    shareEqualSubtrees(second, first);
     expect([first, second]).toEqual([pod(0), pod(1)]);
     expect(second.metadata.labels).toBe(first.metadata.labels);
     expect(second.spec.tolerations).toBe(first.spec.tolerations);
@@ -34,10 +34,10 @@ describe("shareParts", () => {
     ["a map and a similar-looking string", { a: { b: "c" } }, { a: 'b"1' }],
     ["null and undefined", { a: { b: null } }, { a: { b: undefined } }],
     ["an empty list and an empty map", { a: [] }, { a: {} }],
-    ["RawText values", { a: new RawText("{}") }, { a: new RawText("{}") }],
+    ["RawText values", { a: new RawJson("{}") }, { a: new RawJson("{}") }],
   ])("does not merge %s", (_, first: { a: unknown }, other: { a: unknown }) => {
     const [a, b] = [first.a, other.a];
-    expect(shareParts(other, first)).toBe(false);
+    expect(shareEqualSubtrees(other, first)).toBe(false);
     expect(first.a).toBe(a);
     expect(other.a).toBe(b);
     expect(other).not.toBe(first);
@@ -46,7 +46,7 @@ describe("shareParts", () => {
   it("leaves frozen objects unchanged", () => {
     const frozen = Object.freeze({ a: { b: 1 } });
     const own = frozen.a;
-    shareParts({ c: frozen }, { c: { a: { b: 1 }, d: 2 } });
+    shareEqualSubtrees({ c: frozen }, { c: { a: { b: 1 }, d: 2 } });
     expect(frozen.a).toBe(own);
     expect(frozen).toEqual({ a: { b: 1 } });
   });

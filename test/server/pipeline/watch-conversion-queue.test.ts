@@ -9,7 +9,7 @@ function watched() {
   const log: string[] = [];
   const pauses: (() => void)[] = [];
   const order = new WatchConversionQueue({
-    pause: (ms) => {
+    sleep: (ms) => {
       log.push(`pause ${ms}`);
       return new Promise((resolve) => pauses.push(resolve));
     },

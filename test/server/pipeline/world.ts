@@ -16,7 +16,7 @@ import { type DeleteParameters, remove } from "../../../server/pipeline/delete.j
 import { get } from "../../../server/pipeline/get.js";
 import { type PatchType, patch } from "../../../server/pipeline/patch.js";
 import { put } from "../../../server/pipeline/put.js";
-import { DEFAULT_RANGES, type ServiceRanges } from "../../../server/pipeline/resources/services.js";
+import { DEFAULT_SERVICE_RANGES, type ServiceRanges } from "../../../server/pipeline/resources/services.js";
 import type { RequestContext, RequestTarget, Services } from "../../../server/pipeline/types.js";
 import { openStore } from "../../../storage/index.js";
 import type { Store } from "../../../storage/store.js";
@@ -59,8 +59,8 @@ export interface WorldOptions {
 }
 
 const EVERYBODY_IS_ADMIN: Authenticator = {
-  request: () => ADMIN,
-  token: (_, audiences) => ({ user: ADMIN, audiences }),
+  authenticateRequest: () => ADMIN,
+  authenticateToken: (_, audiences) => ({ user: ADMIN, audiences }),
 };
 
 /** A world with the namespaces `default` and `kube-system`, each with its account `default`. */
@@ -130,7 +130,7 @@ export async function world(options: WorldOptions = {}): Promise<World> {
     },
   };
   if (made.has("namespaces/default")) return made;
-  const { clusterIPs } = options.ranges ?? DEFAULT_RANGES;
+  const { clusterIPs } = options.ranges ?? DEFAULT_SERVICE_RANGES;
   await made.create("servicecidrs/kubernetes", { spec: { cidrs: [clusterIPs] } });
   for (const name of ["default", "kube-system"]) {
     await made.create(`namespaces/${name}`, {});
@@ -153,10 +153,10 @@ export async function refusal(promise: Promise<unknown>): Promise<Status> {
 /** A world's Fastify app, for use with `inject`. `internal` collects internal errors. */
 export function appOf(made: World, options: Partial<HttpOptions> = {}) {
   const internal: { readonly error: unknown; readonly url: string }[] = [];
-  const app = made.server.http({
+  const app = made.server.createHttpServer({
     clock: made.clock,
     address: () => "127.0.0.1:6443",
-    ready: () => true,
+    isReady: () => true,
     onInternalError: (error, request) => internal.push({ error, url: `${request.method} ${request.url}` }),
     ...options,
   });

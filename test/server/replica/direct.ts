@@ -11,7 +11,7 @@ import type { World } from "../pipeline/world.js";
 
 type Name = keyof ReplicaOrigin;
 
-interface Surroundings extends Partial<Pick<OriginOptions, "webhooks" | "tokens">> {
+interface Surroundings extends Partial<Pick<OriginOptions, "webhookClient" | "tokens">> {
   /** Called before each call to the origin. */
   readonly before?: (name: Name, given: readonly unknown[]) => Promise<void> | void;
 }
@@ -28,14 +28,14 @@ function crossing<T>(run: () => T): T {
 /** A replica of a world's API server that runs in this thread. Messages are cloned as if they crossed threads. */
 export function replicaOf(
   { server, services, store }: World,
-  { before, webhooks, tokens }: Surroundings = {},
+  { before, webhookClient: webhooks, tokens }: Surroundings = {},
 ): ReplicaServer {
   const refused = { post: () => Promise.reject(new Error("there are no webhooks")), close() {} };
   const counts = new ServerMetrics(services.kinds, store);
   let replica: ReplicaServer | undefined;
   const hear = (heard: WatchMessage): void => replica?.store.dispatch(structuredClone(heard));
   const origin = createOrigin(
-    { services: server.services, webhooks: webhooks ?? refused, tokens, admission: counts.admission },
+    { services: server.services, webhookClient: webhooks ?? refused, tokens, admissionMetrics: counts.admission },
     hear,
   );
   // biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides

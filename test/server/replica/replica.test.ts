@@ -241,7 +241,7 @@ describe("replica API server", () => {
     ];
     const post = async (_: unknown, body: string): Promise<string> =>
       (answers.shift() as (uid: string) => string)(JSON.parse(body).request.uid);
-    const replica = replicaOf(made, { webhooks: { post, close() {} } });
+    const replica = replicaOf(made, { webhookClient: { post, close() {} } });
     const create = (name: string) => asking(replica, ["POST", MAPS, { metadata: { name } }]);
     const [refused, simulated] = [await create("a"), await create("b")];
     expect([refused.code, JSON.parse(refused.text).message]).toEqual([

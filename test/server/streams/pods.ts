@@ -96,7 +96,7 @@ export class FakePods implements StreamingRuntime {
   }
 
   /** 7 sends back what it gets; 80 answers the first message and closes; nobody listens on the others. */
-  async forward(_target: Omit<ContainerReference, "container">, port: number): Promise<Duplex> {
+  async portForward(_target: Omit<ContainerReference, "container">, port: number): Promise<Duplex> {
     if (port !== 7 && port !== 80) throw new Error("connection refused");
     const connection = port === 7 ? new PassThrough() : answering();
     return connection.on("close", () => this.left.push(`port ${port}`));
@@ -104,7 +104,7 @@ export class FakePods implements StreamingRuntime {
 
   /** The same ports, whatever the address. */
   connect(_address: string, port: number): Promise<Duplex> {
-    return this.forward({ namespace: "default", pod: "web", uid: "1" }, port);
+    return this.portForward({ namespace: "default", pod: "web", uid: "1" }, port);
   }
 
   private session(
@@ -118,7 +118,7 @@ export class FakePods implements StreamingRuntime {
     return {
       exited: Promise.resolve(start(() => size)),
       resize: (now) => resize(now),
-      end: () => void this.left.push(name),
+      disconnect: () => void this.left.push(name),
     };
   }
 }

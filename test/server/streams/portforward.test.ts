@@ -148,7 +148,7 @@ it("port-forward delivers the data that is still queued when the port closes", a
   const lines = Array.from({ length: 100 }, (_, index) => `line ${index}\n`);
   for (const line of lines) port.write(line);
   port.end();
-  const forward = vi.spyOn(server.pods, "forward").mockResolvedValue(port);
+  const forward = vi.spyOn(server.pods, "portForward").mockResolvedValue(port);
   onTestFinished(() => forward.mockRestore());
   const { messages } = await heard(server.socket(`${PATH}?ports=80`, ["v4.channel.k8s.io"]));
   // both channels begin with the port number

@@ -58,16 +58,20 @@ export function served() {
   const internal: unknown[] = [];
   const byName = createAuthenticator({
     audiences: ["api"],
-    tokens: [(name, audiences) => ({ user: { name, groups: [] }, audiences })],
+    tokenAuthenticators: [(name, audiences) => ({ user: { name, groups: [] }, audiences })],
   });
-  const request: Authenticator["request"] = (asking) => {
-    const user = byName.request(asking);
+  const request: Authenticator["authenticateRequest"] = (asking) => {
+    const user = byName.authenticateRequest(asking);
     return user === ANONYMOUS ? ADMIN : user;
   };
   beforeAll(async () => {
-    made = await world({ authenticator: { ...byName, request } });
+    made = await world({ authenticator: { ...byName, authenticateRequest: request } });
     await fill(made);
-    ({ app } = appOf(made, { clock: systemClock, pods, onInternalError: (error) => internal.push(error) }));
+    ({ app } = appOf(made, {
+      clock: systemClock,
+      streamingRuntime: pods,
+      onInternalError: (error) => internal.push(error),
+    }));
     await app.listen({ host: "127.0.0.1", port: 0 });
   });
   afterAll(async () => {

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseServiceOverrides } from "../../../cluster/network/service-overrides.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../../server/webhooks/client.js";
-import { goError } from "../../../server/webhooks/go-errors.js";
+import { formatGoNetworkError } from "../../../server/webhooks/go-errors.js";
 import { verifyHostname } from "../../../server/webhooks/hostname.js";
-import { SERVED_AT } from "../../../server/webhooks/programs.js";
+import { SERVED_AT_ANNOTATION } from "../../../server/webhooks/programs.js";
 import { createServiceResolver, type ServiceRouting } from "../../../server/webhooks/services.js";
 import { httpProxy } from "../../support/proxy.js";
 import { waitFor } from "../../support/wait-for.js";
@@ -226,7 +226,7 @@ describe("webhook client", () => {
       `${BROKEN}malformed MIME header: missing colon: "no colon"`,
     ],
   ])("translates %s to Go's message", (_name, error, expected) => {
-    expect(goError(Object.assign(new Error("?"), error), "hook", "10.0.0.1:5->10.0.0.2:9")).toBe(expected);
+    expect(formatGoNetworkError(Object.assign(new Error("?"), error), "hook", "10.0.0.1:5->10.0.0.2:9")).toBe(expected);
   });
 
   it.each([
@@ -280,7 +280,7 @@ describe("webhook Service resolution", () => {
 
   it("adds a warning if only simulated pods back the Service, except in strict mode", async () => {
     for (const strict of [false, true]) {
-      const { create, said } = await finder({ strict });
+      const { create, said } = await finder({ refusesSimulatedPods: strict });
       const { clusterIP } = (await create("services/hook", { spec: { ports: [{ port: 443 }] } })).spec;
       const refused = `dial tcp ${clusterIP}:443: connect: connection refused`;
       await create("endpointslices/other", ready("other"));
@@ -296,12 +296,12 @@ describe("webhook Service resolution", () => {
 
   it("blocks outbound connections from a closed cluster, except to overrides", async () => {
     const { create, said } = await finder({
-      isClosed: true,
-      programs: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }),
+      blocksExternalAddresses: true,
+      externalServices: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }),
     });
     const spec = { ports: [{ port: 443 }] };
     const { clusterIP } = (
-      await create("services/near", { metadata: { annotations: { [SERVED_AT]: "127.0.0.1:1" } }, spec })
+      await create("services/near", { metadata: { annotations: { [SERVED_AT_ANNOTATION]: "127.0.0.1:1" } }, spec })
     ).spec;
     await create("services/away", { spec: { type: "ExternalName", externalName: "hook.example.com" } });
     await create("services/known", { spec });
@@ -318,9 +318,9 @@ describe("webhook Service resolution", () => {
   });
   it("routes to a --service override or a local served-at address", async () => {
     const programs = parseServiceOverrides({ "hook.default": "127.0.0.1:9443", "hook.default:80": "[::1]:9080" });
-    const { create, said } = await finder({ programs });
+    const { create, said } = await finder({ externalServices: programs });
     const served = (at: string) => ({
-      metadata: { annotations: { [SERVED_AT]: at } },
+      metadata: { annotations: { [SERVED_AT_ANNOTATION]: at } },
       spec: { ports: [{ port: 80 }, { port: 443 }].map((port) => ({ ...port, name: `p${port.port}` })) },
     });
     expect(said("hook")).toBe('service "hook" not found');

@@ -4,7 +4,7 @@ import { createServer as createSafeServer, type ServerOptions } from "node:https
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ALTERNATIVE_NAMES, writeNames } from "../../../api/kinds/certificates/names.js";
+import { SUBJECT_ALT_NAME_OID, writeAlternativeNames } from "../../../api/kinds/certificates/names.js";
 import { type Certificates, generateCertificates, type KeyAndCert } from "../../../server/auth/ca.js";
 import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
 import { authority, issue } from "../../support/pki.js";
@@ -17,12 +17,17 @@ const untrusted = (why: string): string => `Post "URL": tls: failed to verify ce
 
 /** A self-signed certificate, with or without the SAN 127.0.0.1. */
 function selfSigned(name: string, isNamed: boolean): KeyAndCert {
-  const names = writeNames({ dns: [], email: [], uri: [], ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [] });
+  const names = writeAlternativeNames({
+    dns: [],
+    email: [],
+    uri: [],
+    ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [],
+  });
   return issue(name, {
     from: Date.now() - YEAR,
     until: Date.now() + YEAR,
     purposes: [],
-    extensions: names ? [{ type: ALTERNATIVE_NAMES, value: names }] : [],
+    extensions: names ? [{ type: SUBJECT_ALT_NAME_OID, value: names }] : [],
   });
 }
 

@@ -8,7 +8,11 @@ import { MemoryLog } from "../../../storage/memory/log.js";
 import { contents, put, record, scratch } from "../helpers.js";
 
 const open = (limit: number) =>
-  new LogStore(new MemoryLog({ limit }), { name: "m", ring: { events: 10, bytes: 10_000 }, onWatcherError() {} });
+  new LogStore(new MemoryLog({ limit }), {
+    name: "m",
+    ringLimits: { maxEvents: 10, maxBytes: 10_000 },
+    onWatcherError() {},
+  });
 
 describe("an in-memory store", () => {
   it("needs no SQLite", async () => {

@@ -2,7 +2,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFi
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
-import { type Database, driver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
+import { type Database, defaultSqliteDriver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
 import { parseSealPage, readSeal } from "../../../storage/sqlite/seal.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, scratch } from "../helpers.js";
@@ -181,7 +181,10 @@ describe("a crash after any SQLite call", () => {
         };
         return db;
       };
-      const { store } = open(file, { ...driver(), open: (name) => watched(driver().open(name)) });
+      const { store } = open(file, {
+        ...defaultSqliteDriver(),
+        open: (name) => watched(defaultSqliteDriver().open(name)),
+      });
       for (const content of ["1", LARGE, "3"]) {
         await put(store, "/b", content);
         answered = store.revision;
@@ -232,7 +235,7 @@ describe("a database of an earlier release, without a seal", () => {
   async function earlier(): Promise<string> {
     const file = folder.path("a.db");
     await closedCopy(file, "/a");
-    const db = driver().open(file);
+    const db = defaultSqliteDriver().open(file);
     db.pragma("journal_mode = DELETE");
     db.exec("DROP TABLE seal");
     db.pragma("journal_mode = WAL");
@@ -268,9 +271,9 @@ describe("a database of an earlier release, without a seal", () => {
 describe("a WAL checkpoint", () => {
   /** A driver that calls `onCheckpoint` before each checkpoint. */
   const intercepting = (onCheckpoint: (db: Database) => void): SqliteDriver => ({
-    ...driver(),
+    ...defaultSqliteDriver(),
     open(name) {
-      const db = driver().open(name);
+      const db = defaultSqliteDriver().open(name);
       const { pragma } = db;
       db.pragma = (source, ...options) => {
         if (source.startsWith("wal_checkpoint")) onCheckpoint(db);
@@ -300,7 +303,7 @@ describe("a WAL checkpoint", () => {
     const { store } = open(file, failingCheckpoints());
     await put(store, "/b");
     await store.close();
-    const db = driver().open(file);
+    const db = defaultSqliteDriver().open(file);
     const seal = readSeal(db);
     db.close();
     expect(seal).toMatchObject({ isWhole: true });

@@ -21,7 +21,7 @@ describe("lazy loading from SQLite after a restart", () => {
       const before = contents(first.list("/").entries);
       await first.close();
 
-      const store = openStore({ file, sqlite, seldomRead: "/events/" });
+      const store = openStore({ file, sqlite, seldomReadPrefix: "/events/" });
       expect(contents(store.list("/").entries)).toEqual(before);
       const fork = store.fork();
       const late = store.get(keys[2]);
@@ -49,7 +49,7 @@ describe("lazy loading from SQLite after a restart", () => {
     for (const key of keys) await put(first, key, "old");
     await first.close();
 
-    const store = openStore({ file, seldomRead: "/events/" });
+    const store = openStore({ file, seldomReadPrefix: "/events/" });
     const watch = record(store, "/");
     for (const key of keys) await put(store, key, "new");
     await store.compact(store.revision);
@@ -78,7 +78,7 @@ describe("lazy loading from SQLite after a restart", () => {
       const before = all(first);
       await first.close();
 
-      const store = openStore({ file, sqlite, seldomRead: "/events/", readAtOnce: 100 });
+      const store = openStore({ file, sqlite, seldomReadPrefix: "/events/", readAtOnce: 100 });
       const [old, other] = [store.get(keys[2]), store.get(keys[4])];
       expect(old?.isOnDisk).toBe(true);
       expect(store.get(keys[2])).toBe(old);
@@ -143,7 +143,7 @@ describe("lazy loading from SQLite after a restart", () => {
           ),
       ];
       for (const use of uses) {
-        const store = openStore({ file, sqlite, seldomRead: prefix });
+        const store = openStore({ file, sqlite, seldomReadPrefix: prefix });
         await use(store);
         expect(all(store).join()).toBe(before.join());
         await store.close();

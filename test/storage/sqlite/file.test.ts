@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openStore, StorageError, type Store } from "../../../storage/index.js";
-import { type Database, driver } from "../../../storage/sqlite/driver.js";
+import { type Database, defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { openDatabase } from "../../../storage/sqlite/open.js";
 import { schema } from "../../../storage/sqlite/schema.js";
 import { bundle } from "../../crash/child.js";
@@ -68,7 +68,7 @@ async function filled(file: string): Promise<void> {
 }
 
 function edit(file: string, work: (db: Database) => void): void {
-  const db = driver().open(file);
+  const db = defaultSqliteDriver().open(file);
   work(db);
   db.close();
 }

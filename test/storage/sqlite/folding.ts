@@ -10,7 +10,7 @@ export function openFolding(file: string, options: OpenOptions = {}): OpenedStor
   if (database.wal) database.wal.isDiskFull = true;
   return new LogStore(new SqliteLog(database), {
     name: file,
-    ring: { events: 10, bytes: 1000 },
+    ringLimits: { maxEvents: 10, maxBytes: 1000 },
     onWatcherError(error) {
       throw error;
     },

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore } from "../../../storage/index.js";
-import { driver } from "../../../storage/sqlite/driver.js";
+import { defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { openDatabase } from "../../../storage/sqlite/open.js";
 import { APPLICATION_ID, type SqliteSchema, schema } from "../../../storage/sqlite/schema.js";
 import { contents, put, record, scratch } from "../helpers.js";
@@ -14,7 +14,7 @@ afterEach(() => folder.remove());
 
 /** A file as version 1 wrote it. */
 function versionOne(file: string): void {
-  const db = driver().open(file);
+  const db = defaultSqliteDriver().open(file);
   db.exec(`
     PRAGMA page_size = 8192;
     CREATE TABLE log (revision INTEGER PRIMARY KEY, key TEXT NOT NULL, created INTEGER NOT NULL, previous INTEGER NOT NULL, deleted INTEGER NOT NULL,
@@ -32,7 +32,7 @@ function versionOne(file: string): void {
 }
 
 function describeSchema(file: string): unknown[] {
-  const db = driver().open(file);
+  const db = defaultSqliteDriver().open(file);
   const normal = (sql: string | null) => sql?.replace(/\s+/g, " ");
   const rows = (
     db.prepare("SELECT name, sql FROM sqlite_schema ORDER BY name").all() as { name: string; sql: string | null }[]
@@ -72,7 +72,7 @@ describe("schema migration", () => {
   });
 
   it("has a step for every older version", () => {
-    expect(schema.migrations.map((step) => step.to)).toEqual(
+    expect(schema.migrations.map((step) => step.toVersion)).toEqual(
       Array.from({ length: schema.version - 1 }, (_, i) => i + 2),
     );
   });
@@ -81,11 +81,15 @@ describe("schema migration", () => {
     const file = folder.path("a.db");
     openDatabase(file, schema).close();
     const ran: number[] = [];
-    const step = (to: number) => ({ to, up: () => ran.push(to) });
+    const step = (toVersion: number) => ({ toVersion, up: () => ran.push(toVersion) });
     const newer: SqliteSchema = {
       ...schema,
       version: schema.version + 2,
-      migrations: [...schema.migrations.map(({ to }) => step(to)), step(schema.version + 1), step(schema.version + 2)],
+      migrations: [
+        ...schema.migrations.map(({ toVersion: to }) => step(to)),
+        step(schema.version + 1),
+        step(schema.version + 2),
+      ],
     };
     openDatabase(file, newer).close();
     expect(ran).toEqual([schema.version + 1, schema.version + 2]);
@@ -104,9 +108,9 @@ describe("schema migration", () => {
       ...schema,
       version: schema.version + 2,
       migrations: [
-        { to: schema.version + 1, up: (db) => db.exec("DROP TABLE log") },
+        { toVersion: schema.version + 1, up: (db) => db.exec("DROP TABLE log") },
         {
-          to: schema.version + 2,
+          toVersion: schema.version + 2,
           up() {
             throw new Error("half way");
           },

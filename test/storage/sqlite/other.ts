@@ -1,5 +1,5 @@
 import { openStore, type StorageError } from "../../../storage/index.js";
-import { driver, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
+import { defaultSqliteDriver, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
 import { APPLICATION_ID } from "../../../storage/sqlite/schema.js";
 
 // A second process that uses the given file. "read" prints the result of a read. "newer" leaves the files of a crashed
@@ -14,7 +14,7 @@ if (what === "store") {
   }
   process.exit();
 }
-const db = driver().open(file);
+const db = defaultSqliteDriver().open(file);
 if (what === "hold") {
   db.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE");
   console.log("held");

@@ -10,7 +10,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import { Worker } from "node:worker_threads";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { claimStore, isStoreLocked, openStore } from "../../../storage/index.js";
+import { isStoreLocked, lockStore, openStore } from "../../../storage/index.js";
 import { openDatabase } from "../../../storage/sqlite/open.js";
 import { schema } from "../../../storage/sqlite/schema.js";
 import { bundle } from "../../crash/child.js";
@@ -177,7 +177,7 @@ describe.each(findDrivers())("a store on $name", (sqlite) => {
 
   it("cannot be opened while it is claimed for deletion", async () => {
     await open().close();
-    onTestFinished(claimStore(file, sqlite));
+    onTestFinished(lockStore(file, sqlite));
     expect(runOther(file, "store")).toBe("locked");
   });
 });

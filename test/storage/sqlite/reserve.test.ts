@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
-import { type Database, driver } from "../../../storage/sqlite/driver.js";
+import { type Database, defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { FileReserve } from "../../../storage/sqlite/reserve.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, remove, scratch } from "../helpers.js";
@@ -20,7 +20,7 @@ beforeEach(async () => {
   folder = scratch();
   file = folder.path("a.db");
   const open = (name: string): Database => {
-    db = driver().open(name);
+    db = defaultSqliteDriver().open(name);
     return db;
   };
   const { release: spend } = FileReserve.prototype;
@@ -29,7 +29,7 @@ beforeEach(async () => {
     if (isSpent) leave(64);
     return isSpent;
   });
-  store = openStore({ file, sqlite: { ...driver(), open } });
+  store = openStore({ file, sqlite: { ...defaultSqliteDriver(), open } });
   for (let i = 0; i < 20; i++) await put(store, `/${i}`, "x".repeat(1000));
   await store.compact(store.revision);
   await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore, type Store } from "../../../storage/index.js";
-import { driver } from "../../../storage/sqlite/driver.js";
+import { defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { vacuumIfMostlyFree } from "../../../storage/sqlite/vacuum.js";
 import { contents, put, remove, scratch } from "../helpers.js";
 
@@ -50,7 +50,7 @@ describe("the database file", () => {
     await churn(store, 12_000);
     await Promise.all([store.compact(store.revision), put(store, "/late", "x".repeat(17 * MB))]);
     await store.close();
-    const db = driver().open(file);
+    const db = defaultSqliteDriver().open(file);
     expect(db.pragma("freelist_count", { simple: true })).toBeGreaterThan(512);
     db.close();
   });
@@ -58,7 +58,7 @@ describe("the database file", () => {
   it("is converted at the next start if it was created without auto_vacuum", async () => {
     const file = folder.path("old.db");
     await openStore({ file }).close();
-    const rewritten = driver().open(file);
+    const rewritten = defaultSqliteDriver().open(file);
     rewritten.exec("PRAGMA journal_mode = DELETE; PRAGMA auto_vacuum = NONE; VACUUM; PRAGMA journal_mode = WAL");
     rewritten.close();
     const store = openStore({ file });
@@ -80,7 +80,7 @@ describe("vacuumIfMostlyFree", () => {
     ["leaves a file with 512 free pages unchanged", 512, 512],
     ["rewrites a file with 513 free pages", 513, 0],
   ])("%s", (_, before, after) => {
-    const db = driver().open(":memory:");
+    const db = defaultSqliteDriver().open(":memory:");
     const freePages = (): number => db.pragma("freelist_count", { simple: true }) as number;
     // Each empty table takes one page.
     db.exec("CREATE TABLE filler AS SELECT zeroblob(520 * 4096); DROP TABLE filler");

@@ -4,7 +4,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { describeError } from "../../../client/user-error.js";
-import { recordedSource } from "../../../testing/load/source.js";
+import { sourceFromAuditLog } from "../../../testing/load/source.js";
 
 let folder = "";
 let file = "";
@@ -32,9 +32,9 @@ const utf16 = (): Buffer => Buffer.from(`\ufeff${LOG.replaceAll("\n", "\r\n")}`,
 
 async function read(content: string | Uint8Array | undefined, signal = new AbortController().signal) {
   if (content !== undefined) await writeFile(file, content);
-  const source = recordedSource(content === undefined ? folder : file, 1, {
+  const source = sourceFromAuditLog(content === undefined ? folder : file, 1, {
     api: undefined as never,
-    isCleaned: false,
+    shouldCleanUp: false,
     signal,
   });
   const texts: string[] = [];

@@ -18,7 +18,7 @@ const DEPLOYMENT = {
 const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [
   ...planLoad(await parseLoadDescription(more, AT), batchSize),
 ];
-const told = ({ at, verb, name, namespace, body }: LoadStep): string =>
+const told = ({ sendAtMs: at, verb, name, namespaceNumber: namespace, body }: LoadStep): string =>
   JSON.stringify([at, verb, name, namespace, body]);
 
 describe("a load plan", () => {
@@ -49,7 +49,7 @@ describe("a load plan", () => {
     async (batchSize) => {
       const living = new Set<string>();
       const ever = new Set<string>();
-      for (const { verb, name, namespace } of await planOf(busy, batchSize)) {
+      for (const { verb, name, namespaceNumber: namespace } of await planOf(busy, batchSize)) {
         const object = `${namespace}/${name}`;
         if (verb === "create") {
           expect(ever).not.toContain(name);

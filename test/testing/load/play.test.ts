@@ -12,7 +12,12 @@ import { removeOwned } from "../../../testing/load/owned.js";
 import { play } from "../../../testing/load/player.js";
 import { watchPods } from "../../../testing/load/pod-watch.js";
 import { LoadReport, type LoadSummary } from "../../../testing/load/report.js";
-import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../testing/load/source.js";
+import {
+  type LoadSource,
+  type LoadTarget,
+  sourceFromAuditLog,
+  sourceFromDescription,
+} from "../../../testing/load/source.js";
 
 const { signal } = new AbortController();
 const pod = { containers: [{ name: "nginx", image: "nginx" }] };
@@ -61,7 +66,7 @@ describe("mockube load on a cluster", () => {
     });
     api = await connect(kubeconfig, true);
     server = createTransport(api.access);
-    target = { api, isCleaned: true, signal };
+    target = { api, shouldCleanUp: true, signal };
   });
   afterAll(async () => {
     server.close();
@@ -73,7 +78,7 @@ describe("mockube load on a cluster", () => {
     const report = new LoadReport();
     const pods = await watchPods(api, server, source.namespaces);
     await play(source.requests, { ...source, server, report, signal });
-    await pods?.settled(signal);
+    await pods?.whenSettled(signal);
     pods?.close();
     return report.summary(1, pods?.times);
   };
@@ -83,7 +88,7 @@ describe("mockube load on a cluster", () => {
     (await cluster.list(resource, { namespace })).map(({ metadata }) => metadata.name).sort();
 
   it("sends the described requests, and counts requests and pods", async () => {
-    const source = await describedSource(await parseLoadDescription(DESCRIPTION, { folder, name: "" }), target);
+    const source = await sourceFromDescription(await parseLoadDescription(DESCRIPTION, { folder, name: "" }), target);
     const summary = await run(source);
     expect(summary.errors).toEqual([]);
     expect(countsOf(summary)).toEqual([
@@ -100,18 +105,18 @@ describe("mockube load on a cluster", () => {
 
   it("refuses to start on the leftovers of an earlier run without --clean", async () => {
     const description = await parseLoadDescription(DESCRIPTION, { folder, name: "" });
-    await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(
+    await expect(sourceFromDescription(description, { ...target, shouldCleanUp: false })).rejects.toThrow(
       /an earlier run of shop left namespaces\/shop-1 behind: --clean/,
     );
-    const source = await describedSource(description, target);
+    const source = await sourceFromDescription(description, target);
     expect(await namesOf("deployments", "shop-1")).toEqual([]);
-    expect(await removeOwned(api, await source.owned(), signal)).toBe(2);
+    expect(await removeOwned(api, await source.listOwned(), signal)).toBe(2);
   });
 
   it("refuses a namespace that it did not create, and rolls back its own", async () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
     const description = await parseLoadDescription(DESCRIPTION, { folder, name: "" });
-    await expect(describedSource(description, target)).rejects.toThrow(
+    await expect(sourceFromDescription(description, target)).rejects.toThrow(
       "namespace shop-2 exists and was not created by mockube load",
     );
     const names = await namesOf("namespaces");
@@ -130,7 +135,7 @@ describe("mockube load on a cluster", () => {
     const { metadata } = (await cluster.apply(role))[0];
     const template = { ...role, metadata: { name: "writer" } };
     const objects = [{ count: 2, update: "100%", delete: "100%", template }];
-    const source = await describedSource(
+    const source = await sourceFromDescription(
       await parseLoadDescription({ rate: 500, objects }, { folder, name: "roles" }),
       target,
     );
@@ -140,7 +145,7 @@ describe("mockube load on a cluster", () => {
       "1 update clusterroles, 0",
       "2 create clusterroles, 1",
     ]);
-    expect(await removeOwned(api, await source.owned(), signal)).toBe(0);
+    expect(await removeOwned(api, await source.listOwned(), signal)).toBe(0);
     expect((await cluster.get("clusterrole/writer-1")).metadata.resourceVersion).toBe(metadata.resourceVersion);
   });
 
@@ -178,12 +183,12 @@ describe("mockube load on a cluster", () => {
       signal,
     );
 
-    const source = recordedSource(log, 10, target);
+    const source = sourceFromAuditLog(log, 10, target);
     const summary = await run(source);
     expect([summary.errors, source.notes()]).toEqual([[], []]);
     expect(countsOf(summary)).toEqual(["1 delete configmaps, 0", "2 create configmaps, 0", "2 patch configmaps, 0"]);
     expect(await namesOf("configmaps", "blog")).toEqual(before);
-    await removeOwned(api, await source.owned(), signal);
+    await removeOwned(api, await source.listOwned(), signal);
     const left = await namesOf("namespaces");
     expect(left).toContain("shop-2");
     expect(left).not.toContain("blog");
@@ -191,7 +196,7 @@ describe("mockube load on a cluster", () => {
 
   it("passes on the server's warning about a misspelt field, once", async () => {
     const template = { apiVersion: "v1", kind: "ConfigMap", date: { a: "b" } };
-    const source = await describedSource(
+    const source = await sourceFromDescription(
       await parseLoadDescription({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }),
       target,
     );

@@ -9,12 +9,12 @@ import type { LoadRequest } from "../../../testing/load/request.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
-  at: 0,
+  sendAtMs: 0,
   verb: "create",
   resource: "pods",
   method: "POST",
   path: object,
-  object,
+  objectPath: object,
   creates: true,
   ...more,
 });
@@ -83,9 +83,9 @@ describe("sending requests", () => {
     const stop = new AbortController();
     let skipped = 0;
     function* requests() {
-      yield request("/a", { follows: false });
+      yield request("/a", { requiresOwnObject: false });
       setImmediate(() => stop.abort());
-      for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, follows: true });
+      for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, requiresOwnObject: true });
     }
     const server = { request: () => Promise.reject(new Error("refused")) } as unknown as RestTransport;
     await play(requests(), { server, report: new LoadReport(), signal: stop.signal });
@@ -117,7 +117,7 @@ describe("load measurement", () => {
     times.observe("MODIFIED", pod("a", "n", "Running"), 2000);
     times.observe("DELETED", pod("b"), 50);
     times.observe("MODIFIED", pod("earlier", "n", "Running"), 60);
-    expect([times.scheduled.count, times.running.count, times.waiting]).toEqual([1, 1, 1]);
-    expect(Math.round(times.running.quantile(0.5) ?? 0)).toBeCloseTo(1000, -2);
+    expect([times.createToSchedule.count, times.createToRun.count, times.pendingCount]).toEqual([1, 1, 1]);
+    expect(Math.round(times.createToRun.quantile(0.5) ?? 0)).toBeCloseTo(1000, -2);
   });
 });

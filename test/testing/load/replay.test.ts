@@ -50,8 +50,8 @@ describe("audit log replay", () => {
       "application/apply-patch+yaml",
       { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` },
     ],
-  ])("infers the content type %s from a patch", (type, more) => {
-    expect(toRequest(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
+  ])("infers the content type %s from a patch", (contentType, more) => {
+    expect(toRequest(event(more), 0)).toMatchObject({ contentType, method: "PATCH", objectPath: `${PATH}/web` });
   });
 
   it("strips UIDs, resourceVersions and preconditions, and reuses generated names", () => {
@@ -82,7 +82,7 @@ describe("audit log replay", () => {
     expect(toRequest(event({ requestObject: undefined }), 0)).toBeUndefined();
     expect(toRequest(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({
       method: "DELETE",
-      type: undefined,
+      contentType: undefined,
       body: undefined,
     });
   });

@@ -2,14 +2,14 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { isOrphan } from "../../../testing/envtest/parent.js";
 import { requirePosixShell } from "../../../testing/process/posix-shell.js";
-import { quote, setVariableCommands } from "../../../testing/process/shell-quote.js";
+import { quoteForHostShell, setVariableCommands } from "../../../testing/process/shell-quote.js";
 
 describe("on Windows", () => {
   it.each([
     ["web", "web"],
     ["C:\\Users\\a b\\.mockube", '"C:\\Users\\a b\\.mockube"'],
     ["C:\\$it's", "'C:\\$it''s'"],
-  ])("quotes %s as %s", (word, expected) => expect(quote(word, "win32")).toBe(expected));
+  ])("quotes %s as %s", (word, expected) => expect(quoteForHostShell(word, "win32")).toBe(expected));
 
   it("sets a variable in the syntax of the user's shell", () => {
     expect(setVariableCommands("K", "C:\\it's", { platform: "win32", env: {} })).toEqual([

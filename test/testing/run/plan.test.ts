@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { createResolver } from "../../../testing/run/dns.js";
-import { argumentsOf, processEnv, withRoot } from "../../../testing/run/plan.js";
+import { argumentsOf, prefixMountPaths, processEnv } from "../../../testing/run/plan.js";
 import { linkVolumes, writeVolume } from "../../../testing/run/volumes.js";
 import { scratch } from "../../storage/helpers.js";
 import { HOSTS } from "../../support/hosts.js";
@@ -23,7 +23,7 @@ describe("the command line for mockube run", () => {
     ["/certs-old", "/certs-old"],
     ["https://example.com/certs", "https://example.com/certs"],
   ])("maps %s to %s if volumes are not mounted", (text, wanted) =>
-    expect(withRoot(text, "/place", ["/certs"])).toBe(wanted),
+    expect(prefixMountPaths(text, "/place", ["/certs"])).toBe(wanted),
   );
 });
 

@@ -4,7 +4,7 @@ import { KitView } from "../../../ui/class/kit.js";
 import type { LearnerRow } from "../../../ui/class/state.js";
 import { isStuck } from "../../../ui/class/stuck.js";
 import { textsFor } from "../../../ui/class/texts.js";
-import { boardToken, hasKit, learnerToken, opensBoard, visitToken } from "../../../ui/class/tokens.js";
+import { boardToken, hasKit, isBoardToken, learnerToken, teacherVisitToken } from "../../../ui/class/tokens.js";
 import { BoardPage } from "../../../ui/class/view.js";
 import { openBrowser } from "../browser.js";
 import { boardWith, row } from "./samples.js";
@@ -98,11 +98,11 @@ describe("the panel for a learner's own kubectl", () => {
 describe("token routing in a class", () => {
   it.each([
     ["opens the board for the teacher's token", boardToken("x"), true, false],
-    ["opens a learner's page for a visit token", visitToken(boardToken("x"), "김민수"), false, true],
+    ["opens a learner's page for a visit token", teacherVisitToken(boardToken("x"), "김민수"), false, true],
     ["opens a learner's page for a learner's token", learnerToken("x"), false, true],
     ["opens neither for a single cluster's token", "of-one-cluster", false, false],
   ])("%s", (_name, token, board, kit) => {
-    expect([opensBoard(token), hasKit(token)]).toEqual([board, kit]);
+    expect([isBoardToken(token), hasKit(token)]).toEqual([board, kit]);
     // browsers allow only these characters in a header
     expect(token).toMatch(/^[\x21-\x7e]+$/);
   });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { type ClusterPage, openPage } from "../../../ui/server/index.js";
+import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
 import { barriersOn, useChromium } from "../../support/chromium.js";
 
 const labels = { app: "web" };
@@ -68,7 +68,7 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
   beforeAll(async () => {
     cluster = await startCluster({ environment: "none", nodes: 1 });
     await cluster.apply(WEB);
-    opened = await openPage(cluster, { port: 0 });
+    opened = await serveClusterPage(cluster, { port: 0 });
   });
   afterAll(async () => {
     opened.close();

@@ -218,7 +218,12 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
   const start = (more: { port?: number; again?: boolean }) =>
     openClass({
       ...{ folder: path.join(folder, "class"), lab: path.join(folder, "lab"), names: ["Ana", "Ben"] },
-      ...{ address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant", sandbox: SANDBOX },
+      ...{
+        address: { bindAddress: "127.0.0.1", host: "127.0.0.1" },
+        language: "en",
+        pace: "instant",
+        openSandbox: SANDBOX,
+      },
       ...more,
     });
   const ana = (): string => opened.learners[0].link;
@@ -243,7 +248,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     },
   );
   it.each(LAPTOPS)("fits the teacher's window of $width x $height", async (viewport) => {
-    await crowd(await open(`${opened.link}/${opened.learners[0].id}`, { viewport }));
+    await crowd(await open(`${opened.boardLink}/${opened.learners[0].id}`, { viewport }));
   });
   it("never types Edit into a pod's shell or an editor, but pastes a lesson's commands for the pod", async () => {
     const page = await open(ana());
@@ -357,7 +362,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
 
     // the teacher still reads English
     await page.goto("about:blank");
-    await page.goto(opened.link);
+    await page.goto(opened.boardLink);
     await shown(page, "No ConfigMap.");
     await page.goto("about:blank");
     await opened.stop();

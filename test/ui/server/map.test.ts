@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { type ClusterPage, openPage } from "../../../ui/server/index.js";
+import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
 import { barriersOn, useChromium } from "../../support/chromium.js";
 
 const NEVER_READY = { readinessProbe: { exec: { command: ["false"] } } };
@@ -65,7 +65,7 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
     await cluster.apply(OBJECTS);
     for (const name of APPS)
       await cluster.wait(`deployment/${name}`, "available", { namespace: "big", timeoutMs: 120_000 });
-    opened = await openPage(cluster, { port: 0 });
+    opened = await serveClusterPage(cluster, { port: 0 });
   }, 180_000);
   afterAll(async () => {
     opened?.close();

@@ -5,7 +5,7 @@ import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { createPageApi } from "../../../ui/api.js";
 import type { HistoryChange, HistoryStart } from "../../../ui/history/history.js";
 import { isAllowedHost } from "../../../ui/server/hosts.js";
-import { type ClusterPage, openPage } from "../../../ui/server/index.js";
+import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
 import { Api } from "../../support/http.js";
 
 let cluster: Cluster;
@@ -14,7 +14,7 @@ let [base, token] = ["", ""];
 
 beforeAll(async () => {
   cluster = await startCluster({ environment: "none", nodes: 1, page: () => page.url });
-  page = await openPage(cluster, { port: 0 });
+  page = await serveClusterPage(cluster, { port: 0 });
   [base = "", token = ""] = page.url.split("/#");
 });
 afterAll(async () => {
@@ -38,7 +38,7 @@ async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "c
 
 describe("the web UI server", () => {
   it("streams the current state and then changes", async () => {
-    const lines = createPageApi(token, base).lines("/film")[Symbol.asyncIterator]();
+    const lines = createPageApi(token, base).streamLines("/film")[Symbol.asyncIterator]();
     const start = JSON.parse((await lines.next()).value) as HistoryStart;
     expect(start.scene.find(([key]) => key === "Node//node-0")?.[1]).toMatchObject({ kind: "Node", ready: true });
     await cluster.apply({

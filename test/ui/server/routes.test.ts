@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { UserError } from "../../../client/user-error.js";
 import { badRequest } from "../../../server/errors.js";
-import { createSiteLookup, openPages, type PageServer } from "../../../ui/server/server.js";
+import { createSiteLookup, type PageServer, startPageServer } from "../../../ui/server/server.js";
 import type { PageSite } from "../../../ui/server/site.js";
 
 const BODY_LIMIT = 64 * 1024;
@@ -27,7 +27,7 @@ const site: PageSite = {
 
 let server: PageServer;
 beforeAll(async () => {
-  server = await openPages("127.0.0.1", 0, createSiteLookup([["token", () => site]]));
+  server = await startPageServer("127.0.0.1", 0, createSiteLookup([["token", () => site]]));
 });
 afterAll(() => server.close());
 

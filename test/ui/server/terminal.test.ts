@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { hostname, tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
-import { createSiteLookup, openPages, type PageServer } from "../../../ui/server/server.js";
-import { terminalsFor } from "../../../ui/server/terminal.js";
+import { createSiteLookup, type PageServer, startPageServer } from "../../../ui/server/server.js";
+import { createTerminalHandler } from "../../../ui/server/terminal.js";
 import type { TerminalMessage } from "../../../ui/terminal/protocol.js";
 import { waitFor } from "../../support/wait-for.js";
 
@@ -11,13 +11,13 @@ let pages: PageServer;
 let base: string;
 
 beforeAll(async () => {
-  const terminals = await terminalsFor({ words: ["sh"], env: { ...process.env, PS1: "$ " } }, tmpdir());
+  const terminals = await createTerminalHandler({ argv: ["sh"], env: { ...process.env, PS1: "$ " } }, tmpdir());
   expect(terminals).toBeDefined();
   const find = createSiteLookup([
     ["own", () => ({ routes: {}, terminals })],
     ["visitor", () => ({ routes: {} })],
   ]);
-  pages = await openPages("127.0.0.1", 0, find);
+  pages = await startPageServer("127.0.0.1", 0, find);
   base = `127.0.0.1:${pages.port}`;
 });
 afterAll(() => pages.close());

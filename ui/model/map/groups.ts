@@ -9,7 +9,7 @@ import type { ShownReason } from "../../history/wait-reasons.js";
 import { type FaultModel, findFailingPod, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
 import { buildPodNotes, type PodNotes } from "../notes.js";
-import { areCounted, MAX_SYMBOLS, ordinalOf } from "../pods.js";
+import { MAX_SYMBOLS, ordinalOf, shouldShowPodCounts } from "../pods.js";
 import type { PolicyModel } from "../policies.js";
 import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
 import type { ViewModel } from "../view-model.js";
@@ -17,7 +17,7 @@ import type { PodSlot, WorkloadModel } from "../workloads.js";
 import { GAP as CARD_GAP, LINE_HEIGHT } from "./cards.js";
 
 /** The height of a pod's row. */
-export const ROW = 1.95;
+export const POD_ROW_HEIGHT = 1.95;
 const TITLE_HEIGHT = 2.1;
 const LABEL_HEIGHT = 1.35;
 /**
@@ -47,7 +47,7 @@ export interface MapSlot {
   /** The height of the pod's card. */
   readonly height: number;
   /** Whether the slot stands for a removed StatefulSet pod, which is still drawn because its claims remain. */
-  readonly isKept: boolean;
+  readonly isKeptForClaims: boolean;
   /** The lines below the pod's name. Undefined if the pod is folded. */
   readonly notes: PodNotes | undefined;
 }
@@ -66,14 +66,14 @@ export interface MapSection {
 }
 
 export interface MapGroup {
-  readonly group: WorkloadModel;
+  readonly workload: WorkloadModel;
   readonly policies: readonly PolicyModel[];
   /** The reason that the workload is not ready. */
   readonly reason: ShownReason | undefined;
   /** The failing pod that blocks the workload. */
   readonly fault: FaultModel | undefined;
   /** The number of text lines reserved for the failure or wait reason. */
-  readonly causeLines: number;
+  readonly causeLineCount: number;
   readonly top: number;
   readonly height: number;
   /** The vertical centre of the workload's title. */
@@ -153,10 +153,16 @@ function placeSlots(
   let nextTop = top;
   for (const slot of slots) {
     const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
-    const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
-    placedSlots.push({ slot, top: nextTop, height: height - CARD_GAP, isKept: removedPodSlots.has(slot), notes });
+    const height = POD_ROW_HEIGHT + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
+    placedSlots.push({
+      slot,
+      top: nextTop,
+      height: height - CARD_GAP,
+      isKeptForClaims: removedPodSlots.has(slot),
+      notes,
+    });
     // A pod with several claims has a row for each of them.
-    if (notes) nextTop += Math.max(height, ROW * slot.claims.length);
+    if (notes) nextTop += Math.max(height, POD_ROW_HEIGHT * slot.claims.length);
   }
   if (form === "names") return { height: nextTop - top, slots: placedSlots, labels: [] };
 
@@ -201,7 +207,7 @@ function cardTexts({ slot, notes }: MapSlot): string[] {
 }
 
 /** Returns the length of the longest name, status or label of a pod, which the column must have room for. */
-export function longestText(groups: readonly MapGroup[]): number {
+export function longestTextLength(groups: readonly MapGroup[]): number {
   let longest = 0;
   for (const { slots, labels } of groups.flatMap(({ sections }) => sections)) {
     const texts = [...slots.flatMap(cardTexts), ...labels.map(({ text }) => text)];
@@ -212,7 +218,7 @@ export function longestText(groups: readonly MapGroup[]): number {
 
 /** Estimates the lines needed to say why a workload is not ready. A known category of failure takes one line. */
 function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
-  if (fault?.name) return 1;
+  if (fault?.category) return 1;
   const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
   return Math.min(CAUSE_LAYOUT.lines, Math.ceil(text.length / CAUSE_LAYOUT.characters));
 }
@@ -225,7 +231,7 @@ function foldThresholdFor({ groups, pods }: GroupLayoutInput["size"]): number {
 /** Decides how a workload's pods are drawn, and whether the user can fold and unfold them. */
 function chooseForm({ size, toggled }: GroupLayoutInput, group: WorkloadModel): { form: PodsForm; canFold: boolean } {
   const podCount = group.slots.length;
-  const foldedForm = areCounted(podCount, size.pods) ? "counts" : "signs";
+  const foldedForm = shouldShowPodCounts(podCount, size.pods) ? "counts" : "signs";
   // A huge workload is always folded.
   if (podCount > MAX_SYMBOLS.together) return { form: foldedForm, canFold: false };
 
@@ -235,29 +241,29 @@ function chooseForm({ size, toggled }: GroupLayoutInput, group: WorkloadModel): 
   return { form: isFolded ? foldedForm : "names", canFold: podCount > Math.min(foldThreshold, FOLD_THRESHOLDS.large) };
 }
 
-function placeGroup(input: GroupLayoutInput, group: WorkloadModel, top: number): MapGroup {
+function placeGroup(input: GroupLayoutInput, workload: WorkloadModel, top: number): MapGroup {
   const { model, waits } = input;
   const groupPolicies = model.policies.filter(
-    (policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)),
+    (policy) => policy.sources && workload.slots.some(({ key }) => policy.pods.has(key)),
   );
-  const reason = reasonOf(group, waits);
-  const fault = findFailingPod(group);
-  const causeLines = countCauseLines(fault, reason);
-  const { form, canFold } = chooseForm(input, group);
+  const reason = reasonOf(workload, waits);
+  const fault = findFailingPod(workload);
+  const causeLineCount = countCauseLines(fault, reason);
+  const { form, canFold } = chooseForm(input, workload);
 
   const policyRowHeight = groupPolicies.length > 0 ? LABEL_HEIGHT : 0;
-  const causeHeight = causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE_LAYOUT.padding : 0;
+  const causeHeight = causeLineCount > 0 ? causeLineCount * LINE_HEIGHT + CAUSE_LAYOUT.padding : 0;
   const sectionsTop = top + TITLE_HEIGHT + policyRowHeight + causeHeight;
-  const sections = layOutSections(model, group, sectionsTop, form);
+  const sections = layOutSections(model, workload, sectionsTop, form);
   const last = sections.at(-1);
   const sectionsBottom = last ? last.top + last.height : sectionsTop;
 
   return {
-    group,
+    workload,
     policies: groupPolicies,
     reason,
     fault,
-    causeLines,
+    causeLineCount,
     top,
     height: sectionsBottom + BOTTOM_PADDING - top,
     titleMiddle: top + TITLE_HEIGHT / 2,

@@ -2,7 +2,7 @@
 import { keyOf } from "../../history/summary.js";
 import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
-import { type MapGroup, ROW } from "./groups.js";
+import { type MapGroup, POD_ROW_HEIGHT } from "./groups.js";
 
 /** An anchor for lines: a card, or a section of collapsed pods. */
 export interface MapAnchor {
@@ -39,7 +39,7 @@ export function podAnchors(groups: readonly MapGroup[], column: number): MapAnch
     for (const { slot, top: slotTop } of slots) {
       const anchor =
         form === "names"
-          ? { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] }
+          ? { id: slot.key, column, middle: slotTop + (POD_ROW_HEIGHT - GAP) / 2, keys: [slot.key] }
           : sectionAnchor;
       anchors.set(slot.key, anchor);
     }
@@ -85,11 +85,11 @@ class MapLineSet {
   }
 }
 
-function connectPodsToClaims(lines: MapLineSet, { group, sections }: MapGroup): void {
+function connectPodsToClaims(lines: MapLineSet, { workload, sections }: MapGroup): void {
   for (const { slots } of sections) {
     for (const { slot } of slots) {
       for (const { name } of slot.claims)
-        lines.add(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
+        lines.add(slot.key, keyOf("PersistentVolumeClaim", workload.namespace, name), !slot.pod);
     }
   }
 }
@@ -119,20 +119,20 @@ export function linesBetween(
 /** Builds lines from each policy's allowed source workloads to the workloads that it selects. */
 export function buildPolicyLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
   const titleAnchors = new Map(
-    groups.map(({ group, titleMiddle }) => [
-      group.key,
-      { id: group.key, column, middle: titleMiddle, keys: [group.key] },
+    groups.map(({ workload, titleMiddle }) => [
+      workload.key,
+      { id: workload.key, column, middle: titleMiddle, keys: [workload.key] },
     ]),
   );
-  return groups.flatMap(({ group, policies, policyRowMiddle }) => {
+  return groups.flatMap(({ workload, policies, policyRowMiddle }) => {
     const to: MapAnchor = {
-      id: `${group.key} policies`,
+      id: `${workload.key} policies`,
       column,
       middle: policyRowMiddle,
       keys: policies.map(({ key }) => key),
     };
     const sources = new Set(policies.flatMap(({ allowed }) => [...allowed]));
-    sources.delete(group.key);
+    sources.delete(workload.key);
     return [...sources].flatMap((source): MapLine[] => {
       const from = titleAnchors.get(source);
       return from ? [{ from, to, isUnready: false, isPolicy: true }] : [];

@@ -8,7 +8,7 @@ import type { ShownReason } from "../../history/wait-reasons.js";
 import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
 import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
-import { countPods, type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups } from "./groups.js";
+import { countPods, type GroupLayoutInput, isLarge, longestTextLength, type MapGroup, placeGroups } from "./groups.js";
 import { buildPolicyLines, buildStrokes, cardAnchors, linesBetween, type MapStroke, podAnchors } from "./lines.js";
 import { type MapOrder, orderWorkloads } from "./order.js";
 import { splitIntoComponents } from "./parts.js";
@@ -26,14 +26,14 @@ export interface MapSheet {
   readonly groups: readonly MapGroup[];
   readonly cards: Readonly<Record<Exclude<MapColumn, "pods">, readonly MapCard[]>>;
   /** The lines to draw in the gap after each column. */
-  readonly tracks: readonly (readonly MapStroke[])[];
+  readonly strokesByGap: readonly (readonly MapStroke[])[];
 }
 
 /** Sheets with the same columns, which are shown side by side. */
 export interface MapBand {
   readonly columns: readonly MapColumn[];
   /** How many characters must fit in the column of pods. */
-  readonly characters: number;
+  readonly podColumnChars: number;
   readonly sheets: readonly MapSheet[];
 }
 
@@ -41,7 +41,7 @@ export interface NamespaceMap {
   readonly namespace: string;
   readonly bands: readonly MapBand[];
   /** The number of omitted workloads and standalone objects. */
-  readonly hidden: number;
+  readonly hiddenCount: number;
 }
 
 const MAX_MAPS = 20;
@@ -80,7 +80,7 @@ export interface MapLayoutInput {
   /** The keys of workloads that the user has folded or unfolded. */
   readonly toggled: ReadonlySet<string>;
   /** How many pages of workloads to draw; one by default. */
-  readonly pages?: number;
+  readonly pageCount?: number;
 }
 
 function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): MapSheet {
@@ -101,7 +101,7 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
 
   // Services and Ingresses are placed according to the vertical centres of their backends.
   const pods = podAnchors(groups, columnIndex("pods"));
-  const groupMiddles = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
+  const groupMiddles = new Map(groups.map(({ workload, top, height }) => [workload, top + height / 2]));
   const podMiddleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const backendMiddlesOf = (service: string): readonly number[] =>
     (backends.get(service) ?? []).flatMap((group) => groupMiddles.get(group) ?? []);
@@ -116,11 +116,19 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
     ...cardAnchors(cards.claims, columnIndex("claims")),
     ...cardAnchors(cards.volumes, columnIndex("volumes")),
   ]);
-  const tracks = buildStrokes(
+  const strokesByGap = buildStrokes(
     [...linesBetween(model, groups, anchors), ...buildPolicyLines(groups, columnIndex("pods"))],
     columns.length,
   );
-  return { key: groups[0]?.group.key ?? allCards[0]?.key ?? "", model, columns, height, groups, cards, tracks };
+  return {
+    key: groups[0]?.workload.key ?? allCards[0]?.key ?? "",
+    model,
+    columns,
+    height,
+    groups,
+    cards,
+    strokesByGap,
+  };
 }
 
 /** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
@@ -159,10 +167,10 @@ function layOutMap(namespace: string, input: MapLayoutInput, max: number, isDens
     namespace,
     bands: [...bands.values()].map((sheets) => ({
       columns: sheets[0]?.columns ?? [],
-      characters: longestText(sheets.flatMap((sheet) => sheet.groups)),
+      podColumnChars: longestTextLength(sheets.flatMap((sheet) => sheet.groups)),
       sheets,
     })),
-    hidden: Math.max(0, -remaining),
+    hiddenCount: Math.max(0, -remaining),
   };
 }
 
@@ -171,7 +179,7 @@ export interface AllMaps {
   /** Whether the maps are so large that their unconnected parts are placed side by side. */
   readonly isDense: boolean;
   /** How many namespaces are left out. */
-  readonly hidden: number;
+  readonly hiddenCount: number;
 }
 
 const namespacesOf = ({ ingresses, services, groups, volumes }: ViewModel): ReadonlySet<string> =>
@@ -203,7 +211,7 @@ export function layOutMaps(input: MapLayoutInput): AllMaps {
   const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
   const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
-  const maxWorkloads = (input.pages ?? 1) * workloadLimitPerNamespace(input.model, shown);
+  const maxWorkloads = (input.pageCount ?? 1) * workloadLimitPerNamespace(input.model, shown);
   const maps = shown.map((namespace) => layOutMap(namespace, input, maxWorkloads, isDense));
-  return { maps, isDense, hidden: namespaces.size - maps.length };
+  return { maps, isDense, hiddenCount: namespaces.size - maps.length };
 }

@@ -2,11 +2,11 @@
 import { keyOf } from "../../history/summary.js";
 import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
-import { type MapGroup, type MapSection, ROW } from "./groups.js";
+import { type MapGroup, type MapSection, POD_ROW_HEIGHT } from "./groups.js";
 
 /** A storage card without its height, which is always one row. */
 type RowCard = Omit<MapCard, "height">;
-const withHeight = (card: RowCard): MapCard => ({ ...card, height: ROW });
+const withHeight = (card: RowCard): MapCard => ({ ...card, height: POD_ROW_HEIGHT });
 
 interface StorageCards {
   readonly claims: readonly MapCard[];
@@ -22,7 +22,7 @@ const MAX_UNUSED_CARDS = 12;
 function stackCards(foldedKey: string, keys: readonly string[], top: number): readonly RowCard[] {
   return keys.length > MAX_UNUSED_CARDS
     ? [{ key: foldedKey, top, folded: keys }]
-    : keys.map((key, i) => ({ key, top: top + i * ROW }));
+    : keys.map((key, i) => ({ key, top: top + i * POD_ROW_HEIGHT }));
 }
 
 /** Places the claims of a section's pods, except those already in `placed`, and adds their keys to `placed`. */
@@ -33,13 +33,13 @@ function placeSectionClaims(section: MapSection, namespace: string, placed: Set<
       const key = keyOf("PersistentVolumeClaim", namespace, name);
       if (placed.has(key)) continue;
       placed.add(key);
-      cards.push({ key, top: top + i * ROW });
+      cards.push({ key, top: top + i * POD_ROW_HEIGHT });
     }
   }
   if (section.form === "names" || cards.length === 0) return cards;
 
   // The section does not list its pods by name, so their claims are folded into one card.
-  const centeredTop = section.top + (section.height - ROW + GAP) / 2;
+  const centeredTop = section.top + (section.height - POD_ROW_HEIGHT + GAP) / 2;
   return [{ key: `${section.key} claims`, top: centeredTop, folded: cards.map(({ key }) => key) }];
 }
 
@@ -49,8 +49,8 @@ function placeClaimsBesidePods(groups: readonly MapGroup[]): {
   readonly placed: ReadonlySet<string>;
 } {
   const placed = new Set<string>();
-  const cards = groups.flatMap(({ group, sections }) =>
-    sections.flatMap((section) => placeSectionClaims(section, group.namespace, placed)),
+  const cards = groups.flatMap(({ workload, sections }) =>
+    sections.flatMap((section) => placeSectionClaims(section, workload.namespace, placed)),
   );
   return { cards, placed };
 }
@@ -74,7 +74,7 @@ export function placeStorage(
     return volumes.map((volume) => ({ key: volume, top }));
   });
 
-  const unboundTop = unusedTop + Math.min(unused.length, MAX_UNUSED_CARDS) * ROW;
+  const unboundTop = unusedTop + Math.min(unused.length, MAX_UNUSED_CARDS) * POD_ROW_HEIGHT;
   const unboundKeys = unbound.map(({ key }) => key);
   const volumeCards = [...boundVolumeCards, ...stackCards("volumes", unboundKeys, unboundTop)];
   return { claims: claimCards.map(withHeight), volumes: volumeCards.map(withHeight) };

@@ -7,8 +7,8 @@ import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 import { ShortName, volumeFacts } from "../short-name.js";
-import { type CardText, textsOf } from "./texts.js";
-import { lengthOf } from "./units.js";
+import { type CardText, cardTextsOf } from "./texts.js";
+import { toCssLength } from "./units.js";
 
 interface CardsProps {
   readonly column: Exclude<MapColumn, "pods">;
@@ -59,13 +59,13 @@ function Card({ objectKey, text, model, texts }: MapCardProps) {
 }
 
 export function Cards({ column, cards, model, texts }: CardsProps) {
-  const textsByKey = textsOf(column, model, texts);
+  const textsByKey = cardTextsOf(column, model, texts);
   // A folded card stands for several claims or volumes, and shows only their number.
   const formatCount = column === "claims" ? texts.claimCount : texts.volumeCount;
   return (
     <List class="cards" label={texts.mapColumns[column]}>
       {cards.map(({ key, top, height, folded }) => (
-        <li key={key} style={{ top: lengthOf(top), height: lengthOf(height - GAP) }}>
+        <li key={key} style={{ top: toCssLength(top), height: toCssLength(height - GAP) }}>
           {folded ? (
             <div class="tile">{formatCount(folded.length)}</div>
           ) : (

@@ -11,7 +11,7 @@ import { ObjectButton } from "../object-button.js";
 const MAX_LISTED = 3;
 
 export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { faults }: Texts): string =>
-  fault.name ? faults[fault.name] : kubeletMessage(fault, reason?.short);
+  fault.category ? faults[fault.category] : kubeletMessage(fault, reason?.short);
 
 interface FaultsProps {
   readonly groups: readonly WorkloadModel[];

@@ -6,14 +6,14 @@ import { SYMBOLS } from "../../model/pods.js";
 import type { PolicyModel } from "../../model/policies.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
-import { stateText } from "../card.js";
-import { Counts, Dots } from "../dots.js";
+import { podStateLabel } from "../card.js";
+import { PodCounts, PodDots } from "../dots.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
 import { Labels, Notes } from "../notes.js";
 import { ObjectButton } from "../object-button.js";
 import { faultText } from "./faults.js";
-import { lengthOf } from "./units.js";
+import { toCssLength } from "./units.js";
 
 /** Shows the sources allowed to reach the pods, if NetworkPolicies restrict them. Policies are additive. */
 function AllowedSources({ of: policies, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
@@ -35,7 +35,7 @@ function AllowedSources({ of: policies, texts }: { readonly of: readonly PolicyM
   );
 }
 
-function Pod({ of: { slot, isKept, notes }, texts }: { readonly of: MapSlot; readonly texts: Texts }) {
+function Pod({ of: { slot, isKeptForClaims, notes }, texts }: { readonly of: MapSlot; readonly texts: Texts }) {
   const { key, name, look, pod, nodeTrouble } = slot;
   return (
     <ObjectButton objectKey={key} class={`tile slot-tile ${look}`} title={name}>
@@ -58,7 +58,7 @@ function Pod({ of: { slot, isKept, notes }, texts }: { readonly of: MapSlot; rea
         )}
       </span>
       <small class={look === "ready" ? "said" : "note status"}>
-        {isKept ? texts.notThere : stateText(slot, texts)}
+        {isKeptForClaims ? texts.notThere : podStateLabel(slot, texts)}
       </small>
       {notes && <Notes of={notes} texts={texts} />}
     </ObjectButton>
@@ -85,9 +85,9 @@ function Section({
   const owner = model.snapshot.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
   // A ReplicaSet is labelled without its Deployment's name.
-  const workloadPrefix = `${box.group.name}-`;
+  const workloadPrefix = `${box.workload.name}-`;
   const shortName = name.startsWith(workloadPrefix) ? name.slice(workloadPrefix.length) : name;
-  const positionAt = (absoluteTop: number) => ({ top: lengthOf(absoluteTop - box.top) });
+  const positionAt = (absoluteTop: number) => ({ top: toCssLength(absoluteTop - box.top) });
   return (
     <>
       {labelTop !== undefined && (
@@ -100,9 +100,9 @@ function Section({
       {form !== "names" && (
         <div class="many" style={positionAt(top)}>
           {form === "counts" ? (
-            <Counts pods={slots.map(({ slot }) => slot)} texts={texts} />
+            <PodCounts pods={slots.map(({ slot }) => slot)} texts={texts} />
           ) : (
-            <Dots pods={slots.map(({ slot }) => slot)} texts={texts} />
+            <PodDots pods={slots.map(({ slot }) => slot)} texts={texts} />
           )}
           <Labels of={labels} texts={texts} />
         </div>
@@ -110,7 +110,7 @@ function Section({
       {form === "names" && (
         <List class="cards">
           {slots.map((entry) => (
-            <li key={entry.slot.key} style={{ ...positionAt(entry.top), height: lengthOf(entry.height) }}>
+            <li key={entry.slot.key} style={{ ...positionAt(entry.top), height: toCssLength(entry.height) }}>
               <Pod of={entry} texts={texts} />
             </li>
           ))}
@@ -121,8 +121,8 @@ function Section({
 }
 
 /** Renders the workload's name, kind and ready count, and the button that folds its pods. */
-function GroupTitle({ of: { group, reason, sections, canFold }, texts, onToggle }: Omit<GroupProps, "model">) {
-  const { key, kind, name, ready, wanted } = group;
+function GroupTitle({ of: { workload, reason, sections, canFold }, texts, onToggle }: Omit<GroupProps, "model">) {
+  const { key, kind, name, ready, wanted } = workload;
   const isStandalonePods = name === "";
   const isFolded = sections.some(({ form }) => form !== "names");
   const isDegraded = reason !== undefined || (wanted !== undefined && ready < wanted);
@@ -158,16 +158,16 @@ function boxClass({ fault, reason }: MapGroup): string {
   return reason?.isStuck ? "box stuck" : "box";
 }
 
-export function Group({ of: box, model, texts, onToggle }: GroupProps) {
-  const { policies, reason, fault, causeLines, top, height, sections } = box;
+export function WorkloadGroup({ of: box, model, texts, onToggle }: GroupProps) {
+  const { policies, reason, fault, causeLineCount, top, height, sections } = box;
   return (
-    <li class={boxClass(box)} style={{ top: lengthOf(top), height: lengthOf(height) }}>
+    <li class={boxClass(box)} style={{ top: toCssLength(top), height: toCssLength(height) }}>
       <GroupTitle of={box} texts={texts} onToggle={onToggle} />
       <AllowedSources of={policies} texts={texts} />
       {(fault || reason) && (
         <p
-          class={reason?.isOld && !fault?.name ? "cause old" : "cause"}
-          style={{ height: lengthOf(causeLines * LINE_HEIGHT), "--lines": causeLines }}
+          class={reason?.isOld && !fault?.category ? "cause old" : "cause"}
+          style={{ height: toCssLength(causeLineCount * LINE_HEIGHT), "--lines": causeLineCount }}
           title={reason?.text}
         >
           <span>{fault ? faultText(fault, reason, texts) : reason?.short}</span>

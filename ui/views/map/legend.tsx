@@ -58,7 +58,7 @@ interface LegendProps {
 
 export function Legend({ sheets, hasSelection, texts }: LegendProps) {
   // A track is the gap between two columns, in which lines are drawn.
-  const lines = sheets.flatMap((sheet) => sheet.tracks.flat()).map((stroke) => stroke.line);
+  const lines = sheets.flatMap((sheet) => sheet.strokesByGap.flat()).map((stroke) => stroke.line);
   const hasReadyConnection = lines.some((line) => !line.isUnready && !line.isPolicy);
   const hasUnreadyConnection = lines.some((line) => line.isUnready);
   const hasNetworkPolicyArrow = lines.some((line) => line.isPolicy);

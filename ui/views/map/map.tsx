@@ -16,10 +16,10 @@ import { RelatedKeys } from "../object-button.js";
 import { ShowMore } from "../paging.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
-import { Group } from "./group.js";
+import { WorkloadGroup } from "./group.js";
 import { Legend } from "./legend.js";
-import { Track } from "./track.js";
-import { lengthOf } from "./units.js";
+import { ConnectorLines } from "./track.js";
+import { toCssLength } from "./units.js";
 
 /**
  * Whether a track follows the column at `index`. The pods column has one even if it is the last column, to hold the
@@ -35,23 +35,23 @@ interface SheetProps {
   readonly onToggle: (key: string) => void;
 }
 
-function Sheet({ of: { model, columns, height, groups, cards, tracks }, texts, onToggle }: SheetProps) {
+function Sheet({ of: { model, columns, height, groups, cards, strokesByGap }, texts, onToggle }: SheetProps) {
   return (
-    <div class="sheet" style={{ height: lengthOf(height) }}>
+    <div class="sheet" style={{ height: toCssLength(height) }}>
       {columns.map((column, i) => (
         <>
           <div key={column} class={`column of-${column}`}>
             {column === "pods" ? (
               <List class="boxes" label={texts.mapColumns.pods}>
                 {groups.map((group) => (
-                  <Group key={group.group.key} of={group} model={model} texts={texts} onToggle={onToggle} />
+                  <WorkloadGroup key={group.workload.key} of={group} model={model} texts={texts} onToggle={onToggle} />
                 ))}
               </List>
             ) : (
               <Cards column={column} cards={cards[column]} model={model} texts={texts} />
             )}
           </div>
-          {hasTrackAfter(columns, i) && <Track strokes={tracks[i] ?? []} height={height} />}
+          {hasTrackAfter(columns, i) && <ConnectorLines strokes={strokesByGap[i] ?? []} height={height} />}
         </>
       ))}
     </div>
@@ -77,7 +77,7 @@ const longestServiceAddress = (sheets: readonly MapSheet[]): number =>
  * Returns the CSS variables that size a band's grid. `ui/map.css` defines each column's minimum width as `--<name>` and
  * its maximum as `--<name>-most`.
  */
-function gridVariablesOf({ columns, characters, sheets }: MapBand) {
+function gridVariablesOf({ columns, podColumnChars, sheets }: MapBand) {
   // In the CSS, a track is the grid column named `between`.
   const gridColumns = columns.flatMap((column, i) => (hasTrackAfter(columns, i) ? [column, "between"] : [column]));
   const widthRanges = gridColumns.map((name) => {
@@ -85,7 +85,7 @@ function gridVariablesOf({ columns, characters, sheets }: MapBand) {
     return `minmax(var(--${minimum}), var(--${name}-most))`;
   });
   return {
-    "--characters": characters,
+    "--characters": podColumnChars,
     "--address": longestServiceAddress(sheets),
     "--columns": widthRanges.join(" "),
     "--narrowest": `calc(${gridColumns.map((name) => `var(--${name})`).join(" + ")})`,
@@ -116,7 +116,7 @@ function Band({ of: band, hasHeads, texts, onToggle }: MapBandProps) {
     const pods = scroller?.querySelector(".of-pods");
     if (!scroller || !pods) return;
     scroller.scrollLeft += Math.max(0, pods.getBoundingClientRect().right - scroller.getBoundingClientRect().right);
-  }, [band.characters, band.columns.length, hasHeads]);
+  }, [band.podColumnChars, band.columns.length, hasHeads]);
   return (
     <div ref={element} class="band" style={gridVariablesOf(band)}>
       {hasHeads && <ColumnHeadings columns={band.columns} texts={texts} />}
@@ -137,7 +137,7 @@ interface NamespaceSectionProps extends Pick<SheetProps, "texts" | "onToggle"> {
 }
 
 function NamespaceSection({
-  of: { namespace, bands, hidden },
+  of: { namespace, bands, hiddenCount },
   hasTitle,
   hasHeads,
   texts,
@@ -158,7 +158,7 @@ function NamespaceSection({
           onToggle={onToggle}
         />
       ))}
-      <ShowMore left={hidden} texts={texts} onMore={onMore} />
+      <ShowMore left={hiddenCount} texts={texts} onMore={onMore} />
     </div>
   );
 }
@@ -206,8 +206,8 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
 
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
-  const { maps, hidden, isDense } = useMemo(
-    () => layOutMaps({ model, waits: waitReasons, toggled, pages }),
+  const { maps, hiddenCount, isDense } = useMemo(
+    () => layOutMaps({ model, waits: waitReasons, toggled, pageCount: pages }),
     [model, waitReasons, toggled, pages],
   );
   const onToggle = (key: string): void => setToggled((before) => withKeyToggled(before, key));
@@ -233,7 +233,7 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
           ))}
         </div>
       </RelatedKeys.Provider>
-      {hidden > 0 && <p class="empty">{texts.moreNamespaces(hidden)}</p>}
+      {hiddenCount > 0 && <p class="empty">{texts.moreNamespaces(hiddenCount)}</p>}
       <Legend sheets={sheets} hasSelection={selectionKeys.size > 0} texts={texts} />
     </div>
   );

@@ -6,7 +6,7 @@ import type { ViewModel } from "../../model/view-model.js";
 import type { VolumeCondition } from "../../model/volumes.js";
 import type { Texts } from "../../texts/index.js";
 import { serviceIcon } from "../icon.js";
-import { CLAIM_LOOKS } from "../volumes.js";
+import { CLAIM_CSS_CLASSES } from "../volumes.js";
 
 export interface CardText {
   readonly detail?: string;
@@ -53,7 +53,7 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
   claims: ({ volumes }) =>
     volumes.claims.map(({ key, claim, condition }) => [
       key,
-      { detail: claim.size, look: condition === "bound" ? undefined : CLAIM_LOOKS[condition] },
+      { detail: claim.size, look: condition === "bound" ? undefined : CLAIM_CSS_CLASSES[condition] },
     ]),
   volumes: ({ volumes }) => [
     ...volumes.claims.map(
@@ -66,7 +66,7 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
 };
 
 /** Returns the texts of a column's cards, by object key. */
-export const textsOf = (
+export const cardTextsOf = (
   column: Exclude<MapColumn, "pods">,
   model: ViewModel,
   texts: Texts,

@@ -2,7 +2,7 @@
 import { useContext } from "preact/hooks";
 import type { MapAnchor, MapStroke } from "../../model/map/lines.js";
 import { RelatedKeys } from "../object-button.js";
-import { lengthOf } from "./units.js";
+import { toCssLength } from "./units.js";
 
 const classesOf = (isEnabledByClass: Readonly<Record<string, boolean>>): string | undefined =>
   Object.keys(isEnabledByClass)
@@ -14,7 +14,7 @@ interface TrackProps {
   readonly height: number;
 }
 
-export function Track({ strokes, height }: TrackProps) {
+export function ConnectorLines({ strokes, height }: TrackProps) {
   const related = useContext(RelatedKeys);
   const isAnchorHighlighted = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean =>
@@ -45,7 +45,7 @@ export function Track({ strokes, height }: TrackProps) {
         ))}
       </svg>
       {[...arrowheads].map(([id, arrowhead]) => (
-        <span key={id} class={arrowhead.isLit ? "tip lit-tip" : "tip"} style={{ top: lengthOf(arrowhead.top) }} />
+        <span key={id} class={arrowhead.isLit ? "tip lit-tip" : "tip"} style={{ top: toCssLength(arrowhead.top) }} />
       ))}
     </div>
   );

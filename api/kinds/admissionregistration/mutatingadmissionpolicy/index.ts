@@ -12,11 +12,11 @@ import { admissionKind, conditionsChanged, PolicyCompiler, validateParamKind } f
 import { mutatingPolicyPrinter } from "../printers.js";
 import {
   FAILURE_POLICIES,
-  oneOf,
   REINVOCATION_POLICIES,
   validateMatchConditions,
   validateMatchConstraints,
   validateMutatingOperations,
+  validateOneOf,
 } from "../rules.js";
 
 /**
@@ -41,7 +41,10 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   const fieldPath = `${path}.${field}`;
   if (!patch) errors.push(required(fieldPath, `must be specified when patchType is ${type}`));
   else if (expression === "") errors.push(required(`${fieldPath}.expression`));
-  else errors.push(...compiler.errors(expression, [expectedType], `${fieldPath}.expression`, { patches: true }));
+  else
+    errors.push(
+      ...compiler.validateExpression(expression, [expectedType], `${fieldPath}.expression`, { hasPatches: true }),
+    );
 
   const otherField = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
   if (mutation[otherField])
@@ -55,20 +58,20 @@ function validateSpec(
 ): FieldError[] {
   const spec = object.spec ?? {};
   const { mutations = [], reinvocationPolicy = "" } = spec;
-  const params = Boolean(spec.paramKind);
+  const hasParams = Boolean(spec.paramKind);
   const hasVariables = true;
-  const compiler = new PolicyCompiler({ params }, hasVariables);
+  const compiler = new PolicyCompiler({ hasParams }, hasVariables);
   const isRequired = true;
   return [
-    ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", isRequired),
+    ...validateOneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", isRequired),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
     ...validateMutatingOperations(spec.matchConstraints, "spec.matchConstraints"),
-    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
+    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { hasParams }, "spec.matchConditions") : []),
     ...compiler.validateVariables(spec.variables, "spec.variables"),
     ...(mutations.length === 0 ? [required("spec.mutations", "mutations must contain at least one item")] : []),
     ...mutations.flatMap((mutation, i) => validateMutation(mutation, compiler, `spec.mutations[${i}]`)),
-    ...oneOf(reinvocationPolicy || undefined, REINVOCATION_POLICIES, "spec.reinvocationPolicy", isRequired),
+    ...validateOneOf(reinvocationPolicy || undefined, REINVOCATION_POLICIES, "spec.reinvocationPolicy", isRequired),
   ];
 }
 

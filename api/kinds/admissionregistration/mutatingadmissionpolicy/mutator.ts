@@ -2,7 +2,7 @@
  * Evaluates the mutations of a MutatingAdmissionPolicy. Sources: apiserver
  * pkg/admission/plugin/policy/mutating/{compilation.go,patch/smd.go,patch/json_patch.go}.
  */
-import { type Converted, jsonValue } from "../../../cel/evaluate/json.js";
+import { celToJson, type NonJsonCelValue } from "../../../cel/evaluate/json.js";
 import { findMisplacedObjects, typeOfMessage } from "../../../cel/evaluate/messages.js";
 import {
   CelDuration,
@@ -12,13 +12,13 @@ import {
   type PlainMap,
   type Timestamp,
 } from "../../../cel/evaluate/values.js";
-import { RawText } from "../../../machinery/exact.js";
+import { RawJson } from "../../../machinery/exact.js";
 import type { MutatingAdmissionPolicySpec } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
 import {
   type Evaluated,
+  ExpressionGroup,
   type ExpressionScope,
-  Expressions,
   OutOfBudget,
   type PolicyExpression,
 } from "../expressions.js";
@@ -34,11 +34,11 @@ export type PolicyPatch =
   | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
 
 /** Renders a value that an apply configuration cannot hold, as Go prints it in errors. */
-function unsupportedValue(value: Converted): RawText {
-  if (value === null) return new RawText("NULL_VALUE");
+function unsupportedValue(value: NonJsonCelValue): RawJson {
+  if (value === null) return new RawJson("NULL_VALUE");
   if (value instanceof Uint8Array)
-    return new RawText(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
-  return new RawText(value instanceof CelDuration ? String(value.ns) : goTime(value));
+    return new RawJson(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
+  return new RawJson(value instanceof CelDuration ? String(value.ns) : goTime(value));
 }
 
 /** Formats a timestamp in Go syntax, as `time.Date(…)`. */
@@ -55,23 +55,23 @@ interface Mutation {
 }
 
 export class Mutator {
-  readonly #expressions: Expressions;
+  readonly #expressions: ExpressionGroup;
   readonly #conditions: MatchConditions | undefined;
   readonly #mutations: readonly Mutation[];
 
   constructor({ paramKind, variables, matchConditions, mutations }: MutatingAdmissionPolicySpec) {
-    const expressions = new Expressions({ params: Boolean(paramKind) });
+    const expressions = new ExpressionGroup({ hasParams: Boolean(paramKind) });
     for (const { name, expression } of variables ?? []) expressions.addVariable(name, expression);
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
     this.#mutations = (mutations ?? []).map(({ patchType, applyConfiguration, jsonPatch }) => {
       const isApplyConfiguration = patchType === "ApplyConfiguration";
       const { expression = "" } = (isApplyConfiguration ? applyConfiguration : jsonPatch) ?? {};
-      return { isApplyConfiguration, expression: expressions.compile(expression, { patches: true }) };
+      return { isApplyConfiguration, expression: expressions.compile(expression, { hasPatches: true }) };
     });
   }
 
-  get count(): number {
+  get mutationCount(): number {
     return this.#mutations.length;
   }
 
@@ -81,7 +81,7 @@ export class Mutator {
   }
 
   /** Evaluates the mutation at `index` and returns its patch. Throws MutationError. */
-  patch(index: number, scope: ExpressionScope): PolicyPatch {
+  evaluatePatch(index: number, scope: ExpressionScope): PolicyPatch {
     const { isApplyConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);
     return isApplyConfiguration
@@ -109,7 +109,7 @@ function checkObjectTypes(value: CelValue): void {
 
 function toApplyConfiguration(value: CelValue): Readonly<Record<string, unknown>> {
   checkObjectTypes(value);
-  return jsonValue(value, unsupportedValue) as Record<string, unknown>;
+  return celToJson(value, unsupportedValue) as Record<string, unknown>;
 }
 
 function toPatchOperation(value: CelValue): Readonly<Record<string, unknown>> {
@@ -120,7 +120,7 @@ function toPatchOperation(value: CelValue): Readonly<Record<string, unknown>> {
       op,
       path,
       ...(from === "" ? {} : { from }),
-      ...(content === undefined ? {} : { value: jsonValue(content) }),
+      ...(content === undefined ? {} : { value: celToJson(content) }),
     };
   } catch (error) {
     if (!(error instanceof CelError)) throw error;

@@ -6,7 +6,7 @@
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
 import { escapeName } from "../../apiextensions/rules/escape.js";
 import { type DeclType, declaredType } from "../../apiextensions/rules/types.js";
-import { mustStruct, OBJECT_META } from "../../schema/index.js";
+import { OBJECT_META, requireStructFact } from "../../schema/index.js";
 import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
@@ -57,7 +57,7 @@ class Struct implements DeclType {
 
   get fields(): ReadonlyMap<string, DeclType> {
     this.#fields ??= new Map(
-      mustStruct(this.name).fields.flatMap(({ name, type }) => {
+      requireStructFact(this.name).fields.flatMap(({ name, type }) => {
         const declared = toDeclType(type, [...this.outer, this.name]);
         const escaped = escapeName(name);
         return declared && escaped !== undefined ? [[escaped, declared] as const] : [];
@@ -87,7 +87,7 @@ function toDeclType(ref: TypeRef, outer: readonly string[]): DeclType | undefine
 }
 
 /** Returns the type of a kind's objects. */
-export function declaredObject(schema: KindSchema): DeclType {
+export function declaredObjectType(schema: KindSchema): DeclType {
   if (schema.builtIn) return new Struct(schema.name);
   const customFields = schema.structural && declaredType(schema.structural, false)?.fields;
   const metadata = new Struct(OBJECT_META);

@@ -1,7 +1,7 @@
 /** ValidatingAdmissionPolicy. Source: pkg/registry/admissionregistration/validatingadmissionpolicy. */
 import type { Kind } from "../../kind.js";
 import type { ValidatingAdmissionPolicy } from "../../schema/api/admissionregistration.v1.js";
-import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
+import { clearStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { defaultPolicy } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { validatingPolicyPrinter } from "../printers.js";
@@ -10,7 +10,7 @@ import { validatePolicy, validatePolicyStatus, validatePolicyUpdate } from "./va
 export const validatingAdmissionPolicy: Kind<ValidatingAdmissionPolicy> = {
   ...admissionKind("ValidatingAdmissionPolicy"),
   defaults: defaultPolicy,
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: validatePolicy,
   validateUpdate: validatePolicyUpdate,
   status: statusView({ ...FIXED_METADATA, validateUpdate: validatePolicyStatus }),

@@ -15,7 +15,7 @@ import type {
   ValidatingAdmissionPolicySpec,
 } from "../../schema/api/admissionregistration.v1.js";
 import { variableType } from "../variables.js";
-import { declaredObject } from "./declared-types.js";
+import { declaredObjectType } from "./declared-types.js";
 
 /** The maximum number of kinds checked per rule. */
 const MAX_KINDS_PER_RULE = 10;
@@ -84,20 +84,20 @@ function environmentFor(
   /** Registers the CEL type of a kind, and returns the type's name. */
   const declare = ({ kind: name, schema }: Kind): string => {
     const typeName = `${name}${typeNameSuffix}`;
-    names.typeAtPath(typeName, declaredObject(schema));
+    names.typeAtPath(typeName, declaredObjectType(schema));
     return typeName;
   };
   const [version = "", group = ""] = (paramKind?.apiVersion ?? "").split("/").reverse();
   const param = paramKind && kinds.findKind(group, version, paramKind.kind ?? "");
-  const types = { object: declare(kind), params: param ? declare(param) : "dyn", provider: names.provider };
+  const typeNames = { object: declare(kind), params: param ? declare(param) : "dyn", provider: names.provider };
 
   // The environment sees later additions to this map, so each variable can use those before it.
   const variableTypes = new Map<string, Type>();
   const environment = admissionEnvironment({
-    params: Boolean(paramKind),
-    authorizer: true,
+    hasParams: Boolean(paramKind),
+    hasAuthorizer: true,
     variables: variableTypes,
-    types,
+    typeNames,
   });
   for (const { name, expression } of variables ?? []) {
     const compiled = environment.compile(expression);

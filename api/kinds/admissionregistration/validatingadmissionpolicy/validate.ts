@@ -14,7 +14,7 @@ import type {
 import { jsonPathError } from "../../validation/jsonpath.js";
 import { validateConditions, validateObjectMeta } from "../../validation/metadata.js";
 import { conditionsChanged, PolicyCompiler, validateParamKind } from "../policy.js";
-import { FAILURE_POLICIES, oneOf, validateMatchConditions, validateMatchConstraints } from "../rules.js";
+import { FAILURE_POLICIES, validateMatchConditions, validateMatchConstraints, validateOneOf } from "../rules.js";
 
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const MAX_AUDIT_ANNOTATIONS = 20;
@@ -25,10 +25,14 @@ function validateValidation(validation: Validation, compiler: PolicyCompiler, pa
   const errors: FieldError[] = [];
 
   if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
-  else errors.push(...compiler.errors(expression, ["bool"], `${path}.expression`, {}));
+  else errors.push(...compiler.validateExpression(expression, ["bool"], `${path}.expression`, {}));
 
   if (messageExpression.trim() !== "")
-    errors.push(...compiler.errors(messageExpression, ["string"], `${path}.messageExpression`, { authorizer: false }));
+    errors.push(
+      ...compiler.validateExpression(messageExpression, ["string"], `${path}.messageExpression`, {
+        hasAuthorizer: false,
+      }),
+    );
   else if (messageExpression !== "")
     errors.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
 
@@ -36,7 +40,7 @@ function validateValidation(validation: Validation, compiler: PolicyCompiler, pa
     errors.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
   else if (/[\n\r]/.test(message.trim()))
     errors.push(invalid(`${path}.message`, message, "must not contain line breaks"));
-  return [...errors, ...oneOf(reason, REASONS, `${path}.reason`, false)];
+  return [...errors, ...validateOneOf(reason, REASONS, `${path}.reason`, false)];
 }
 
 function validateAuditAnnotation(
@@ -56,7 +60,10 @@ function validateAuditAnnotation(
   if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
   if (byteLength(expression) > MAX_VALUE_EXPRESSION_BYTES)
     return [...errors, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`)];
-  return [...errors, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
+  return [
+    ...errors,
+    ...compiler.validateExpression(expression, ["string", "null_type"], fieldPath, {}, valueExpression),
+  ];
 }
 
 function validateAuditAnnotations(
@@ -93,13 +100,13 @@ function validateSpec(
 ): FieldError[] {
   const spec = object.spec ?? {};
   const { variables = [], validations = [], auditAnnotations = [] } = spec;
-  const params = Boolean(spec.paramKind);
-  const compiler = new PolicyCompiler({ params }, variables.length > 0);
+  const hasParams = Boolean(spec.paramKind);
+  const compiler = new PolicyCompiler({ hasParams }, variables.length > 0);
   const errors = [
-    ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
+    ...validateOneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
-    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { params }, "spec.matchConditions") : []),
+    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { hasParams }, "spec.matchConditions") : []),
     ...compiler.validateVariables(variables, "spec.variables"),
   ];
   if (validations.length === 0 && auditAnnotations.length === 0) {

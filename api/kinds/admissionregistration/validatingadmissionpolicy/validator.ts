@@ -2,14 +2,14 @@
  * Evaluates a ValidatingAdmissionPolicy against a request. Source: apiserver pkg/admission/plugin/policy/validating:
  * plugin.go compilePolicy, validator.go.
  */
-import { CALL_LIMIT } from "../../../cel/evaluate/program.js";
+import { PER_CALL_COST_LIMIT } from "../../../cel/evaluate/program.js";
 import { byteLength } from "../../../machinery/names.js";
 import type { ValidatingAdmissionPolicySpec, Validation } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
 import {
   type Evaluated,
+  ExpressionGroup,
   type ExpressionScope,
-  Expressions,
   OutOfBudget,
   type PolicyExpression,
 } from "../expressions.js";
@@ -21,10 +21,10 @@ import {
 const BUDGET = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
 /**
- * An upper bound on one expression's cost. It is higher than `CALL_LIMIT`, because evaluation stops only after a step
+ * An upper bound on one expression's cost. It is higher than `PER_CALL_COST_LIMIT`, because evaluation stops only after a step
  * has already exceeded that limit.
  */
-const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
+const MAX_EXPRESSION_COST = 1.5 * PER_CALL_COST_LIMIT;
 
 /** A failed validation. `index` is its position in `spec.validations`. */
 export interface PolicyViolation {
@@ -37,12 +37,12 @@ export interface PolicyViolation {
 export interface PolicyResult {
   readonly violations: readonly PolicyViolation[];
   /** Values for the audit log, by key. */
-  readonly annotations: readonly (readonly [key: string, value: string])[];
+  readonly auditAnnotations: readonly (readonly [key: string, value: string])[];
   /** Errors from audit annotations. They reject the request regardless of the binding's actions. */
   readonly annotationErrors: readonly string[];
 }
 
-const EMPTY_RESULT: PolicyResult = { violations: [], annotations: [], annotationErrors: [] };
+const EMPTY_RESULT: PolicyResult = { violations: [], auditAnnotations: [], annotationErrors: [] };
 
 interface PolicyValidation {
   readonly validation: Validation;
@@ -52,7 +52,7 @@ interface PolicyValidation {
 
 export class PolicyValidator {
   readonly #failsClosed: boolean;
-  readonly #expressions: Expressions;
+  readonly #expressions: ExpressionGroup;
   readonly #conditions: MatchConditions | undefined;
   readonly #rules: readonly PolicyValidation[];
   /**
@@ -71,7 +71,7 @@ export class PolicyValidator {
     auditAnnotations,
   }: ValidatingAdmissionPolicySpec) {
     this.#failsClosed = failurePolicy !== "Ignore";
-    const expressions = new Expressions({ params: Boolean(paramKind) });
+    const expressions = new ExpressionGroup({ hasParams: Boolean(paramKind) });
     for (const { name, expression } of variables ?? []) expressions.addVariable(name, expression);
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
@@ -80,7 +80,7 @@ export class PolicyValidator {
       validation,
       expression: expressions.compile(validation.expression),
       message: validation.messageExpression
-        ? expressions.compile(validation.messageExpression, { authorizer: false })
+        ? expressions.compile(validation.messageExpression, { hasAuthorizer: false })
         : undefined,
     }));
     const messageCount = this.#rules.filter(({ message }) => message).length;
@@ -159,15 +159,15 @@ export class PolicyValidator {
   #annotate(scope: ExpressionScope): PolicyResult {
     if (this.#annotations.length === 0) return EMPTY_RESULT;
     const round = this.#expressions.startRound(scope, BUDGET);
-    const annotations: [key: string, value: string][] = [];
+    const auditAnnotations: [key: string, value: string][] = [];
     const annotationErrors: string[] = [];
     for (const [key, expression] of this.#annotations) {
       const result = round.evaluate(expression);
       const value = trimmedString(result);
-      if (value !== "") annotations.push([key, value]);
+      if (value !== "") auditAnnotations.push([key, value]);
       if ("error" in result && this.#failsClosed) annotationErrors.push(result.error);
     }
-    return { violations: [], annotations, annotationErrors };
+    return { violations: [], auditAnnotations, annotationErrors };
   }
 }
 

@@ -2,8 +2,8 @@
  * ValidatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/validatingadmissionpolicybinding,
  * pkg/apis/admissionregistration/validation.
  */
-import { duplicate, type FieldError, invalid, notSupported, required, typed } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { duplicate, type FieldError, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import type { ValidatingAdmissionPolicyBinding } from "../../schema/api/admissionregistration.v1.js";
@@ -17,10 +17,10 @@ const ACTIONS: readonly string[] = ["Audit", "Deny", "Warn"];
 
 function validateActions(actions: readonly string[], path: string): FieldError[] {
   if (actions.length === 0) return [required(path, "at least one validation action is required")];
-  const isDuplicate = repeats(actions);
+  const isDuplicate = flagDuplicates(actions);
   const errors = actions.flatMap((action, i) => [
     ...(ACTIONS.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, ACTIONS)]),
-    ...(isDuplicate[i] ? [duplicate(`${path}[${i}]`, typed(action))] : []),
+    ...(isDuplicate[i] ? [duplicate(`${path}[${i}]`, printAsJson(action))] : []),
   ]);
   const denyAndWarnMessage =
     "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";

@@ -6,7 +6,7 @@
 import { goJson } from "../../../machinery/go-json.js";
 import { aggregateFieldErrors, goTypeOf, jsonKind } from "../../go-fmt.js";
 import type { ApiObject, ObjectMeta } from "../../object.js";
-import { kindText } from "../../reviews.js";
+import { formatGroupVersionKind } from "../../reviews.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
 import { isMap, type JsonMap } from "../objects/values.js";
 import { ConversionReviewError } from "./review.js";
@@ -79,7 +79,7 @@ const IMMUTABLE_FIELDS = [
 /** Extracts and validates the converted object from a webhook's response. Throws ConversionReviewError. */
 export function readConvertedObject(original: ApiObject, objects: readonly unknown[], apiVersion: string): ApiObject {
   const { kind = "", metadata = {} } = original as Partial<ApiObject>;
-  const errorPrefix = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
+  const errorPrefix = `conversion webhook for ${formatGroupVersionKind(original.apiVersion ?? "", kind)}`;
   if (objects.length !== 1)
     throw new ConversionReviewError(`${errorPrefix} returned ${objects.length} objects, expected 1`);
 

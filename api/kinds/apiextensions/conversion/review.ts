@@ -5,7 +5,7 @@
 import { quote } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { jsonKind } from "../../go-fmt.js";
-import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
+import { formatGroupVersionKind, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
 import { isMap } from "../objects/values.js";
 
 /** A failed conversion. The message is the same as in Go. */
@@ -24,7 +24,12 @@ export function reviewVersion(versions: readonly string[] | null | undefined): R
 }
 
 /** Builds the request body for one serialized object. Upstream also converts lists one object at a time. */
-export const reviewText = (version: ReviewVersion, uid: string, desiredApiVersion: string, object: string): string =>
+export const serializeConversionReview = (
+  version: ReviewVersion,
+  uid: string,
+  desiredApiVersion: string,
+  object: string,
+): string =>
   `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desiredApiVersion)},"objects":[${object}]},` +
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
 
@@ -78,7 +83,7 @@ export function convertedObjects(review: unknown, version: ReviewVersion, uid: s
   const isStrict = version === "v1";
   if (isStrict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
     throw new ConversionReviewError(
-      `expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`,
+      `expected webhook response of ${formatGroupVersionKind(`${GROUP}/v1`, KIND)}, got ${formatGroupVersionKind(apiVersion, kind)}`,
     );
   if (!response) throw new ConversionReviewError("no response provided");
   const responseUid = textAt(response, ["uid"]);

@@ -8,16 +8,16 @@ import type { Kind } from "../../kind.js";
 import { emptyStruct } from "../../object.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
 import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1.js";
-import { builtIn } from "../../schema/schema.js";
+import { builtInSchema } from "../../schema/schema.js";
 import { statusView } from "../../status.js";
 import { storedForm } from "../definition/stored.js";
 import { definitionPrinter } from "./printer.js";
 import {
-  definitionName,
-  formatWarnings,
   nonScalarSetWarnings,
   storedVersions,
+  unknownFormatWarnings,
   validateDefinition,
+  validateDefinitionName,
   validateDefinitionStatus,
   validateDefinitionUpdate,
 } from "./rules.js";
@@ -50,7 +50,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   shortNames: ["crd", "crds"],
   categories: ["api-extensions"],
   namespaced: false,
-  schema: builtIn("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition"),
+  schema: builtInSchema("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition"),
   metadataRules: "plain",
   storageVersion: "v1beta1",
   storagePath: "apiextensions.k8s.io/customresourcedefinitions",
@@ -58,7 +58,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   generation: "spec",
   allowUnconditionalUpdate: false,
   defaults: defaultDefinition,
-  validateName: definitionName,
+  validateName: validateDefinitionName,
   prepareForCreate(object) {
     object.status = {
       conditions: null,
@@ -72,7 +72,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   validate: validateDefinition,
   validateUpdate: validateDefinitionUpdate,
   warnings: (object, old, release) => [
-    ...formatWarnings(object, old),
+    ...unknownFormatWarnings(object, old),
     ...(release?.features.NonScalarSetWarnings ? nonScalarSetWarnings(object, old) : []),
   ],
   // As upstream, a write to /status can also change metadata, including finalizers. Upstream's code to reset the

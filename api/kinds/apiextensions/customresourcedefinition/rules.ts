@@ -3,7 +3,7 @@
  * pkg/apis/apiextensions/validation/validation.go.
  */
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Release } from "../../releases/types.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../schema/api/apiextensions.v1.js";
@@ -15,10 +15,10 @@ import { validateNames } from "../definition/names.js";
 import { normalizeSpec, schemasOf } from "../definition/spec.js";
 import { validateSpec } from "../definition/validate.js";
 import { CREATE_OPTIONS, optionsForUpdate } from "../definition/validation-options.js";
-import { itemOf, someSchema } from "../definition/walk.js";
+import { itemSchemaOf, someSchema } from "../definition/walk.js";
 
 /** Validates a CRD's name, which must be `<plural>.<group>`. */
-export function definitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
+export function validateDefinitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
   const { group = "", names } = object?.spec ?? {};
   const isValid = name === `${names?.plural ?? ""}.${group}`;
   return [...nameIsDNSSubdomain(name, prefix), ...(isValid ? [] : ['must be spec.names.plural+"."+spec.group'])];
@@ -42,7 +42,7 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const versions = versionsOf(object);
   const storedNames = new Set(stored);
   const names = versions.map(({ name }) => name);
-  const isDuplicate = repeats(names);
+  const isDuplicate = flagDuplicates(names);
   // A storage version with a duplicate name counts as missing, even if that name is stored.
   const missingFromStatus = versions.filter(
     ({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]),
@@ -143,7 +143,7 @@ export const validateDefinitionStatus = (
 ];
 
 /** Warns about unknown formats, which validation ignores. An update warns only about newly added formats. */
-export function formatWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
+export function unknownFormatWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const oldFormats = new Set(old ? unknownFormats(normalizeSpec(old.spec)) : []);
   return unknownFormats(normalizeSpec(object.spec))
     .filter((format) => !oldFormats.has(format))
@@ -158,7 +158,7 @@ export function nonScalarSetWarnings(object: CustomResourceDefinition, old?: Cus
   const hasSetOf = (type: string, { spec }: CustomResourceDefinition): boolean =>
     someSchema(
       schemasOf(normalizeSpec(spec)),
-      (schema) => schema["x-kubernetes-list-type"] === "set" && itemOf(schema)?.type === type,
+      (schema) => schema["x-kubernetes-list-type"] === "set" && itemSchemaOf(schema)?.type === type,
     );
   return ["array", "object"]
     .filter((type) => hasSetOf(type, object) && !(old && hasSetOf(type, old)))

@@ -4,7 +4,7 @@
  */
 import { type FieldError, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
-import { itemOf } from "./walk.js";
+import { itemSchemaOf } from "./walk.js";
 
 /** Checks that `schema` (located at `schemaPath`) declares every property named in `rules` (located at `path`). */
 export function validateNestedValueValidation(
@@ -36,8 +36,8 @@ function validateNested(
     return;
   }
   validateNestedValueValidation(rules, schema, schemaPath, path, errors);
-  const items = itemOf(rules);
-  if (items) validateNested(items, itemOf(schema), `${schemaPath}.items`, `${path}.items`, errors);
+  const items = itemSchemaOf(rules);
+  if (items) validateNested(items, itemSchemaOf(schema), `${schemaPath}.items`, `${path}.items`, errors);
   for (const [name, property] of Object.entries(rules.properties ?? {}))
     validateNested(
       property,

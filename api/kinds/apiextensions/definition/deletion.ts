@@ -76,7 +76,7 @@ export function markDeletionInProgress(
 }
 
 /** Whether a CRD can have custom objects to delete. A CRD that overlaps a built-in resource has none. */
-export function hasObjects(definition: CustomResourceDefinition): boolean {
+export function canHaveObjects(definition: CustomResourceDefinition): boolean {
   return isConditionTrue(definition, "Established") && !isBuiltIn(definition);
 }
 

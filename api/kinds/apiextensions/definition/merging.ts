@@ -8,13 +8,13 @@ import {
   invalid,
   notSupportedText,
   PrintedValue,
+  printAsJson,
   required,
-  typed,
 } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { printItems } from "./error-values.js";
-import { itemOf } from "./walk.js";
+import { itemSchemaOf } from "./walk.js";
 
 /** Checks that a schema has the type that an extension requires. */
 function requireType(
@@ -44,7 +44,7 @@ function nonAtomicExtension(item: JSONSchemaProps | undefined): string | undefin
 }
 
 export const hasNonAtomicSet = (schema: JSONSchemaProps): boolean =>
-  schema["x-kubernetes-list-type"] === "set" && nonAtomicExtension(itemOf(schema)) !== undefined;
+  schema["x-kubernetes-list-type"] === "set" && nonAtomicExtension(itemSchemaOf(schema)) !== undefined;
 
 function validateSetItem(item: JSONSchemaProps | undefined, path: string, errors: FieldError[]): void {
   const extension = nonAtomicExtension(item);
@@ -52,7 +52,7 @@ function validateSetItem(item: JSONSchemaProps | undefined, path: string, errors
   // As upstream, the error shows the list type even if the map type is at fault.
   const badValue = item?.["x-kubernetes-list-type"];
   const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
-  errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
+  errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : printAsJson(badValue), text));
 }
 
 export function validateListType(
@@ -64,7 +64,8 @@ export function validateListType(
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
   if (listType !== undefined) {
     requireType(schema, path, "array", "x-kubernetes-list-type", errors);
-    if (requireAtomicSetItems && type === "array" && listType === "set") validateSetItem(itemOf(schema), path, errors);
+    if (requireAtomicSetItems && type === "array" && listType === "set")
+      validateSetItem(itemSchemaOf(schema), path, errors);
     const supported = ["atomic", "set", "map"];
     if (!supported.includes(listType))
       errors.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, supported));
@@ -88,7 +89,7 @@ function validateMapList(schema: JSONSchemaProps, path: string, keys: readonly s
   if (keys.length === 0)
     errors.push(required(`${path}.x-kubernetes-list-map-keys`, "must not be empty if x-kubernetes-list-type is map"));
 
-  const item = itemOf(schema);
+  const item = itemSchemaOf(schema);
   if (schema.items === undefined) {
     errors.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
   } else if (!item) {
@@ -125,7 +126,7 @@ function validateMapListKeys(item: JSONSchemaProps, path: string, keys: readonly
  */
 export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldError[] {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [] } = schema;
-  const item = itemOf(schema);
+  const item = itemSchemaOf(schema);
   if (!item || (listType !== "set" && listType !== "map")) return [];
   const errors: FieldError[] = [];
   if (item.nullable)

@@ -3,7 +3,7 @@
  * deleted. Source: apiextensions-apiserver pkg/controller/status/naming_controller.go.
  */
 import { quote } from "../../../machinery/field.js";
-import { aggregate } from "../../go-fmt.js";
+import { aggregateMessages } from "../../go-fmt.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 import { conditionOf, type DefinitionCondition, isEquivalentCondition } from "./conditions.js";
@@ -79,7 +79,10 @@ function claimFreeNames(
   );
   if (conflictingShortNames.size === 0) names.shortNames = requested.shortNames;
   else {
-    conflict = { reason: "ShortNamesConflict", message: aggregate([...conflictingShortNames].map(inUseMessage)) };
+    conflict = {
+      reason: "ShortNamesConflict",
+      message: aggregateMessages([...conflictingShortNames].map(inUseMessage)),
+    };
   }
   claimName("kind", "KindConflict", usedKindNames);
   claimName("listKind", "ListKindConflict", usedKindNames);
@@ -95,7 +98,7 @@ function claimFreeNames(
  * Computes a CRD's accepted names and its NamesAccepted condition, or returns undefined if they are up to date.
  * `listCRDs` may include CRDs of other groups, which are ignored.
  */
-export function nameDefinition(
+export function computeAcceptedNames(
   definition: CustomResourceDefinition,
   listCRDs: () => Iterable<CustomResourceDefinition>,
 ): Naming | undefined {

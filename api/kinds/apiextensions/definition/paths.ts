@@ -2,18 +2,18 @@
  * Validates the JSON paths in a CRD's printer columns, scale subresource and selectable fields. Source:
  * apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
-import { duplicate, type FieldError, invalid, required, tooMany, typed } from "../../../machinery/field.js";
+import { duplicate, type FieldError, invalid, printAsJson, required, tooMany } from "../../../machinery/field.js";
 import type {
   CustomResourceColumnDefinition,
   CustomResourceSubresources,
   JSONSchemaProps,
   SelectableField,
 } from "../../schema/api/apiextensions.v1.js";
-import { fieldPath } from "../field-path.js";
+import { resolveFieldPath } from "../field-path.js";
 import { type Structural, toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
-export const MAX_SELECTABLE = 8;
+export const MAX_SELECTABLE_FIELDS = 8;
 
 const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
 const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
@@ -50,7 +50,7 @@ function validateLabelSelectorPath(jsonPath: string, path: string): FieldError[]
   const errors = validateSimplePath(path, jsonPath);
   if (errors.length > 0) return errors;
   if (/^\.(spec|status)\./.test(jsonPath)) return [];
-  return [invalid(path, typed(jsonPath), "should be a json path under either .spec or .status")];
+  return [invalid(path, printAsJson(jsonPath), "should be a json path under either .spec or .status")];
 }
 
 export function validateSubresources(subresources: CustomResourceSubresources | undefined, path: string): FieldError[] {
@@ -71,12 +71,12 @@ function validateSelectableField(
   seen: Set<string>,
 ): FieldError[] {
   if (jsonPath === "") return [required(errorPath)];
-  const resolved = fieldPath(jsonPath, root, false);
+  const resolved = resolveFieldPath(jsonPath, root, false);
   if ("error" in resolved) return [invalid(errorPath, jsonPath, `is an invalid path: ${resolved.error}`)];
 
   const errors: FieldError[] = [];
   const [first] = resolved.steps;
-  if (first?.name === "metadata" && !first.key)
+  if (first?.name === "metadata" && !first.isMapKey)
     errors.push(invalid(errorPath, jsonPath, "must not point to fields in metadata"));
   if (!SELECTABLE_TYPES.includes(resolved.schema?.props.type ?? ""))
     errors.push(
@@ -87,7 +87,7 @@ function validateSelectableField(
       ),
     );
 
-  const canonicalPath = resolved.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
+  const canonicalPath = resolved.steps.map(({ name, isMapKey }) => (isMapKey ? `[${name}]` : `.${name}`)).join("");
   if (seen.has(canonicalPath)) errors.push(duplicate(errorPath, jsonPath));
   seen.add(canonicalPath);
   return errors;
@@ -112,6 +112,6 @@ export function validateSelectableFields(
   for (const [i, { jsonPath = "" }] of fields.entries()) {
     errors.push(...validateSelectableField(jsonPath, root, `${path}[${i}].jsonPath`, seen));
   }
-  if (seen.size > MAX_SELECTABLE && !allowTooMany) errors.push(tooMany(path, seen.size, MAX_SELECTABLE));
+  if (seen.size > MAX_SELECTABLE_FIELDS && !allowTooMany) errors.push(tooMany(path, seen.size, MAX_SELECTABLE_FIELDS));
   return errors;
 }

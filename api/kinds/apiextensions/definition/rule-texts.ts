@@ -4,7 +4,7 @@
  */
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
-import { fieldPath } from "../field-path.js";
+import { resolveFieldPath } from "../field-path.js";
 import { type Structural, toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
@@ -24,13 +24,14 @@ function validateRuleAndMessage({ rule = "", message = "" }: ValidationRule, pat
   return [];
 }
 
-/** Validates a rule's `fieldPath`. Without a structural schema, only its text is checked. */
+/** Validates a rule's `resolveFieldPath`. Without a structural schema, only its text is checked. */
 function validateFieldPath(field: string, structural: Structural | undefined, path: string): FieldError[] {
   if (field === "") return [];
   const errors: FieldError[] = [];
   if (field.trim() === "") errors.push(invalid(path, field, "must be non-empty if specified"));
   if (hasLineBreaks(field)) errors.push(invalid(path, field, "must not contain line breaks"));
-  if (structural && "error" in fieldPath(field, structural)) errors.push(invalid(path, field, "must be a valid path"));
+  if (structural && "error" in resolveFieldPath(field, structural))
+    errors.push(invalid(path, field, "must be a valid path"));
   return errors;
 }
 

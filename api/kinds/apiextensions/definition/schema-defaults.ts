@@ -8,12 +8,12 @@ import { coerceEmbedded, validateEmbedded } from "../objects/embedded.js";
 import { printValue } from "../objects/go-text.js";
 import { readTypedMetadata } from "../objects/metadata.js";
 import { defaultsSchema } from "../objects/openapi/for-defaults.js";
-import { hasDefault, unknownFields } from "../objects/prune.js";
+import { hasDefault, pruneUnknownFields } from "../objects/prune.js";
 import { validateSchema } from "../objects/validate.js";
 import type { JsonMap } from "../objects/values.js";
 import { validateDefault } from "../rules/validate.js";
 import type { Structural } from "../structural.js";
-import { isPlain } from "./walk.js";
+import { isPlainScalar } from "./walk.js";
 
 /** The position of a schema node in the nearest enclosing resource. */
 interface PositionInResource {
@@ -68,7 +68,7 @@ function defaultErrors(
 ): FieldError[] {
   const value = cloneJson(schema.props.default);
   const unknownFieldErrors: FieldError[] = [];
-  if (!position.inMetadata && rejectUnknownFields && unknownFields(cloneJson(value), schema).length > 0)
+  if (!position.inMetadata && rejectUnknownFields && pruneUnknownFields(cloneJson(value), schema).length > 0)
     unknownFieldErrors.push(invalid(path, printValue(value), "must not have unknown fields"));
 
   let errors = position.inMetadata ? metadataDefaultErrors(value, path, position) : metadataErrors(value, schema, path);
@@ -98,7 +98,7 @@ export function validateDefaults(root: Structural, path: string, rejectUnknownFi
     if (schema.items)
       visit(schema.items, `${fieldPath}.items`, { ...position, wrapInParents: (value) => wrapInParents([value]) });
     for (const [name, property] of schema.properties) {
-      if (isPlain(property.props)) continue;
+      if (isPlainScalar(property.props)) continue;
       visit(property, `${fieldPath}.properties[${name}]`, {
         resourceSchema,
         wrapInParents: (value) => wrapInParents({ [name]: value }),
@@ -119,7 +119,7 @@ const withTypeMeta = (value: unknown): unknown => ({
 
 /** Whether a default contains fields that the schema does not have. */
 export function hasUnprunedDefaults(schema: Structural): boolean {
-  if (hasDefault(schema) && unknownFields(cloneJson(schema.props.default), schema).length > 0) return true;
+  if (hasDefault(schema) && pruneUnknownFields(cloneJson(schema.props.default), schema).length > 0) return true;
   const { properties, additional, items } = schema;
   return [...properties.values(), additional, items].some(
     (child) => typeof child === "object" && hasUnprunedDefaults(child),

@@ -6,7 +6,7 @@ import { type FieldError, forbidden, invalid, notSupportedText } from "../../../
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { validateListType, validateMapType, validateMergeKeys } from "./merging.js";
 import { validateRuleTexts } from "./rule-texts.js";
-import { isPlain } from "./walk.js";
+import { isPlainScalar } from "./walk.js";
 
 /** The strict checks to apply. An update may skip any check that the stored schema already fails. */
 export interface SchemaStrictness {
@@ -102,7 +102,7 @@ function fieldSchemas({ schema, path, position }: PositionedSchema): PositionedS
 
   const isResource = position.root || schema["x-kubernetes-embedded-resource"] === true;
   for (const [name, property] of Object.entries(properties)) {
-    if (isPlain(property)) continue;
+    if (isPlainScalar(property)) continue;
     const isMetaField = isResource && META_FIELDS.includes(name);
     const noDefaultReason = isMetaField && position.root ? `in top-level ${name}` : position.noDefaultReason;
     children.push({

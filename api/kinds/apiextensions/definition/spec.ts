@@ -21,15 +21,16 @@ const MAP_FIELDS = new Set(["properties", "patternProperties", "definitions", "d
 const JSON_VALUE_FIELDS = new Set(["default", "example"]);
 
 /** Compares parts of a spec semantically. `isMap` is true if the keys are user-defined rather than struct fields. */
-export function isSame(a: unknown, b: unknown, isMap = false): boolean {
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isSame(item, b[i]));
+export function specPartsEqual(a: unknown, b: unknown, isMap = false): boolean {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, i) => specPartsEqual(item, b[i]));
   if (!isObject(a) || !isObject(b)) return semanticEqual(a, b);
 
   const isSameAt = (key: string): boolean => {
-    if (isMap) return isSame(a[key], b[key]);
+    if (isMap) return specPartsEqual(a[key], b[key]);
     if (JSON_VALUE_FIELDS.has(key)) return reflectEqual(a[key], b[key]);
     const holdsMap = MAP_FIELDS.has(key);
-    return holdsMap ? isSame(a[key] ?? {}, b[key] ?? {}, holdsMap) : isSame(a[key], b[key]);
+    return holdsMap ? specPartsEqual(a[key] ?? {}, b[key] ?? {}, holdsMap) : specPartsEqual(a[key], b[key]);
   };
   for (const key in a) if (!isSameAt(key)) return false;
   for (const key in b) if (!(key in a) && !isSameAt(key)) return false;
@@ -37,7 +38,7 @@ export function isSame(a: unknown, b: unknown, isMap = false): boolean {
 }
 
 /** Fields that are set either at the top level or per version. */
-export interface PerVersion {
+export interface PerVersionFields {
   readonly schema?: CustomResourceValidation;
   readonly subresources?: CustomResourceSubresources;
   readonly additionalPrinterColumns?: readonly CustomResourceColumnDefinition[];
@@ -46,12 +47,12 @@ export interface PerVersion {
 
 const PER_VERSION = ["schema", "subresources", "additionalPrinterColumns", "selectableFields"] as const;
 
-export type DefinitionVersion = Omit<CustomResourceDefinitionVersion, keyof PerVersion> & PerVersion;
+export type DefinitionVersion = Omit<CustomResourceDefinitionVersion, keyof PerVersionFields> & PerVersionFields;
 
 export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "group" | "names" | "scope" | "conversion"> {
   readonly preserveUnknownFields: boolean;
   /** The fields that are equal in all versions. */
-  readonly shared: PerVersion;
+  readonly shared: PerVersionFields;
   readonly versions: readonly DefinitionVersion[];
   /** Whether `spec.versions` is present. Error messages distinguish a missing list from an empty one. */
   readonly hasVersions: boolean;
@@ -60,14 +61,14 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
 /** Returns the names of the per-version fields that are equal in all versions. */
 function findSharedFields([first, ...otherVersions]: readonly CustomResourceDefinitionVersion[]): readonly string[] {
   if (!first) return [];
-  return PER_VERSION.filter((field) => otherVersions.every((version) => isSame(version[field], first[field])));
+  return PER_VERSION.filter((field) => otherVersions.every((version) => specPartsEqual(version[field], first[field])));
 }
 
 export function normalizeSpec(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
   const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = spec ?? {};
   const versions = spec?.versions ?? [];
   const sharedFields = findSharedFields(versions);
-  const onlyShared = (version: PerVersion): PerVersion =>
+  const onlyShared = (version: PerVersionFields): PerVersionFields =>
     Object.fromEntries(Object.entries(version).filter(([key]) => sharedFields.includes(key)));
   const withoutShared = (version: CustomResourceDefinitionVersion): DefinitionVersion =>
     Object.fromEntries(

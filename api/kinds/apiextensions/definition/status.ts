@@ -3,7 +3,7 @@
  * apiextensions-apiserver pkg/controller/{status,establish,nonstructuralschema,apiapproval}.
  */
 
-import { aggregate } from "../../go-fmt.js";
+import { aggregateMessages } from "../../go-fmt.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionStatus } from "../../schema/api/apiextensions.v1.js";
 import { approvalOf } from "./approval.js";
 import {
@@ -15,7 +15,7 @@ import {
   withCondition,
 } from "./conditions.js";
 import { validateCABundle } from "./conversion.js";
-import { nameDefinition } from "./naming.js";
+import { computeAcceptedNames } from "./naming.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 
 /**
@@ -61,7 +61,7 @@ function nonStructuralCondition({ spec }: CustomResourceDefinition): DefinitionC
     for (const error of structuralErrors(schema.openAPIV3Schema, `spec.versions[${i}].schema.openAPIV3Schema`))
       violations.push(`${error.field}: ${error.message}`);
   }
-  return { type: "NonStructuralSchema", status: "True", reason: "Violations", message: aggregate(violations) };
+  return { type: "NonStructuralSchema", status: "True", reason: "Violations", message: aggregateMessages(violations) };
 }
 
 const APPROVAL = {
@@ -85,7 +85,7 @@ export function planStatus(
   now: number,
 ): CustomResourceDefinitionStatus | undefined {
   // This is undefined if the accepted names are up to date.
-  const naming = nameDefinition(definition, listDefinitions);
+  const naming = computeAcceptedNames(definition, listDefinitions);
   const areNamesAccepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
   const nonStructural = nonStructuralCondition(definition);
   const desiredConditions = [

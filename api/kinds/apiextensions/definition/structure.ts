@@ -6,7 +6,7 @@ import { type FieldError, forbidden, invalid, required } from "../../../machiner
 import { regExpError } from "../../../regexp/index.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { validateNestedValueValidation } from "./completeness.js";
-import { isPlain, itemOf } from "./walk.js";
+import { isPlainScalar, itemSchemaOf } from "./walk.js";
 
 /** The position of a schema, in the words that errors use for a missing type. */
 const LEVEL_DESCRIPTIONS = {
@@ -62,7 +62,7 @@ function findOwnUnsupportedField(schema: JSONSchemaProps): string | undefined {
  * validateUnsupportedFields.
  */
 export function findUnsupportedField(schema: JSONSchemaProps): string | undefined {
-  if (isPlain(schema)) return undefined;
+  if (isPlainScalar(schema)) return undefined;
   const { not, allOf, anyOf, oneOf, items, properties, additionalProperties } = schema;
 
   // `??=` keeps the first error, and skips the remaining subschemas.
@@ -109,9 +109,9 @@ const preservesUnknownFields = (schema: JSONSchemaProps): boolean =>
 
 /** Checks recursively that each node declares a type, and that its Kubernetes extensions are consistent. */
 function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
-  if (level !== "root" && isPlain(schema)) return;
+  if (level !== "root" && isPlainScalar(schema)) return;
   const { type = "", properties = {}, additionalProperties: additional } = schema;
-  const items = itemOf(schema);
+  const items = itemSchemaOf(schema);
 
   if (items) validateInvariants(items, "item", `${path}.items`, errors);
   else if (type === "array") errors.push(required(`${path}.items`, "must be specified"));
@@ -271,7 +271,7 @@ function validateNested(
   exemptions?: AnyOfExemptions,
 ): void {
   validateValueValidation(schema, path, errors, exemptions);
-  const items = itemOf(schema);
+  const items = itemSchemaOf(schema);
   if (items) validateNested(items, `${path}.items`, errors);
   for (const [name, property] of Object.entries(schema.properties ?? {}))
     validateNested(property, `${path}.properties[${name}]`, errors);

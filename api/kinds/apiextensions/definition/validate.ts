@@ -2,7 +2,14 @@
  * Validates a CRD's spec, in upstream's order. Source: apiextensions-apiserver
  * pkg/apis/apiextensions/validation/validation.go.
  */
-import { type FieldError, forbidden, invalid, notSupportedText, required, typed } from "../../../machinery/field.js";
+import {
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupportedText,
+  printAsJson,
+  required,
+} from "../../../machinery/field.js";
 import { byteLength, isDNS1035Label, isDNS1123Subdomain } from "../../../machinery/names.js";
 import type {
   CustomResourceDefinitionVersion,
@@ -17,7 +24,7 @@ import { validateNames } from "./names.js";
 import { validateColumn, validateSelectableFields, validateSubresources } from "./paths.js";
 import { type SchemaStrictness, validateSchema } from "./schema.js";
 import { validateDefaults } from "./schema-defaults.js";
-import { type DefinitionSpec, type PerVersion, schemasOf } from "./spec.js";
+import { type DefinitionSpec, type PerVersionFields, schemasOf } from "./spec.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 import { validateCached } from "./validation-cache.js";
 import type { DefinitionValidationOptions } from "./validation-options.js";
@@ -111,7 +118,7 @@ function validateEachVersion({ shared, versions }: DefinitionSpec, options: Defi
     return [
       ...validateVersionName(version.name ?? "", `${path}.name`),
       ...deprecationWarningErrors(version).map((text) =>
-        invalid(`${path}.deprecationWarning`, typed(version.deprecationWarning), text),
+        invalid(`${path}.deprecationWarning`, printAsJson(version.deprecationWarning), text),
       ),
       ...validateSchemaOf(version.schema, `${path}.schema`, hasStatus, options, isUnchanged),
       ...validateSubresources(version.subresources, `${path}.subresources`),
@@ -166,13 +173,13 @@ function validateConversionStrategy({ conversion, preserveUnknownFields }: Defin
   return [
     invalid(
       "spec.conversion.strategy",
-      typed(conversion.strategy),
+      printAsJson(conversion.strategy),
       "must be None if spec.preserveUnknownFields is true",
     ),
   ];
 }
 
-const validateColumns = ({ additionalPrinterColumns }: PerVersion, path: string): FieldError[] =>
+const validateColumns = ({ additionalPrinterColumns }: PerVersionFields, path: string): FieldError[] =>
   (additionalPrinterColumns ?? []).flatMap((column, i) =>
     validateColumn(column, `${path}.additionalPrinterColumns[${i}]`),
   );
@@ -191,7 +198,7 @@ function validateVersionSelectableFields(
 }
 
 function validateSharedSelectableFields(
-  { schema, selectableFields }: PerVersion,
+  { schema, selectableFields }: PerVersionFields,
   options: DefinitionValidationOptions,
 ): FieldError[] {
   if (!selectableFields?.length) return [];
@@ -276,8 +283,8 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   if (defaultErrors.length > 0) return [...rootErrors, ...defaultErrors, ...nodeErrors];
 
   const celErrors = ruleErrors(structural, schemaPath, {
-    findings: nodeErrors,
-    anyCost: options.unchanged,
+    schemaErrors: nodeErrors,
+    skipExpressionCostLimit: options.unchanged,
     hasNameLengthLimit: options.hasNameLengthLimit,
   });
   return [...rootErrors, ...nodeErrors, ...celErrors];

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { jsonText } from "../../../machinery/exact.js";
+import { serializeJson } from "../../../machinery/exact.js";
 import type { FieldError } from "../../../machinery/field.js";
 
 /** Digests of valid inputs. Cleared when full. */
@@ -12,7 +12,7 @@ const MAX_ENTRIES = 10_000;
  * of the process.
  */
 export function validateCached(input: unknown, validate: () => FieldError[]): FieldError[] {
-  const digest = createHash("sha256").update(jsonText(input).text).digest("base64");
+  const digest = createHash("sha256").update(serializeJson(input).text).digest("base64");
   if (validDigests.has(digest)) return [];
   const errors = validate();
   if (errors.length > 0) return errors;

@@ -9,10 +9,10 @@ import { semanticEqual } from "../../validation/equality.js";
 import { toStructural } from "../structural.js";
 import { validateCABundle } from "./conversion.js";
 import { hasNonAtomicSet, validateMergeKeys } from "./merging.js";
-import { MAX_SELECTABLE } from "./paths.js";
+import { MAX_SELECTABLE_FIELDS } from "./paths.js";
 import { KNOWN_TYPES, type SchemaStrictness } from "./schema.js";
 import { hasUnprunedDefaults } from "./schema-defaults.js";
-import { type DefinitionSpec, isSame, schemaOf, schemasOf } from "./spec.js";
+import { type DefinitionSpec, schemaOf, schemasOf, specPartsEqual } from "./spec.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 import { someSchema } from "./walk.js";
 
@@ -65,7 +65,7 @@ const hasSchemaForEveryVersion = ({ shared, versions }: DefinitionSpec): boolean
 
 function findUnchangedVersions(spec: DefinitionSpec, old: DefinitionSpec): Set<string> {
   const isUnchanged = (name: string): boolean =>
-    old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
+    old.versions.some((version) => version.name === name) && specPartsEqual(schemaOf(spec, name), schemaOf(old, name));
   return new Set(spec.versions.map(({ name }) => name).filter(isUnchanged));
 }
 
@@ -80,7 +80,8 @@ function findVersionsOverSelectableLimit(spec: DefinitionSpec, old: DefinitionSp
     })),
   ];
   const overLimit = fieldLists.filter(
-    ({ newFields, oldFields }) => (oldFields?.length ?? 0) > MAX_SELECTABLE && semanticEqual(newFields, oldFields),
+    ({ newFields, oldFields }) =>
+      (oldFields?.length ?? 0) > MAX_SELECTABLE_FIELDS && semanticEqual(newFields, oldFields),
   );
   return new Set(overLimit.map(({ name }) => name));
 }

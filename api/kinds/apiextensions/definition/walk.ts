@@ -5,7 +5,7 @@ const SCALAR_TYPES = new Set<unknown>(["string", "integer", "number", "boolean"]
 const UNVALIDATED_FIELDS = new Set("description type format title enum minimum maximum minLength maxLength".split(" "));
 
 /** Whether a schema is a scalar with nothing to validate. This fast path covers most schemas. */
-export function isPlain(schema: JSONSchemaProps): boolean {
+export function isPlainScalar(schema: JSONSchemaProps): boolean {
   if (!SCALAR_TYPES.has(schema.type)) return false;
   for (const field in schema) if (!UNVALIDATED_FIELDS.has(field)) return false;
   return true;
@@ -24,7 +24,7 @@ const SINGLE_SCHEMA_FIELDS = ["not", "additionalProperties", "additionalItems"] 
  */
 function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   if (test(schema)) return true;
-  if (isPlain(schema)) return false;
+  if (isPlainScalar(schema)) return false;
 
   const { items } = schema;
   const isInItems = Array.isArray(items)
@@ -54,5 +54,5 @@ export const someSchema = (schemas: readonly JSONSchemaProps[], test: SchemaPred
   schemas.some((schema) => hasSchema(schema, test));
 
 /** Returns a list's item schema, or undefined if `items` is missing or is an array of schemas. */
-export const itemOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
+export const itemSchemaOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
   Array.isArray(items) ? undefined : items;

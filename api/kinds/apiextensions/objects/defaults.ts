@@ -2,7 +2,7 @@ import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
-import { has, isMap, type JsonMap } from "./values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 
 /** A cached summary of the defaults in a schema node. */
 interface DefaultingPlan {
@@ -59,7 +59,8 @@ function defaultListItems(list: unknown[], itemSchema: Structural): void {
 
 function defaultProperties(value: JsonMap, plan: DefaultingPlan): void {
   for (const [name, property] of plan.propertyDefaults) {
-    if (!has(value, name) || isNonNullableNull(value[name], property)) setOwnProperty(value, name, defaultOf(property));
+    if (!hasDefinedKey(value, name) || isNonNullableNull(value[name], property))
+      setOwnProperty(value, name, defaultOf(property));
   }
 }
 

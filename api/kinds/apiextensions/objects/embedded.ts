@@ -3,7 +3,7 @@
  * Each has its own apiVersion, kind and ObjectMeta. Source: apiextensions-apiserver pkg/apiserver/schema/objectmeta.
  */
 
-import { expectedMessage } from "../../../machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../machinery/engine-errors.js";
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
@@ -11,7 +11,7 @@ import { validateObjectMeta } from "../../validation/metadata.js";
 import { type Structural, someNode } from "../structural.js";
 import { printValue } from "./go-text.js";
 import { validateMetadataTypes } from "./metadata.js";
-import { has, isMap, type JsonMap } from "./values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 
 /**
  * Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that
@@ -59,10 +59,10 @@ const TYPE_FIELDS = ["apiVersion", "kind"] as const;
 /** Normalizes one resource's metadata, and returns its strict decoding errors. Throws EmbeddedFieldError. */
 function coerceResource(resource: JsonMap, path: string, read: ReadMetadata): readonly string[] {
   for (const key of TYPE_FIELDS) {
-    if (has(resource, key) && typeof resource[key] !== "string")
+    if (hasDefinedKey(resource, key) && typeof resource[key] !== "string")
       throw new EmbeddedFieldError(invalid(childPath(path, key), printValue(resource[key]), "must be a string"));
   }
-  if (!has(resource, "metadata")) return [];
+  if (!hasDefinedKey(resource, "metadata")) return [];
 
   const fieldPath = childPath(path, "metadata");
   try {
@@ -71,7 +71,7 @@ function coerceResource(resource: JsonMap, path: string, read: ReadMetadata): re
     resource.metadata = creationTimestamp ? metadata : withoutTimestamp;
     return strictErrors;
   } catch (error) {
-    throw new EmbeddedFieldError(invalid(fieldPath, printValue(resource.metadata), expectedMessage(error)));
+    throw new EmbeddedFieldError(invalid(fieldPath, printValue(resource.metadata), messageOrRethrow(error)));
   }
 }
 
@@ -127,10 +127,10 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
   const errors: FieldError[] = [];
   visitEmbedded(object, schema, "", (resource, path) => {
     for (const key of TYPE_FIELDS) {
-      if (!has(resource, key)) errors.push(required(childPath(path, key)));
+      if (!hasDefinedKey(resource, key)) errors.push(required(childPath(path, key)));
     }
     for (const key of TYPE_FIELDS) errors.push(...validateTypeField(key, resource[key], childPath(path, key)));
-    if (!has(resource, "metadata")) return;
+    if (!hasDefinedKey(resource, "metadata")) return;
     for (const error of validateEmbeddedMetadata(resource.metadata, childPath(path, "metadata"))) errors.push(error);
   });
   return errors;

@@ -2,7 +2,7 @@
 import { NumberText, setOwnProperty } from "../../../machinery/exact.js";
 import { PrintedValue, quote } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import { goPlain } from "../../go-fmt.js";
+import { formatGoValue } from "../../go-fmt.js";
 import { isMap, type JsonMap } from "./values.js";
 
 /** Sorts map keys recursively, to match Go's output. */
@@ -22,7 +22,7 @@ export function printValue(value: unknown): PrintedValue {
   if (typeof value === "string") return new PrintedValue(quote(value));
   return new PrintedValue(
     typeof value === "number" || typeof value === "bigint" || value instanceof NumberText
-      ? goPlain(value)
+      ? formatGoValue(value)
       : canonicalJson(value),
   );
 }

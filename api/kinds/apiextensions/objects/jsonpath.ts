@@ -4,9 +4,9 @@
  * `api/kinds/validation/jsonpath.ts` finds malformed paths. Source: client-go util/jsonpath/{parser,jsonpath}.go.
  */
 
-import { goPlain, isInt } from "../../go-fmt.js";
+import { formatGoValue, isInt } from "../../go-fmt.js";
 import { jsonPathError } from "../../validation/jsonpath.js";
-import { has, isMap } from "./values.js";
+import { hasDefinedKey, isMap } from "./values.js";
 
 /** Applies one path segment to the current matches, and returns the new matches. */
 type JsonPathStep = (values: readonly unknown[]) => unknown[];
@@ -135,7 +135,7 @@ const constantStep =
 const memberStep =
   (name: string): JsonPathStep =>
   (values) =>
-    values.flatMap((value) => (isMap(value) && has(value, name) ? [value[name]] : []));
+    values.flatMap((value) => (isMap(value) && hasDefinedKey(value, name) ? [value[name]] : []));
 
 const childValues = (value: unknown): unknown[] => {
   if (Array.isArray(value)) return value;
@@ -261,4 +261,4 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
 }
 
 /** Formats a scalar as client-go does. */
-export const formatScalar = (value: unknown): string => (value === null ? "<no value>" : goPlain(value));
+export const formatScalar = (value: unknown): string => (value === null ? "<no value>" : formatGoValue(value));

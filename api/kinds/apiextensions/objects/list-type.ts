@@ -5,7 +5,7 @@ import { setOwnProperty } from "../../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, MAX_FIELD_ERRORS } from "../../../machinery/field.js";
 import { type Structural, someNode } from "../structural.js";
 import { canonicalJson, printValue } from "./go-text.js";
-import { has, isMap, type JsonMap } from "./values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 
 const listType = ({ props }: Structural): string | undefined => props["x-kubernetes-list-type"];
 
@@ -69,7 +69,7 @@ function duplicateIndexes(values: readonly unknown[]): number[] {
 function pickKeyFields(item: unknown, keys: readonly string[]): JsonMap {
   const keyFields: JsonMap = {};
   for (const key of keys) {
-    if (isMap(item) && has(item, key)) setOwnProperty(keyFields, key, item[key]);
+    if (isMap(item) && hasDefinedKey(item, key)) setOwnProperty(keyFields, key, item[key]);
   }
   return keyFields;
 }
@@ -80,7 +80,7 @@ function identityOf(item: unknown, keys: readonly string[]): unknown {
   // Most lists have a single key field. Its value can then identify an item directly, which avoids building and
   // serializing an object.
   const key = keys[0] ?? "";
-  return isMap(item) && has(item, key) ? item[key] : undefined;
+  return isMap(item) && hasDefinedKey(item, key) ? item[key] : undefined;
 }
 
 function validateMapList(items: readonly unknown[], keys: readonly string[], path: string, errors: FieldError[]): void {

@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../object.js";
 import type { Structural } from "../structural.js";
-import { has, isMap, type JsonMap, pathText } from "./values.js";
+import { hasDefinedKey, isMap, type JsonMap, pathText } from "./values.js";
 
 /** Fields that every resource has, embedded ones too. Schemas need not name them. */
 const RESOURCE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
@@ -35,7 +35,7 @@ export function dropUnknown(object: ApiObject, schema: Structural): void {
 }
 
 /** Returns the paths of a value's unknown fields. Prunes the value as a side effect. */
-export function unknownFields(value: unknown, schema: Structural): string[] {
+export function pruneUnknownFields(value: unknown, schema: Structural): string[] {
   const walk: PruneWalk = { path: [], unknownPaths: [] };
   pruneValue(value, schema, isEmbeddedResource(schema), preservesUnknownFields(schema), walk);
   return walk.unknownPaths;
@@ -120,4 +120,4 @@ const isDisallowedNull = (value: unknown, schema: Structural | undefined): boole
   value === null && schema !== undefined && !schema.props.nullable && !hasDefault(schema);
 
 export const hasDefault = ({ props }: Structural): boolean =>
-  has(props, "default") && props.default !== undefined && props.default !== null;
+  hasDefinedKey(props, "default") && props.default !== undefined && props.default !== null;

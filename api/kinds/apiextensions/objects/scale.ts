@@ -3,25 +3,25 @@
  * pkg/registry/customresource/{etcd,validator}.go.
  */
 import { type FieldError, invalid } from "../../../machinery/field.js";
-import { goPlain, goTypeOf, isInt } from "../../go-fmt.js";
+import { formatGoValue, goTypeOf, isInt } from "../../go-fmt.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
-import { has, isMap, type JsonMap } from "./values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 
 const MAX_INT32 = 0x7fffffff;
 
 /** Splits a path such as `.spec.replicas`. */
-export const partsOf = (path: string): string[] => path.replace(/^\./, "").split(".");
+export const splitFieldPath = (path: string): string[] => path.replace(/^\./, "").split(".");
 
 /** A nested field's value, or the error that apimachinery's accessors return. */
 type Nested = { readonly value: unknown } | { readonly fault: string };
 
 function readNested(object: JsonMap, path: string, type: "int64" | "string"): Nested {
-  const parts = partsOf(path);
+  const parts = splitFieldPath(path);
   let value: unknown = object;
   for (const [i, part] of parts.entries()) {
     if (value === null || value === undefined) return { value: undefined };
     if (!isMap(value)) return { fault: accessorError(parts.slice(0, i + 1), value, "map[string]interface{}") };
-    if (!has(value, part)) return { value: undefined };
+    if (!hasDefinedKey(value, part)) return { value: undefined };
     value = value[part];
   }
   const hasExpectedType = type === "string" ? typeof value === "string" : isInt(value);
@@ -29,7 +29,7 @@ function readNested(object: JsonMap, path: string, type: "int64" | "string"): Ne
 }
 
 const accessorError = (parts: readonly string[], value: unknown, type: string): string =>
-  `.${parts.join(".")} accessor error: ${goPlain(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
+  `.${parts.join(".")} accessor error: ${formatGoValue(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
 
 export const nestedNumber = (object: JsonMap, path: string): Nested => readNested(object, path, "int64");
 export const nestedText = (object: JsonMap, path: string): Nested => readNested(object, path, "string");

@@ -9,7 +9,7 @@ import type { Structural } from "../structural.js";
 import { validateEmbedded } from "./embedded.js";
 import { validateListTypes } from "./list-type.js";
 import { CorrelatedValue } from "./openapi/correlation.js";
-import { fieldError } from "./openapi/errors.js";
+import { toFieldError } from "./openapi/errors.js";
 import { SchemaReport } from "./openapi/report.js";
 import { validatorOf } from "./openapi/validator.js";
 import { validateScaleSpec, validateScaleStatus } from "./scale.js";
@@ -78,7 +78,7 @@ export function validateStatusUpdate(
 export function validateSchema(value: unknown, { props }: Structural, old?: unknown, base?: string): FieldError[] {
   const report = new SchemaReport();
   validatorOf(props).run(value, "", report, old === undefined ? undefined : new CorrelatedValue(old, props));
-  return report.errors.map((violation) => fieldError(violation, base));
+  return report.errors.map((violation) => toFieldError(violation, base));
 }
 
 /** Reports duplicates in set and map lists, unless the old object already had duplicates. */

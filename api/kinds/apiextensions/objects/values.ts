@@ -7,7 +7,7 @@ export type JsonMap = { [key: string]: unknown };
 export const isMap: (value: unknown) => value is JsonMap = isObject;
 
 /** Whether a key is present. An undefined value counts as absent, because the write path removes fields that way. */
-export const has = (map: object, key: string): boolean =>
+export const hasDefinedKey = (map: object, key: string): boolean =>
   Object.hasOwn(map, key) && (map as JsonMap)[key] !== undefined;
 
 /** Joins keys and indexes into a path such as `spec.items[0].name`. */

@@ -8,7 +8,7 @@ import type { CheckedExpression } from "../../../cel/index.js";
 import { typeText } from "../../../cel/types.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import { type Structural, toStructural } from "../structural.js";
-import { type CompiledRule, compileRules, type Runnable } from "./compile.js";
+import { type CompiledRule, compileRules, type ProgramOrError } from "./compile.js";
 import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
 import { type DeclType, declaredType, isEmbedded } from "./types.js";
@@ -19,8 +19,8 @@ import { createValueReader, plainValue } from "./values.js";
 interface SchemaRules {
   readonly list: readonly CompiledRule[];
   /** Whether any rule reads `oldSelf`. */
-  readonly usesOld: boolean;
-  readonly read: (value: unknown) => CelValue;
+  readonly usesOldSelf: boolean;
+  readonly toCelValue: (value: unknown) => CelValue;
 }
 
 /** The CEL operators whose result depends on a list's `x-kubernetes-list-type`. */
@@ -40,16 +40,16 @@ const SCALARS = new Set([
 ]);
 
 /** The list type (set or map) matters only if an expression compares or adds non-scalar values. */
-function dependsOnListTypes({ facts }: CheckedExpression): boolean {
-  for (const [call, { name }] of facts.calls) {
+function dependsOnListTypes({ typeInfo }: CheckedExpression): boolean {
+  for (const [call, { name }] of typeInfo.calls) {
     if (!LIST_TYPE_OPERATORS.has(name)) continue;
-    if (children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg))))) return true;
+    if (children(call).some((arg) => !SCALARS.has(typeText(typeInfo.typeOf(arg))))) return true;
   }
   return false;
 }
 
 /** Keeps only an expression's program, to free the much larger syntax tree and type information. */
-const programOnly = (expression: Runnable | undefined): Runnable | undefined =>
+const programOnly = (expression: ProgramOrError | undefined): ProgramOrError | undefined =>
   expression && "program" in expression ? { program: expression.program } : expression;
 
 function compileSchemaRules(
@@ -76,15 +76,15 @@ function compileSchemaRules(
   const compacted = list.map((item) => ({ ...item, rule: programOnly(item.rule), message: programOnly(item.message) }));
   return {
     list: compacted,
-    usesOld: list.some(({ usesOld }) => usesOld),
-    read: (value) => readValue(plainValue(value, uses) as CelValue),
+    usesOldSelf: list.some(({ usesOldSelf }) => usesOldSelf),
+    toCelValue: (value) => readValue(plainValue(value, uses) as CelValue),
   };
 }
 
 /** The checks of a node's children. */
 interface ChildChecks {
   readonly properties: ReadonlyMap<string, RuleChecks>;
-  readonly additional: RuleChecks | undefined;
+  readonly additionalProperties: RuleChecks | undefined;
   readonly items: RuleChecks | undefined;
   /** Rules that appear in an `allOf` of the node. */
   readonly allOf: readonly RuleChecks[];
@@ -93,7 +93,7 @@ interface ChildChecks {
 /** The rules of a schema node, and the children that have rules. */
 export class RuleChecks implements ChildChecks {
   readonly properties: ReadonlyMap<string, RuleChecks>;
-  readonly additional: RuleChecks | undefined;
+  readonly additionalProperties: RuleChecks | undefined;
   readonly items: RuleChecks | undefined;
   readonly allOf: readonly RuleChecks[];
   private compiled: SchemaRules | undefined;
@@ -106,7 +106,7 @@ export class RuleChecks implements ChildChecks {
     children: ChildChecks,
   ) {
     this.properties = children.properties;
-    this.additional = children.additional;
+    this.additionalProperties = children.additionalProperties;
     this.items = children.items;
     this.allOf = children.allOf;
   }
@@ -155,16 +155,16 @@ function buildChecks(
     const checks = type && buildChild(child, typeSchema, type);
     if (checks) properties.set(name, checks);
   }
-  const additional = buildChild(ruleSchema.additional, node.additional, declared?.element);
+  const additionalProperties = buildChild(ruleSchema.additional, node.additional, declared?.element);
   const items = buildChild(ruleSchema.items, node.items, declared?.element);
   const allOf = (ruleSchema.props.allOf ?? []).flatMap((part) => {
     const inner = toStructural(part);
     return buildChecks(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
 
-  const hasChildChecks = properties.size > 0 || additional || items || allOf.length > 0;
+  const hasChildChecks = properties.size > 0 || additionalProperties || items || allOf.length > 0;
   if (!hasOwnRules(ruleSchema) && !hasChildChecks) return undefined;
-  return new RuleChecks(ruleSchema, node, declared, isResource, { properties, additional, items, allOf });
+  return new RuleChecks(ruleSchema, node, declared, isResource, { properties, additionalProperties, items, allOf });
 }
 
 /** The rules of a kind's schema; undefined when it has none. */

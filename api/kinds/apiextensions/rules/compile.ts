@@ -2,29 +2,29 @@
  * The rules of one node of a schema, compiled. Source: apiextensions-apiserver pkg/apiserver/schema/cel/compilation.go.
  */
 import { children, type Expr } from "../../../cel/ast.js";
-import { type CelProgram, programOf } from "../../../cel/evaluate/program.js";
+import { type CelProgram, compileProgram } from "../../../cel/evaluate/program.js";
 import { CelEnvironment, type CheckedExpression, typeText } from "../../../cel/index.js";
 import { formatType, unwrapOptional } from "../../../cel/types.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
-import { fieldPath } from "../field-path.js";
+import { resolveFieldPath } from "../field-path.js";
 import type { Structural } from "../structural.js";
 import { unescapeName } from "./escape.js";
 import { type DeclType, TypeNames } from "./types.js";
 
 /** A compiled program or its compilation error. */
-export type Runnable = { readonly program: CelProgram } | { readonly error: string };
-/** A `Runnable` that also keeps the result of the type check. */
+export type ProgramOrError = { readonly program: CelProgram } | { readonly error: string };
+/** A `ProgramOrError` that also keeps the result of the type check. */
 export type RuleExpression =
   | { readonly program: CelProgram; readonly checked: CheckedExpression }
   | { readonly error: string };
 
-export interface CompiledRule<E extends Runnable = Runnable> {
+export interface CompiledRule<E extends ProgramOrError = ProgramOrError> {
   readonly source: ValidationRule;
   /** Undefined for an empty rule. */
   readonly rule: E | undefined;
   readonly message: E | undefined;
   /** Whether the rule reads `oldSelf`. */
-  readonly usesOld: boolean;
+  readonly usesOldSelf: boolean;
   /** The field that errors are reported on, relative to the node. Empty for the node itself. */
   readonly field: string;
 }
@@ -41,7 +41,7 @@ function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnviron
   });
 }
 
-function unescapeSelectedField(expr: Expr, facts: CheckedExpression["facts"]): void {
+function unescapeSelectedField(expr: Expr, facts: CheckedExpression["typeInfo"]): void {
   const [operand, name] = fieldSelectionOf(expr);
   // Escaped names, such as `a__dash__b`, always contain two underscores.
   if (!operand || !name?.includes("__")) return;
@@ -51,7 +51,7 @@ function unescapeSelectedField(expr: Expr, facts: CheckedExpression["facts"]): v
 
   const unescaped = unescapeName(name);
   if (unescaped === undefined) return;
-  if (expr.kind === "select") Object.assign(expr, { field: unescaped, written: name });
+  if (expr.kind === "select") Object.assign(expr, { field: unescaped, sourceName: name });
   else if (expr.kind === "call") (expr.args[1] as { value: string }).value = unescaped;
 }
 
@@ -59,14 +59,14 @@ function unescapeSelectedField(expr: Expr, facts: CheckedExpression["facts"]): v
  * Rewrites a syntax tree in place, replacing CEL's escaped field names with the JSON names. The program can then read
  * objects directly, without a copy that has escaped keys.
  */
-function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
+function unescapeFieldNames({ tree, typeInfo }: CheckedExpression): void {
   const seen = new Set<Expr>();
   const stack = [tree];
   for (let expr = stack.pop(); expr; expr = stack.pop()) {
     if (seen.has(expr)) continue;
     seen.add(expr);
     stack.push(...children(expr));
-    unescapeSelectedField(expr, facts);
+    unescapeSelectedField(expr, typeInfo);
   }
 }
 
@@ -92,7 +92,7 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
     };
 
   unescapeFieldNames(checked);
-  const program = programOf(checked);
+  const program = compileProgram(checked);
   return "error" in program
     ? { error: `${isMessage ? "messageExpression" : "program"} instantiation failed: ${program.error}` }
     : { program, checked };
@@ -101,10 +101,10 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
 /** Converts a rule's fieldPath to the notation of error messages, such as `spec.labels[key]`. */
 function formatFieldPath(path: string | undefined, node: Structural): string {
   if (!path) return "";
-  const found = fieldPath(path, node);
+  const found = resolveFieldPath(path, node);
   if ("error" in found) return "";
-  return found.steps.reduce((text, { name, key }) => {
-    if (key) return `${text}[${name}]`;
+  return found.steps.reduce((text, { name, isMapKey }) => {
+    if (isMapKey) return `${text}[${name}]`;
     return text ? `${text}.${name}` : name;
   }, "");
 }
@@ -119,17 +119,17 @@ export function compileRules(
   const environments = new Map<boolean, CelEnvironment>();
   return rules.map((source) => {
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;
-    if (rule.trim() === "") return { source, rule: undefined, message: undefined, usesOld: false, field: "" };
+    if (rule.trim() === "") return { source, rule: undefined, message: undefined, usesOldSelf: false, field: "" };
 
     const environment = environments.get(optionalOldSelf) ?? createEnvironment(declared, optionalOldSelf);
     environments.set(optionalOldSelf, environment);
     const compiled = compile(environment, rule, "bool");
-    if ("error" in compiled) return { source, rule: compiled, message: undefined, usesOld: false, field: "" };
+    if ("error" in compiled) return { source, rule: compiled, message: undefined, usesOldSelf: false, field: "" };
     return {
       source,
       rule: compiled,
       message: messageExpression === "" ? undefined : compile(environment, messageExpression, "string"),
-      usesOld: compiled.program.variables.includes("oldSelf"),
+      usesOldSelf: compiled.program.variables.includes("oldSelf"),
       field: formatFieldPath(source.fieldPath, node),
     };
   });

@@ -26,9 +26,9 @@ const CORRELATABLE_LIST_TYPES = ["map"];
 
 export interface RuleOptions {
   /** Errors already found in the schema. Nodes with an error in or below them are skipped. */
-  readonly findings?: readonly FieldError[];
+  readonly schemaErrors?: readonly FieldError[];
   /** Skips the cost limit for individual expressions, for example if the schema has not changed. */
-  readonly anyCost?: boolean;
+  readonly skipExpressionCostLimit?: boolean;
   /** Whether cost estimates assume the maximum allowed length for `metadata.name` and `metadata.generateName`. */
   readonly hasNameLengthLimit?: boolean;
 }
@@ -77,14 +77,14 @@ class RuleValidator {
   ) {}
 
   private addCost(path: string, cost: number, description: string): void {
-    if (!this.options.anyCost && cost > EXPRESSION_LIMIT)
+    if (!this.options.skipExpressionCostLimit && cost > EXPRESSION_LIMIT)
       this.errors.push(forbidden(path, costExceededMessage(description, cost, EXPRESSION_LIMIT)));
     this.totalCost += cost;
     if (cost >= TOTAL_LIMIT / 100) this.expensive.push({ path, cost });
   }
 
   private hasErrors(path: string): boolean {
-    return this.options.findings?.some(({ field }) => field === path || field.startsWith(`${path}.`)) ?? false;
+    return this.options.schemaErrors?.some(({ field }) => field === path || field.startsWith(`${path}.`)) ?? false;
   }
 
   visit(node: Structural, path: string, context: CelSchemaContext): void {
@@ -145,7 +145,7 @@ class RuleValidator {
   }
 
   private validateRule(
-    { source, rule, message, usesOld }: CompiledRule<RuleExpression>,
+    { source, rule, message, usesOldSelf }: CompiledRule<RuleExpression>,
     fieldPath: string,
     declared: DeclType,
     { cardinality, uncorrelatablePath }: CelSchemaContext,
@@ -168,7 +168,7 @@ class RuleValidator {
       this.addCost(`${fieldPath}.messageExpression`, cost, "estimated messageExpression cost");
     }
 
-    if (usesOld && uncorrelatablePath !== undefined)
+    if (usesOldSelf && uncorrelatablePath !== undefined)
       this.errors.push(
         invalid(
           `${fieldPath}.rule`,
@@ -176,7 +176,7 @@ class RuleValidator {
           `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelatablePath}`,
         ),
       );
-    if (!usesOld && source.optionalOldSelf !== undefined)
+    if (!usesOldSelf && source.optionalOldSelf !== undefined)
       this.errors.push(
         invalid(
           `${fieldPath}.optionalOldSelf`,

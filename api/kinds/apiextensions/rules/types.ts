@@ -4,7 +4,7 @@
  */
 
 import type { TypeProvider } from "../../../cel/checker.js";
-import type { Sizes } from "../../../cel/cost/estimate.js";
+import type { SizeEstimator } from "../../../cel/cost/estimate.js";
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
@@ -154,7 +154,7 @@ function childType(parent: DeclType | undefined, step: string): DeclType | undef
  * which is ignored.
  */
 export const createSizeLookup =
-  (declared: DeclType, hasNameLengthLimit = false): Sizes =>
+  (declared: DeclType, hasNameLengthLimit = false): SizeEstimator =>
   ([, ...steps]) => {
     let typeAtPath: DeclType | undefined = declared;
     for (const step of steps) typeAtPath = childType(typeAtPath, step);

@@ -21,7 +21,7 @@ import { byteLength } from "../../../machinery/names.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
 import { printValue } from "../objects/go-text.js";
 import { CorrelatedValue } from "../objects/openapi/correlation.js";
-import { has, isMap } from "../objects/values.js";
+import { hasDefinedKey, isMap } from "../objects/values.js";
 import type { Structural } from "../structural.js";
 import { getRuleChecks, type RuleChecks } from "./checks.js";
 import type { CompiledRule } from "./compile.js";
@@ -162,13 +162,13 @@ class Evaluation {
   }
 
   private walkMap(
-    { additional, properties }: RuleChecks,
+    { additionalProperties, properties }: RuleChecks,
     path: string,
     value: Readonly<Record<string, unknown>>,
     old: unknown,
     history: ValueHistory,
   ): void {
-    const oldField = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
+    const oldField = (key: string): unknown => (isMap(old) && hasDefinedKey(old, key) ? old[key] : undefined);
     const fieldHistory = (key: string): ValueHistory => {
       // The root's apiVersion and kind never count as unchanged. Both objects have been converted to the same version,
       // so comparing them would prove nothing.
@@ -177,11 +177,12 @@ class Evaluation {
       return childHistory(history, value, (own) => own.field(value, key));
     };
 
-    if (additional) {
-      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], oldField(key), fieldHistory(key));
+    if (additionalProperties) {
+      for (const key in value)
+        this.walk(additionalProperties, `${path}[${key}]`, value[key], oldField(key), fieldHistory(key));
     }
     for (const [key, checks] of properties) {
-      if (!has(value, key)) continue;
+      if (!hasDefinedKey(value, key)) continue;
       this.walk(checks, path ? `${path}.${key}` : key, value[key], oldField(key), fieldHistory(key));
     }
   }
@@ -194,25 +195,25 @@ class Evaluation {
     history: ValueHistory,
   ): void {
     if (!rules) return;
-    const { list, usesOld, read } = rules;
+    const { list, usesOldSelf, toCelValue } = rules;
     const target: ValidatedValue = { node, path, value };
     if (this.budget <= 0) this.stopWithError(target, OUT_OF_BUDGET);
 
-    const self = read(value);
-    const oldSelf = usesOld && old !== undefined ? read(old) : undefined;
+    const self = toCelValue(value);
+    const oldSelf = usesOldSelf && old !== undefined ? toCelValue(old) : undefined;
     const variables: RuleVariables = oldSelf === undefined ? { self } : { self, oldSelf };
     const hasOldValue = old !== undefined;
     for (const compiled of list) {
       const outcome = this.runRule(compiled, target, variables, hasOldValue);
       if (outcome !== "failed") continue;
-      const isRatcheted = !compiled.usesOld && isUnchanged(history, value);
+      const isRatcheted = !compiled.usesOldSelf && isUnchanged(history, value);
       this.reportFailedRule(compiled, target, variables, isRatcheted);
     }
   }
 
   /** Runs one rule and charges its cost. Reports an "error" outcome itself, and leaves "failed" to the caller. */
   private runRule(
-    { rule, source, usesOld }: CompiledRule,
+    { rule, source, usesOldSelf }: CompiledRule,
     target: ValidatedValue,
     variables: RuleVariables,
     hasOldValue: boolean,
@@ -223,7 +224,7 @@ class Evaluation {
       return "error";
     }
     const { optionalOldSelf = false } = source;
-    if (usesOld && !hasOldValue && !optionalOldSelf) return "skipped";
+    if (usesOldSelf && !hasOldValue && !optionalOldSelf) return "skipped";
 
     const result = rule.program.run(optionalOldSelf ? withOptionalOldSelf(variables) : variables);
     if (!this.charge(result)) this.stopWithError(target, OUT_OF_BUDGET);
@@ -238,14 +239,14 @@ class Evaluation {
   private reportEvaluationError(
     target: ValidatedValue,
     source: ValidationRule,
-    { error, exceeded }: Extract<EvaluationResult, { error: string }>,
+    { error, isOverCostLimit }: Extract<EvaluationResult, { error: string }>,
   ): void {
     if (error.startsWith("no such overload")) {
       this.reportError(
         target,
         `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`,
       );
-    } else if (exceeded) {
+    } else if (isOverCostLimit) {
       this.stopWithError(
         target,
         `'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`,
@@ -292,7 +293,7 @@ class Evaluation {
           "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run",
       };
     if ("error" in result) {
-      if (!result.exceeded) return undefined;
+      if (!result.isOverCostLimit) return undefined;
       const expression = quote(source.messageExpression ?? "");
       return {
         error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,

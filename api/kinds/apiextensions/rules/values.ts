@@ -13,7 +13,7 @@ import {
   type PlainMap,
   Timestamp,
 } from "../../../cel/evaluate/values.js";
-import { ExactEntries, NumberText, RawText } from "../../../machinery/exact.js";
+import { ExactEntries, NumberText, RawJson } from "../../../machinery/exact.js";
 import { int64 } from "../../../machinery/int64.js";
 import type { Structural } from "../structural.js";
 import { withObjectMeta } from "./metadata.js";
@@ -65,7 +65,9 @@ function readDuration(text: string): CelValue | CelError {
 
 function readTimestamp(text: string): CelValue | CelError {
   const time = parseTimestamp(text) ?? parseTimestamp(`${text}Z`);
-  return time ? new Timestamp(time.ns, time.offset) : new CelError(`Invalid date-time formatted string ${text}`);
+  return time
+    ? new Timestamp(time.ns, time.utcOffsetSeconds)
+    : new CelError(`Invalid date-time formatted string ${text}`);
 }
 
 function readDate(text: string): CelValue | CelError {
@@ -186,9 +188,9 @@ export function createValueReader(
 }
 
 const isExactWrapper = (value: unknown): boolean =>
-  value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
+  value instanceof NumberText || value instanceof ExactEntries || value instanceof RawJson;
 
-/** Whether a value contains a lossless JSON wrapper, such as `NumberText` or `RawText`. */
+/** Whether a value contains a lossless JSON wrapper, such as `NumberText` or `RawJson`. */
 function hasExactWrapper(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (Array.isArray(value)) return value.some(hasExactWrapper);
@@ -201,7 +203,7 @@ function toPlain(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(toPlain);
   if (value instanceof NumberText) return /^-?\d{1,40}$/.test(value.text) ? int64(BigInt(value.text)) : value.value;
-  if (value instanceof RawText) return JSON.parse(value.text);
+  if (value instanceof RawJson) return JSON.parse(value.text);
   const entries = value instanceof ExactEntries ? value.list : Object.entries(value);
   return Object.fromEntries(entries.map(([key, item]) => [key, toPlain(item)]));
 }

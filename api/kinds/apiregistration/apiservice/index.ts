@@ -4,7 +4,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { APIService, APIServiceCondition } from "../../schema/api/apiregistration.v1.js";
-import { builtIn } from "../../schema/schema.js";
+import { builtInSchema } from "../../schema/schema.js";
 import { FIXED_METADATA, statusView } from "../../status.js";
 import { formatTime } from "../../time.js";
 import {
@@ -36,7 +36,7 @@ export const apiService: Kind<APIService> = {
   ...builtInKind("apiregistration.k8s.io/v1", "APIService"),
   categories: ["api-extensions"],
   namespaced: false,
-  schema: builtIn("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService"),
+  schema: builtInSchema("io.k8s.kube-aggregator.pkg.apis.apiregistration.v1.APIService"),
   metadataRules: "plain",
   storagePath: "apiregistration.k8s.io/apiservices",
   defaults(object) {

@@ -1,7 +1,7 @@
 /** DaemonSet. Sources: pkg/registry/apps/daemonset, api/discovery/apis__apps__v1.json. */
 
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import type { Kind } from "../../kind.js";
 import type { DaemonSet } from "../../schema/api/apps.v1.js";
@@ -32,7 +32,7 @@ export const daemonSet: Kind<DaemonSet> = {
   validateUpdate: validateDaemonSetUpdate,
   warnings: (object, old) =>
     old && !templateChanged(object, old) ? [] : podTemplateWarnings(object.spec?.template, "spec.template"),
-  generation: specChanged("DaemonSetSpec"),
+  generation: createSpecChangedHook("DaemonSetSpec"),
   status: statusView({
     prepareForUpdate: prepareStatusForUpdate,
     validateUpdate: validateDaemonSetStatusUpdate,

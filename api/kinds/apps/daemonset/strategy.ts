@@ -3,7 +3,7 @@
  * annotation. Source: pkg/registry/apps/daemonset strategy.go; pkg/apis/apps/v1 conversion.go.
  */
 
-import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
+import { type Int64, incrementInt64, parseInt64 } from "../../../machinery/int64.js";
 import { templateEqual } from "../../core/podtemplate/workload.js";
 import type { DaemonSet } from "../../schema/api/apps.v1.js";
 import { keepStatus } from "../../status.js";
@@ -45,7 +45,7 @@ export function prepareForCreate(object: DaemonSet): void {
 export function prepareForUpdate(object: DaemonSet, old: DaemonSet): void {
   keepStatus(object, old);
   const changed = !templateEqual(object.spec?.template, old.spec?.template);
-  setTemplateGeneration(object, changed ? successor(templateGeneration(old)) : templateGeneration(old));
+  setTemplateGeneration(object, changed ? incrementInt64(templateGeneration(old)) : templateGeneration(old));
 }
 
 export const templateChanged = (object: DaemonSet, old: DaemonSet): boolean =>

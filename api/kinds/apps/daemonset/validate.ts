@@ -6,7 +6,7 @@ import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import {
   compileSelector,
-  templateOptions,
+  templateValidationOptions,
   validateCollisionCount,
   validateImmutableSelector,
   validateLongRunningTemplate,
@@ -78,10 +78,10 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
 }
 
 export const validateDaemonSet = (object: DaemonSet, release: Release): FieldError[] =>
-  validateSpec(object.spec, templateOptions(release));
+  validateSpec(object.spec, templateValidationOptions(release));
 
 export function validateDaemonSetUpdate(object: DaemonSet, old: DaemonSet, release: Release): FieldError[] {
-  const options = templateOptions(release, old.spec?.template);
+  const options = templateValidationOptions(release, old.spec?.template);
   const allowInvalidLabelValueInSelector =
     options.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(old.spec?.selector);
   return [

@@ -6,7 +6,7 @@ import { showInternal, showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import {
   compileSelector,
-  templateOptions,
+  templateValidationOptions,
   validateCollisionCount,
   validateImmutableSelector,
   validateReplicaCounters,
@@ -95,11 +95,11 @@ function validateSpec(object: Deployment, options: PodValidationOptions): FieldE
 }
 
 export const validateDeployment = (object: Deployment, release: Release): FieldError[] =>
-  validateSpec(object, templateOptions(release));
+  validateSpec(object, templateValidationOptions(release));
 
 export const validateDeploymentUpdate = (object: Deployment, old: Deployment, release: Release): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object, templateOptions(release, old.spec?.template)),
+  ...validateSpec(object, templateValidationOptions(release, old.spec?.template)),
   ...validateImmutableSelector(object, old),
 ];
 

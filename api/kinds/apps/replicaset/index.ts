@@ -6,10 +6,10 @@
 import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import {
-  templateOptions,
+  templateValidationOptions,
   validateImmutableSelector,
   validateReplicaCounters,
   validateReplicaTemplate,
@@ -45,7 +45,7 @@ function validate(object: ReplicaSet, release: Release, old?: ReplicaSet): Field
           spec.template ?? {},
           selector,
           "spec.template",
-          templateOptions(release, old?.spec?.template),
+          templateValidationOptions(release, old?.spec?.template),
         )
       : []),
   ];
@@ -58,7 +58,7 @@ export const replicaSet: Kind<ReplicaSet> = {
   namespaced: true,
   defaults,
   ...workloadStrategy({ replicas: 0 }),
-  generation: specChanged("ReplicaSetSpec"),
+  generation: createSpecChangedHook("ReplicaSetSpec"),
   validate: (object, release) => validate(object, release),
   validateUpdate: (object, old, release) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

@@ -4,7 +4,7 @@
  */
 
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
-import { roundAmounts } from "../../core/pod/resources.js";
+import { roundUpQuantities } from "../../core/pod/resources.js";
 import { emptyStruct } from "../../object.js";
 import type { Release } from "../../releases/types.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
@@ -48,6 +48,6 @@ export function defaultStatefulSet(object: StatefulSet, { features }: Release): 
       claim.status.capacity,
       claim.status.allocatedResources,
     ];
-    for (const list of resourceLists) roundAmounts(list as Record<string, string>);
+    for (const list of resourceLists) roundUpQuantities(list as Record<string, string>);
   }
 }

@@ -2,7 +2,7 @@
 
 import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
@@ -24,7 +24,7 @@ export const statefulSet: Kind<StatefulSet> = {
   validate: validateStatefulSet,
   validateUpdate: validateStatefulSetUpdate,
   warnings,
-  generation: specChanged("StatefulSetSpec"),
+  generation: createSpecChangedHook("StatefulSetSpec"),
   status: statusView({ validateUpdate: validateStatefulSetStatusUpdate }),
   scale: workloadScale,
   printer: statefulSetPrinter,

@@ -1,6 +1,6 @@
 /** Source: pkg/apis/apps/validation ValidateStatefulSet, ValidateStatefulSetUpdate, ValidateStatefulSetStatusUpdate. */
 
-import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { validatePodAnnotations } from "../../core/pod/annotations.js";
 import { validateClaimSpec } from "../../core/pod/claim.js";
 import { internalEqual, showInternal, showSelector } from "../../core/pod/internal.js";
@@ -8,7 +8,7 @@ import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import {
   compileSelector,
-  templateOptions,
+  templateValidationOptions,
   validateCollisionCount,
   validateLongRunningTemplate,
   validateReplicaCounters,
@@ -102,7 +102,7 @@ function validatePodManagementPolicy(spec: StatefulSetSpec, path: string): Field
   const policy = spec.podManagementPolicy ?? "";
   if (policy === "") return [required(path)];
   if (policy === "OrderedReady" || policy === "Parallel") return [];
-  return [invalid(path, typed(policy), "must be 'OrderedReady' or 'Parallel'")];
+  return [invalid(path, printAsJson(policy), "must be 'OrderedReady' or 'Parallel'")];
 }
 
 const validateClaimTemplates = (spec: StatefulSetSpec, path: string): FieldError[] =>
@@ -164,7 +164,7 @@ function validateSpec(
 }
 
 export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>
-  validateSpec(object.spec, "spec", templateOptions(release), {});
+  validateSpec(object.spec, "spec", templateValidationOptions(release), {});
 
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -194,7 +194,7 @@ function validateImmutableFields(spec: StatefulSetSpec, old: StatefulSetSpec, re
 }
 
 export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet, release: Release): FieldError[] {
-  const options = templateOptions(release, old.spec?.template);
+  const options = templateValidationOptions(release, old.spec?.template);
   const relaxed = { allowInvalidServiceName: true, skipClaimTemplates: true };
   // When the stored template is not valid by today's rules, updates do not validate the template.
   const skipPodTemplate = validateSpec(old.spec, "", options, relaxed).length > 0;

@@ -6,7 +6,7 @@ import { type FieldError, invalid, notSupportedText } from "../../../machinery/f
 import { isDNS1123Subdomain } from "../../../machinery/names.js";
 import type { Kind } from "../../kind.js";
 import type { BoundObjectReference, TokenRequest, TokenRequestSpec } from "../../schema/api/authentication.v1.js";
-import { builtIn } from "../../schema/schema.js";
+import { builtInSchema } from "../../schema/schema.js";
 import { sortedMap } from "../../validation/equality.js";
 
 const DEFAULT_EXPIRATION_SECONDS = 3600;
@@ -57,7 +57,7 @@ export const tokenRequest: Kind<TokenRequest> = {
   singular: "serviceaccount",
   namespaced: true,
   verbs: ["create"],
-  schema: builtIn("io.k8s.api.authentication.v1.TokenRequest"),
+  schema: builtInSchema("io.k8s.api.authentication.v1.TokenRequest"),
   defaults(object) {
     object.spec = { ...object.spec, expirationSeconds: object.spec?.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS };
   },

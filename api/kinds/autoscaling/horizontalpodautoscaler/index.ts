@@ -8,8 +8,8 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { withoutUnknownFields } from "../../releases/rules.js";
 import type { HorizontalPodAutoscaler } from "../../schema/api/autoscaling.v2.js";
-import { servedVersion } from "../../served-version.js";
-import { emptyStatus, keepStatus, statusView } from "../../status.js";
+import { deriveServedKind } from "../../served-version.js";
+import { clearStatus, keepStatus, statusView } from "../../status.js";
 import { isUnchanged } from "../../validation/declarative/values.js";
 import { fromV1, ROUND_TRIP_ANNOTATIONS, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";
@@ -25,7 +25,7 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   namespaced: true,
   defaults: defaultV2,
   prepareForCreate(object, { release }) {
-    emptyStatus(object);
+    clearStatus(object);
     if (release.features.HPAGeneration) object.metadata.generation = 1;
   },
   prepareForUpdate(object, old, { release }) {
@@ -45,7 +45,7 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   printer: autoscalerPrinter,
 };
 
-export const horizontalPodAutoscalerV1: Kind = servedVersion(
+export const horizontalPodAutoscalerV1: Kind = deriveServedKind(
   {
     ...builtInKind("autoscaling/v1", "HorizontalPodAutoscaler"),
     defaults: defaultV1,

@@ -3,8 +3,8 @@
  * pkg/registry/autoscaling/horizontalpodautoscaler (the options).
  */
 
-import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
-import { IS_NEGATIVE, nameIsPathSegment } from "../../../machinery/names.js";
+import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
+import { NEGATIVE_VALUE_MESSAGE, nameIsPathSegment } from "../../../machinery/names.js";
 import { signQuantity } from "../../../machinery/quantity.js";
 import { isNegativeAmount, validateContainerResourceName } from "../../core/pod/resources.js";
 import type { Release } from "../../releases/types.js";
@@ -71,7 +71,7 @@ function validateTarget(target: PartialMetricTarget, path: string): FieldError[]
   const errors: FieldError[] = [];
   if (type === "") errors.push(required(`${path}.type`, "must specify a metric target type"));
   if (!["Utilization", "Value", "AverageValue"].includes(type))
-    errors.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
+    errors.push(invalid(`${path}.type`, printAsJson(type), "must be either Utilization, Value, or AverageValue"));
   const requirePositive = (quantity: string | undefined, field: string): void => {
     if (isPresent(quantity) && signQuantity(quantity) !== 1)
       errors.push(invalid(`${path}.${field}`, quantity, "must be positive"));
@@ -229,7 +229,7 @@ function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path:
   for (const [i, policy] of (policies ?? []).entries())
     errors.push(...validatePolicy(policy, `${path}.policies[${i}]`));
   if (isPresent(tolerance) && isNegativeAmount(tolerance))
-    errors.push(invalid(`${path}.tolerance`, tolerance, IS_NEGATIVE));
+    errors.push(invalid(`${path}.tolerance`, tolerance, NEGATIVE_VALUE_MESSAGE));
   return errors;
 }
 

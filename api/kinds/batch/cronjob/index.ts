@@ -4,7 +4,7 @@
  */
 
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import { workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
 import { emptyStruct } from "../../object.js";
@@ -54,7 +54,7 @@ export const cronJob: Kind<CronJob> = {
     ...workloadWarnings(object, old, () => jobSpecWarnings(object.spec?.jobTemplate?.spec, "spec.jobTemplate.spec")),
     ...(old ? zoneWarning(object.spec?.schedule) : []),
   ],
-  generation: specChanged("CronJobSpec"),
+  generation: createSpecChangedHook("CronJobSpec"),
   status: statusView({
     validateUpdate: () => [],
   }),

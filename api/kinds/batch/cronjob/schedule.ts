@@ -4,8 +4,8 @@
  * spec.go.
  */
 import { quote } from "../../../machinery/field.js";
-import { wholeNumber } from "../../../machinery/int64.js";
-import { fromLocal, loadLocation, type TimeZone, UTC, ZoneError } from "../../../machinery/time-zone.js";
+import { parseBoundedBigInt } from "../../../machinery/int64.js";
+import { loadLocation, localTimeToEpochMs, type TimeZone, UTC, ZoneError } from "../../../machinery/time-zone.js";
 import { parseDuration, TimeError } from "../../time.js";
 
 /** Thrown for an invalid schedule, with upstream's error message. */
@@ -46,7 +46,7 @@ interface CronField {
 function toNumber(text: string): number {
   if (!/^[+-]?\d+$/.test(text))
     throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`);
-  const number = wholeNumber(text);
+  const number = parseBoundedBigInt(text);
   if (number >= 2n ** 63n || number < -(2n ** 63n))
     throw new ScheduleError(
       `failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: value out of range`,
@@ -246,11 +246,11 @@ class FireTimeSearch {
 
   private moveTo(at: number): void {
     this.candidate = at;
-    this.local = new Date(at + this.zone.offset(at));
+    this.local = new Date(at + this.zone.offsetMsAt(at));
   }
 
   private moveToLocal(localMs: number): void {
-    this.moveTo(fromLocal(this.zone, localMs));
+    this.moveTo(localTimeToEpochMs(this.zone, localMs));
   }
 
   private roundLocalDownTo(unitMs: number): void {

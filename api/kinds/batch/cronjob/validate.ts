@@ -1,11 +1,11 @@
 /** Source: pkg/apis/batch/validation ValidateCronJobCreate, ValidateCronJobUpdate, validateTimeZone. */
 
-import { type FieldError, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { type FieldError, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
 import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
 import { showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
-import { templateOptions } from "../../core/podtemplate/workload.js";
+import { templateValidationOptions } from "../../core/podtemplate/workload.js";
 import type { Release } from "../../releases/types.js";
 import type { CronJob, CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
 import { validateOneOf } from "../../validation/core.js";
@@ -47,15 +47,15 @@ function validateSchedule(schedule: string, allowsZoneInSchedule: boolean, timeZ
 function validateTimeZone(name: string | undefined): FieldError[] {
   const path = "spec.timeZone";
   if (name === undefined) return [];
-  if (name === "") return [invalid(path, typed(name), "timeZone must be nil or non-empty string")];
-  if (!name.split("/").every(isValidZonePart)) return [invalid(path, typed(name), `unknown time zone ${name}`)];
+  if (name === "") return [invalid(path, printAsJson(name), "timeZone must be nil or non-empty string")];
+  if (!name.split("/").every(isValidZonePart)) return [invalid(path, printAsJson(name), `unknown time zone ${name}`)];
 
   const errors: FieldError[] = [];
   if (name.toLowerCase() === "local")
     errors.push(
       invalid(
         path,
-        typed(name),
+        printAsJson(name),
         "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
       ),
     );
@@ -63,7 +63,7 @@ function validateTimeZone(name: string | undefined): FieldError[] {
     loadLocation(name);
   } catch (error) {
     if (!(error instanceof ZoneError)) throw error;
-    errors.push(invalid(path, typed(name), error.message));
+    errors.push(invalid(path, printAsJson(name), error.message));
   }
   return errors;
 }
@@ -93,7 +93,7 @@ function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined, release: 
     ...validateJobTemplate(
       spec.jobTemplate ?? {},
       "spec.jobTemplate",
-      templateOptions(release, old?.jobTemplate?.spec?.template),
+      templateValidationOptions(release, old?.jobTemplate?.spec?.template),
     ),
     ...nonnegative("successfulJobsHistoryLimit"),
     ...nonnegative("failedJobsHistoryLimit"),

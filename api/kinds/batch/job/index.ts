@@ -2,7 +2,7 @@
 
 import { quote } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import { workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
@@ -44,7 +44,7 @@ export const job: Kind<Job> = {
   validate: validateJob,
   validateUpdate: validateJobUpdate,
   warnings: (object, old) => workloadWarnings(object, old, () => jobSpecWarnings(object.spec, "spec")),
-  generation: specChanged("JobSpec"),
+  generation: createSpecChangedHook("JobSpec"),
   defaultPropagation: "orphan",
   deleteWarning:
     "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",

@@ -61,7 +61,7 @@ const parseValidIntervals = (text: string, completions: number): IndexInterval[]
   });
 
 /** Finds the first index that is both completed and failed. Skips malformed entries, which other checks report. */
-export function overlapAt(completed: string, failed: string, completions: number): number | undefined {
+export function findFirstOverlap(completed: string, failed: string, completions: number): number | undefined {
   if (completed === "" || failed === "") return undefined;
   const completedIntervals = parseValidIntervals(completed, completions);
   const failedIntervals = parseValidIntervals(failed, completions);

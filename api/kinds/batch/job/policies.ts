@@ -8,11 +8,11 @@ import {
   invalid,
   invalidWithoutValue,
   notSupported,
+  printAsJson,
   quote,
   required,
   tooLong,
   tooMany,
-  typed,
 } from "../../../machinery/field.js";
 import type {
   JobSpec,
@@ -95,7 +95,7 @@ function validateAction({ action }: PodFailurePolicyRule, spec: JobSpec, path: s
   if (!action) return [required(path, validValues(ACTIONS))];
   if (!ACTIONS.includes(action)) return [notSupported(path, action, ACTIONS)];
   if (action === "FailIndex" && spec.backoffLimitPerIndex === undefined)
-    return [invalid(path, typed(action), "requires the backoffLimitPerIndex to be set")];
+    return [invalid(path, printAsJson(action), "requires the backoffLimitPerIndex to be set")];
   return [];
 }
 

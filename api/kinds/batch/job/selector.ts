@@ -9,8 +9,8 @@ import { compileSelector } from "../../core/podtemplate/workload.js";
 import type { Job } from "../../schema/api/batch.v1.js";
 import { sortedMap } from "../../validation/equality.js";
 
-export const CONTROLLER_UID = "batch.kubernetes.io/controller-uid";
-export const JOB_NAME = "batch.kubernetes.io/job-name";
+export const CONTROLLER_UID_LABEL = "batch.kubernetes.io/controller-uid";
+export const JOB_NAME_LABEL = "batch.kubernetes.io/job-name";
 const LEGACY_CONTROLLER_UID = "controller-uid";
 const LEGACY_JOB_NAME = "job-name";
 
@@ -24,11 +24,11 @@ export function generateSelector(job: Job): void {
   job.spec.template.metadata ??= {};
   job.spec.template.metadata.labels ??= {};
   const labels: Record<string, string> = job.spec.template.metadata.labels;
-  for (const key of [LEGACY_JOB_NAME, JOB_NAME]) labels[key] ??= name;
-  for (const key of [LEGACY_CONTROLLER_UID, CONTROLLER_UID]) labels[key] ??= uid;
+  for (const key of [LEGACY_JOB_NAME, JOB_NAME_LABEL]) labels[key] ??= name;
+  for (const key of [LEGACY_CONTROLLER_UID, CONTROLLER_UID_LABEL]) labels[key] ??= uid;
   job.spec.selector ??= {};
   job.spec.selector.matchLabels ??= {};
-  job.spec.selector.matchLabels[CONTROLLER_UID] ??= uid;
+  job.spec.selector.matchLabels[CONTROLLER_UID_LABEL] ??= uid;
 }
 
 function validateHasLabel(
@@ -53,7 +53,7 @@ export function validateGeneratedSelector(job: Job, requirePrefixedLabels: boole
   const expected: Record<string, string> = {
     [LEGACY_CONTROLLER_UID]: uid,
     [LEGACY_JOB_NAME]: name,
-    ...(requirePrefixedLabels ? { [CONTROLLER_UID]: uid, [JOB_NAME]: name } : {}),
+    ...(requirePrefixedLabels ? { [CONTROLLER_UID_LABEL]: uid, [JOB_NAME_LABEL]: name } : {}),
   };
   const labels = job.spec.template?.metadata?.labels;
   const errors = uid ? [] : [required("metadata.uid")];

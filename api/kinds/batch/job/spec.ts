@@ -2,7 +2,15 @@
  * The spec of a Job, and of a CronJob's template. Source: pkg/apis/batch/validation validateJobSpec, ValidateJobSpec.
  */
 
-import { type FieldError, invalid, notSupported, quote, required, tooLong, typed } from "../../../machinery/field.js";
+import {
+  type FieldError,
+  invalid,
+  notSupported,
+  printAsJson,
+  quote,
+  required,
+  tooLong,
+} from "../../../machinery/field.js";
 import { byteLength, isDomainPrefixedPath } from "../../../machinery/names.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
@@ -79,7 +87,7 @@ function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
     return [required(path, `valid values: ${RESTART_POLICIES.map(quote).join(", ")}`)];
   if (!RESTART_POLICIES.includes(policy)) return [notSupported(path, policy, RESTART_POLICIES)];
   return spec.podFailurePolicy && policy !== "Never"
-    ? [invalid(path, typed(policy), 'only "Never" is supported when podFailurePolicy is specified')]
+    ? [invalid(path, printAsJson(policy), 'only "Never" is supported when podFailurePolicy is specified')]
     : [];
 }
 

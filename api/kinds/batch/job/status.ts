@@ -4,7 +4,14 @@
  * pkg/apis/batch/validation validateJobStatus, ValidateJobStatusUpdate.
  */
 
-import { duplicate, type FieldError, invalid, invalidWithoutValue, required, typed } from "../../../machinery/field.js";
+import {
+  duplicate,
+  type FieldError,
+  invalid,
+  invalidWithoutValue,
+  printAsJson,
+  required,
+} from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import { timeOrNull } from "../../time.js";
@@ -12,7 +19,7 @@ import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
 import { isConditionFalse, isConditionTrue, isJobFinished } from "./conditions.js";
-import { countIndexes, IndexesError, overlapAt } from "./indexes.js";
+import { countIndexes, findFirstOverlap, IndexesError } from "./indexes.js";
 
 const conditionsError = (detail: string): FieldError => invalidWithoutValue("status.conditions", detail);
 const parseTime = (text: string | null | undefined): number | undefined => (text ? Date.parse(text) : undefined);
@@ -23,7 +30,7 @@ function validateUncounted(pods: JobStatus["uncountedTerminatedPods"]): FieldErr
     (pods?.[list] ?? []).flatMap((uid, i) => {
       const itemPath = `status.uncountedTerminatedPods.${list}[${i}]`;
       if (uid === "") return [invalid(itemPath, uid, "must not be empty")];
-      if (seen.has(uid)) return [duplicate(itemPath, typed(uid))];
+      if (seen.has(uid)) return [duplicate(itemPath, printAsJson(uid))];
       seen.add(uid);
       return [];
     }),
@@ -125,7 +132,7 @@ function validateIndexFormats(spec: JobSpec, status: JobStatus, changed: Changes
   if (changed.failedIndexes && spec.backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
     const error = validateIndexesFormat(failedIndexes, completions);
     if (error)
-      errors.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${error}`));
+      errors.push(invalid("status.failedIndexes", printAsJson(failedIndexes), `error parsing failedIndexes: ${error}`));
   }
   return errors;
 }
@@ -151,7 +158,7 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
       ),
     );
   if ((changed.failedIndexes || changed.completedIndexes) && completions !== undefined && failedIndexes !== undefined) {
-    const index = overlapAt(completedIndexes, failedIndexes, completions);
+    const index = findFirstOverlap(completedIndexes, failedIndexes, completions);
     if (index !== undefined)
       errors.push(
         invalid("status.failedIndexes", failedIndexes, `failedIndexes and completedIndexes overlap at index: ${index}`),

@@ -7,7 +7,11 @@ import { type FieldError, invalid } from "../../../machinery/field.js";
 import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
-import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
+import {
+  templateEqual,
+  templateValidationOptions,
+  validateImmutableSelector,
+} from "../../core/podtemplate/workload.js";
 import type { Release } from "../../releases/types.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import type { Affinity, Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
@@ -20,7 +24,7 @@ import {
   validateKubeObjectMetaUpdate,
 } from "../../validation/metadata.js";
 import { isConditionTrue } from "./conditions.js";
-import { CONTROLLER_UID, JOB_NAME, validateGeneratedSelector } from "./selector.js";
+import { CONTROLLER_UID_LABEL, JOB_NAME_LABEL, validateGeneratedSelector } from "./selector.js";
 import { validateJobSpec } from "./spec.js";
 
 interface JobValidationOptions {
@@ -35,7 +39,7 @@ interface JobValidationOptions {
 }
 
 function optionsFor(release: Release, old?: Job): JobValidationOptions {
-  const pod = templateOptions(release, old?.spec?.template);
+  const pod = templateValidationOptions(release, old?.spec?.template);
   if (!old) return { pod, requirePrefixedLabels: true, mutableTemplate: false };
   const { status = {} as JobStatus, spec } = old;
   const labels = spec?.template?.metadata?.labels ?? {};
@@ -45,7 +49,7 @@ function optionsFor(release: Release, old?: Job): JobValidationOptions {
       allowInvalidLabelValueInSelector:
         pod.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(spec?.selector),
     },
-    requirePrefixedLabels: JOB_NAME in labels && CONTROLLER_UID in labels,
+    requirePrefixedLabels: JOB_NAME_LABEL in labels && CONTROLLER_UID_LABEL in labels,
     mutableTemplate:
       spec?.suspend === true &&
       (!status.startTime || isConditionTrue(status.conditions, "Suspended")) &&

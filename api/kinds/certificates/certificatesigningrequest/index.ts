@@ -55,7 +55,7 @@ const status = statusView<CertificateSigningRequest>({
     preserveConditions(object, old, "Denied");
     populateTimestamps(object, old, ctx);
   },
-  validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { certificate: true }),
+  validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { canSetCertificate: true }),
 });
 
 const approval: ViewSubresource<CertificateSigningRequest> = {
@@ -70,7 +70,7 @@ const approval: ViewSubresource<CertificateSigningRequest> = {
     object.status = { ...old.status, conditions };
     if (conditions === undefined) delete object.status.conditions;
   },
-  validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { approval: true }),
+  validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { canSetApproval: true }),
 };
 
 export const certificateSigningRequest: Kind<CertificateSigningRequest> = {

@@ -9,9 +9,9 @@ import {
   forbidden,
   invalid,
   notSupported,
+  printAsJson,
   quote,
   required,
-  typed,
 } from "../../../machinery/field.js";
 import type {
   CertificateSigningRequest,
@@ -22,7 +22,7 @@ import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../vali
 import { validateSignerName } from "../../validation/signer-name.js";
 import { DerReader } from "../der.js";
 import { pemBlocks } from "../pem.js";
-import { checkSignature, parseCertificateRequest, RequestError } from "../request.js";
+import { CertificateRequestError, checkSignature, parseCertificateRequest } from "../request.js";
 
 /** The valid key usages, sorted as the error message lists them. */
 const USAGES = [
@@ -74,7 +74,7 @@ function validateUsages(usages: readonly string[]): FieldError[] {
 
   const seen = new Set<string>();
   for (const [i, usage] of usages.entries()) {
-    if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, typed(usage)));
+    if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, printAsJson(usage)));
     seen.add(usage);
   }
   return errors;
@@ -107,7 +107,7 @@ function validateCSR(request: string | undefined): string | undefined {
     checkSignature(parseCertificateRequest(request));
     return undefined;
   } catch (error) {
-    if (error instanceof RequestError) return error.message;
+    if (error instanceof CertificateRequestError) return error.message;
     throw error;
   }
 }
@@ -124,7 +124,7 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
     const oppositeType = OPPOSITE_CONDITION_TYPES.get(type);
     if (oppositeType && seen.has(oppositeType))
       errors.push(invalid(CONDITIONS_PATH, type, "Approved and Denied conditions are mutually exclusive"));
-    if (seen.has(type)) errors.push(duplicate(`${path}.type`, typed(type)));
+    if (seen.has(type)) errors.push(duplicate(`${path}.type`, printAsJson(type)));
     seen.add(type);
   }
   return errors;
@@ -144,7 +144,7 @@ function validateCertificate(certificate: string | undefined): string | undefine
       const reader = new DerReader(bytes);
       if (reader.atEnd) return "found CERTIFICATE PEM block containing 0 certificates";
       // The constructor throws if a certificate is malformed.
-      while (!reader.atEnd) new X509Certificate(reader.any().encoded);
+      while (!reader.atEnd) new X509Certificate(reader.readAny().encoded);
     } catch {
       return "x509: malformed certificate";
     }
@@ -155,9 +155,9 @@ function validateCertificate(certificate: string | undefined): string | undefine
 /** Which protected CSR fields an update may change. This depends on the subresource. */
 interface AllowedCsrChanges {
   /** Whether the Approved and Denied conditions may be added. */
-  readonly approval?: boolean;
+  readonly canSetApproval?: boolean;
   /** Whether `status.certificate` may be set. */
-  readonly certificate?: boolean;
+  readonly canSetCertificate?: boolean;
 }
 
 function validateConditionsUpdate(
@@ -170,7 +170,7 @@ function validateConditionsUpdate(
     if (countConditions(object, type) < countConditions(old, type))
       errors.push(forbidden(CONDITIONS_PATH, `updates may not remove a condition of type "${type}"`));
   }
-  if (allowed.approval) return errors;
+  if (allowed.canSetApproval) return errors;
 
   // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
   // `preserveConditions` has already reverted them.
@@ -199,7 +199,8 @@ export function validateCertificateSigningRequestUpdate(
 
   errors.push(...validateConditionsUpdate(object, old, allowed));
   if (certificate !== oldCertificate) {
-    if (!allowed.certificate) errors.push(forbidden("status.certificate", "updates may not set certificate content"));
+    if (!allowed.canSetCertificate)
+      errors.push(forbidden("status.certificate", "updates may not set certificate content"));
     else if (oldCertificate !== "")
       errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
   }

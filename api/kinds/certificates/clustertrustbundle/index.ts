@@ -26,7 +26,7 @@ function findAnchorProblem({ type, hasHeaders, bytes }: PemBlock): string | unde
   if (hasHeaders) return "has PEM block headers";
   const certificate = tryParseCertificate(bytes);
   if (!certificate) return "does not parse as X.509";
-  return certificate.isAuthority ? undefined : "does not have the CA bit set";
+  return certificate.isCA ? undefined : "does not have the CA bit set";
 }
 
 function validateTrustAnchors(pem: string): FieldError[] {

@@ -4,7 +4,7 @@ import { fieldColumn } from "../../field-column.js";
 import type { Kind, TableColumn } from "../../kind.js";
 import { column, formatLabels, objectPrinter } from "../../printing.js";
 import type { PodCertificateRequest } from "../../schema/api/certificates.v1.js";
-import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
+import { clearStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateRequestSpec, validateRequestSpecUpdate } from "./spec.js";
 import { outcomeOf } from "./status.js";
@@ -23,7 +23,7 @@ export const podCertificateRequest: Kind<PodCertificateRequest> = {
     request.spec = { ...request.spec };
     request.spec.maxExpirationSeconds ??= DEFAULT_EXPIRATION_SECONDS;
   },
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: ({ spec }) => validateRequestSpec(spec),
   validateUpdate: (request, old) => [
     ...validateKubeObjectMetaUpdate(request.metadata, old.metadata),

@@ -2,7 +2,14 @@
  * Validates the spec of a PodCertificateRequest. Source: pkg/apis/certificates/validation
  * ValidatePodCertificateRequestCreate.
  */
-import { type FieldError, invalid, invalidWithoutValue, required, tooLong, typed } from "../../../machinery/field.js";
+import {
+  type FieldError,
+  invalid,
+  invalidWithoutValue,
+  printAsJson,
+  required,
+  tooLong,
+} from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, isQualifiedName } from "../../../machinery/names.js";
 import type { PodCertificateRequestSpec } from "../../schema/api/certificates.v1.js";
 import { semanticEqual, sortedMap } from "../../validation/equality.js";
@@ -82,7 +89,7 @@ export function validateRequestSpec(spec: Partial<PodCertificateRequestSpec> = {
   for (const subject of ["pod", "serviceAccount", "node"] as const) {
     const [name = "", uid = ""] = [spec[`${subject}Name`], spec[`${subject}UID`]];
     for (const detail of isDNS1123Subdomain(name))
-      errors.push(invalid(`spec.${subject}Name`, subject === "node" ? typed(name) : name, detail));
+      errors.push(invalid(`spec.${subject}Name`, subject === "node" ? printAsJson(name) : name, detail));
     if (!uid) errors.push(invalid(`spec.${subject}UID`, uid, "must not be empty"));
     if (byteLength(uid) > MAX_UID_BYTES) errors.push(tooLong(`spec.${subject}UID`, MAX_UID_BYTES));
   }

@@ -132,7 +132,7 @@ function validateIssuance(request: PodCertificateRequest, now: number): FieldErr
   const leaf = tryParseCertificate(leafBlock.bytes);
   if (!leaf) return invalidChain("leaf certificate does not parse as valid X.509");
 
-  const errors = validateLeafNames(leaf.names);
+  const errors = validateLeafNames(leaf.alternativeNames);
   const requestedKey = tryParseDerRequest(Buffer.from(spec.stubPKCS10Request, "base64"))?.key;
   if (leaf.key?.export(SPKI) !== requestedKey?.export(SPKI))
     return [...errors, ...invalidChain("leaf certificate was not issued to the requested public key")];

@@ -7,13 +7,13 @@ import { DEFAULT_PRINTER } from "../../printing.js";
 import type { WritableResourceList } from "../../resource-list.js";
 import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
-import { roundAmounts } from "../pod/resources.js";
+import { roundUpQuantities } from "../pod/resources.js";
 import { validateLimitRange } from "./validate.js";
 
 /** Defaults a container limit. `default` falls back to `max`, and `defaultRequest` to `default` and then `min`. */
 function defaultItem(item: LimitRangeItem): void {
   for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio])
-    roundAmounts(list);
+    roundUpQuantities(list);
   if (item.type !== "Container") return;
   const defaults: WritableResourceList = item.default ?? {};
   const limits: WritableResourceList = { ...item.max, ...defaults };

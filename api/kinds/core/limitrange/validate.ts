@@ -1,8 +1,8 @@
 /** Source: pkg/apis/core/validation ValidateLimitRange. */
-import { duplicate, type FieldError, forbidden, invalid, required, typed } from "../../../machinery/field.js";
+import { duplicate, type FieldError, forbidden, invalid, printAsJson, required } from "../../../machinery/field.js";
 import { isQualifiedName } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, quantityMilliValue, quantityValue } from "../../../machinery/quantity.js";
-import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
+import { sortedQuantities, type WritableResourceList } from "../../resource-list.js";
 import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
 import { isOvercommitAllowed, validateContainerResourceName, validateResourceName } from "../pod/resources.js";
 
@@ -11,9 +11,9 @@ const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
 function validateType(type: string, path: string): FieldError[] {
-  const errors = isQualifiedName(type).map((text) => invalid(path, typed(type), text));
+  const errors = isQualifiedName(type).map((text) => invalid(path, printAsJson(type), text));
   if (errors.length === 0 && !type.includes("/") && !TYPES.includes(type))
-    errors.push(invalid(path, typed(type), "must be a standard limit type or fully qualified"));
+    errors.push(invalid(path, printAsJson(type), "must be a standard limit type or fully qualified"));
   return errors;
 }
 
@@ -98,7 +98,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
     field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio",
   ): WritableResourceList => {
     const list = Object.create(null) as WritableResourceList;
-    for (const [name, quantity] of sortedAmounts(item[field])) {
+    for (const [name, quantity] of sortedQuantities(item[field])) {
       errors.push(...validateName(name, `${path}.${field}[${name}]`));
       names.add(name);
       list[name] = quantity;
@@ -130,7 +130,7 @@ export function validateLimitRange(object: LimitRange): FieldError[] {
   return (object.spec?.limits ?? []).flatMap((item, i) => {
     const path = `spec.limits[${i}]`;
     const errors = validateType(item.type ?? "", `${path}.type`);
-    if (seen.has(item.type)) errors.push(duplicate(`${path}.type`, typed(item.type)));
+    if (seen.has(item.type)) errors.push(duplicate(`${path}.type`, printAsJson(item.type)));
     seen.add(item.type);
     return [...errors, ...validateItem(item, path)];
   });

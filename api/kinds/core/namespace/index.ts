@@ -1,5 +1,5 @@
 /** Namespace. Sources: pkg/registry/core/namespace, pkg/apis/core/validation ValidateNamespace and its updates. */
-import { type FieldError, invalid, typed } from "../../../machinery/field.js";
+import { type FieldError, invalid, printAsJson } from "../../../machinery/field.js";
 import { nameIsDNSLabel } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
@@ -41,9 +41,11 @@ function validateStatusUpdate(object: Namespace, old: Namespace): FieldError[] {
   const phase = object.status?.phase ?? "";
   const deleting = object.metadata.deletionTimestamp !== undefined;
   if (!deleting && phase !== "Active")
-    errors.push(invalid("status.Phase", typed(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
+    errors.push(invalid("status.Phase", printAsJson(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
   if (deleting && phase !== "Terminating")
-    errors.push(invalid("status.Phase", typed(phase), "may only be 'Terminating' if `deletionTimestamp` is not empty"));
+    errors.push(
+      invalid("status.Phase", printAsJson(phase), "may only be 'Terminating' if `deletionTimestamp` is not empty"),
+    );
   return errors;
 }
 

@@ -5,7 +5,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { Node } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import { roundAmounts } from "../pod/resources.js";
+import { roundUpQuantities } from "../pod/resources.js";
 import { nodePrinter } from "./printer.js";
 import { validateNode, validateNodeChange, validateNodeUpdate } from "./validate.js";
 
@@ -45,7 +45,7 @@ export const node: Kind<Node> = {
   storagePath: "minions",
   defaults(object) {
     syncPodCIDRs(object);
-    for (const list of [object.status?.capacity, object.status?.allocatable]) roundAmounts(list);
+    for (const list of [object.status?.capacity, object.status?.allocatable]) roundUpQuantities(list);
     if (!object.status?.allocatable) defaultAllocatable(object);
   },
   // Unlike most kinds, a new Node keeps its status, because a kubelet includes it when it registers.

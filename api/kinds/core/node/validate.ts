@@ -2,13 +2,13 @@
 import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
 import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { revisedBy } from "../../releases/revised-errors.js";
-import { sortedAmounts } from "../../resource-list.js";
+import { withFeatureRevision } from "../../releases/revised-errors.js";
+import { sortedQuantities } from "../../resource-list.js";
 import type { Node, Taint } from "../../schema/api/core.v1.js";
 import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
 import { showInternal } from "../pod/internal.js";
-import { validateAmount } from "../pod/resources.js";
+import { validateResourceQuantity } from "../pod/resources.js";
 import { validateNodeAnnotations } from "./annotations.js";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
@@ -41,8 +41,8 @@ function validateTaints(taints: readonly Taint[], listPath = "metadata.taints"):
 
 function validateAmounts(object: Node): FieldError[] {
   return (["capacity", "allocatable"] as const).flatMap((list) =>
-    sortedAmounts(object.status?.[list]).flatMap(([name, quantity]) =>
-      validateAmount(name, quantity, `status.${list}.${name}`),
+    sortedQuantities(object.status?.[list]).flatMap(([name, quantity]) =>
+      validateResourceQuantity(name, quantity, `status.${list}.${name}`),
     ),
   );
 }
@@ -131,7 +131,7 @@ function validatePodCIDRsUpdate(cidrs: readonly string[], oldCIDRs: readonly str
 function validateProviderIDUpdate(id: string | undefined, oldID: string | undefined): FieldError[] {
   if (!oldID || oldID === id) return [];
   return [
-    revisedBy(
+    withFeatureRevision(
       "CorrectedValidationErrors",
       forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'),
       () => invalid("spec.providerID", null, `field cannot be ${id ? "modified" : "cleared"} once set`),

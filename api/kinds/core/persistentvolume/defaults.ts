@@ -2,7 +2,7 @@
 
 import type { PersistentVolume } from "../../schema/api/core.v1.js";
 import { defaultSharedSources } from "../pod/defaults.js";
-import { roundAmounts } from "../pod/resources.js";
+import { roundUpQuantities } from "../pod/resources.js";
 
 export function persistentVolumeDefaults(object: PersistentVolume): void {
   object.status ??= {};
@@ -16,6 +16,6 @@ export function persistentVolumeDefaults(object: PersistentVolume): void {
 
 /** Defaults for the spec of any volume, including the one in a VolumeAttachment. */
 export function defaultVolumeSource(spec: PersistentVolume["spec"]): void {
-  roundAmounts(spec.capacity);
+  roundUpQuantities(spec.capacity);
   defaultSharedSources(spec);
 }

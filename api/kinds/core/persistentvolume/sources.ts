@@ -3,7 +3,7 @@
  * ValidatePersistentVolumeSpec and the functions that it calls.
  */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
-import { byteLength, inclusiveRange, nameIsDNSLabel } from "../../../machinery/names.js";
+import { byteLength, inclusiveRangeError, nameIsDNSLabel } from "../../../machinery/names.js";
 import type {
   AzureFilePersistentVolumeSource,
   CinderPersistentVolumeSource,
@@ -16,7 +16,7 @@ import type {
 } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
 import { validatePathNoBacksteps } from "../pod/paths.js";
-import { PLAIN_SOURCES, validateCSIDriverName } from "../pod/volume-sources.js";
+import { VOLUME_SOURCE_VALIDATORS, validateCSIDriverName } from "../pod/volume-sources.js";
 
 type PartialVolumeSpec = Partial<PersistentVolumeSpec>;
 
@@ -70,7 +70,7 @@ function validateIscsi(source: ISCSIPersistentVolumeSource, name: string, path: 
 
   errors.push(...(source.iqn ? validateIscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
   const lun = source.lun ?? 0;
-  if (lun < 0 || lun > 255) errors.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
+  if (lun < 0 || lun > 255) errors.push(invalid(`${path}.lun`, lun, inclusiveRangeError(0, 255)));
 
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
     errors.push(required(`${path}.secretRef`));
@@ -110,12 +110,12 @@ function validateStorageOs(source: NonNullable<PartialVolumeSpec["storageos"]>, 
   ];
 }
 
-type PlainSource = keyof typeof PLAIN_SOURCES;
+type PlainSource = keyof typeof VOLUME_SOURCE_VALIDATORS;
 /** Returns the check for a source that is validated in the same way as in a pod's volume. */
 const sharedSourceRule =
   (name: PlainSource) =>
   (spec: PartialVolumeSpec, _: string, path: string): FieldError[] =>
-    PLAIN_SOURCES[name](spec as Volume, path);
+    VOLUME_SOURCE_VALIDATORS[name](spec as Volume, path);
 
 interface VolumeSourceRule {
   readonly field: keyof PartialVolumeSpec;
@@ -182,7 +182,7 @@ const SOURCES: readonly VolumeSourceRule[] = [
 ];
 
 /** JSON names of all sources. */
-export const SOURCE_FIELDS = SOURCES.map((rule) => rule.field);
+export const VOLUME_SOURCE_FIELDS = SOURCES.map((rule) => rule.field);
 
 /** Validates the volume source of the spec at `root`. The volume's `name` counts toward an iSCSI length limit. */
 export function validateSources(spec: PartialVolumeSpec, name: string, root = "spec"): FieldError[] {

@@ -21,10 +21,10 @@ import {
 } from "../../validation/metadata.js";
 import { BETA_TO_GA } from "../../validation/node-labels.js";
 import { unifiedDiff } from "../pod/diff.js";
-import { internal, internalEqual, showInternal } from "../pod/internal.js";
+import { internalEqual, showInternal, toInternalStruct } from "../pod/internal.js";
 import { validateNodeSelector } from "../pod/scheduling.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
-import { SOURCE_FIELDS, validateSources } from "./sources.js";
+import { VOLUME_SOURCE_FIELDS, validateSources } from "./sources.js";
 
 const RECLAIM_POLICIES = ["Delete", "Recycle", "Retain"];
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
@@ -169,13 +169,13 @@ export const validatePersistentVolume = (object: PersistentVolume): FieldError[]
 
 /** Converts the volume source to upstream's internal PersistentVolumeSource, with all fields in Go's order. */
 function internalSource(spec: PersistentVolume["spec"], release: Release): Record<string, unknown> {
-  const internalSpec = internal("PersistentVolumeSpec", spec ?? {}, release);
-  const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
+  const internalSpec = toInternalStruct("PersistentVolumeSpec", spec ?? {}, release);
+  const names = new Set(VOLUME_SOURCE_FIELDS.map((field) => field.toLowerCase()));
   return Object.fromEntries(Object.entries(internalSpec).filter(([name]) => names.has(name.toLowerCase())));
 }
 
 const sourceOf = (spec: PersistentVolume["spec"]): object =>
-  Object.fromEntries(SOURCE_FIELDS.map((field) => [field, spec?.[field]]));
+  Object.fromEntries(VOLUME_SOURCE_FIELDS.map((field) => [field, spec?.[field]]));
 
 /** Whether the affinity is unchanged, except that GA label names may replace beta names. */
 function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {

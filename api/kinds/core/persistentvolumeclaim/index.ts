@@ -8,7 +8,7 @@ import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { PersistentVolumeClaim } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import { roundAmounts } from "../pod/resources.js";
+import { roundUpQuantities } from "../pod/resources.js";
 import { claimSpecWarnings } from "../pod/warnings.js";
 import { accessModesText, STORAGE_CLASS_ANNOTATION, storageClassOf } from "../storage.js";
 import { enforceDataSourceCompatibility, normalizeDataSources } from "./data-source.js";
@@ -52,10 +52,10 @@ export const persistentVolumeClaim: Kind<PersistentVolumeClaim> = {
     if (!object.status.phase) object.status.phase = "Pending";
     object.spec ??= {};
     object.spec.volumeMode ??= "Filesystem";
-    roundAmounts(object.spec.resources?.limits);
-    roundAmounts(object.spec.resources?.requests);
-    roundAmounts(object.status.capacity);
-    roundAmounts(object.status.allocatedResources);
+    roundUpQuantities(object.spec.resources?.limits);
+    roundUpQuantities(object.spec.resources?.requests);
+    roundUpQuantities(object.status.capacity);
+    roundUpQuantities(object.status.allocatedResources);
   },
   prepareForCreate(object) {
     object.status = {};

@@ -9,7 +9,7 @@ import {
 } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { compareQuantity, int64Value } from "../../../machinery/quantity.js";
-import { sortedAmounts } from "../../resource-list.js";
+import { sortedQuantities } from "../../resource-list.js";
 import type { PersistentVolumeClaim } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import {
@@ -20,7 +20,7 @@ import {
 } from "../../validation/metadata.js";
 import { claimOptions, validateClaimSpec } from "../pod/claim.js";
 import { internalDiff, internalEqual } from "../pod/internal.js";
-import { isNativeResource, validateAmount } from "../pod/resources.js";
+import { isNativeResource, validateResourceQuantity } from "../pod/resources.js";
 import { STORAGE_CLASS_ANNOTATION } from "../storage.js";
 
 const SPEC = "PersistentVolumeClaimSpec";
@@ -143,7 +143,7 @@ function validateAllocatedResource(name: string, quantity: string): FieldError[]
   if (keyErrors.length > 0) return keyErrors;
   const signErrors = validateNotNegative(quantity, `${path}[${name}]`);
   if (signErrors.length > 0) return signErrors;
-  return validateAmount("storage", quantity, `${path}[${name}]`);
+  return validateResourceQuantity("storage", quantity, `${path}[${name}]`);
 }
 
 export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
@@ -152,14 +152,14 @@ export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: Pe
   if (!object.spec?.accessModes?.length) errors.push(required("Spec.accessModes"));
 
   const status = object.status ?? {};
-  for (const [name, quantity] of sortedAmounts(status.capacity))
+  for (const [name, quantity] of sortedQuantities(status.capacity))
     errors.push(...validateNotNegative(quantity, `status.capacity[${name}]`));
   const statusesPath = "status.allocatedResourceStatuses";
-  for (const [name, value] of sortedAmounts(status.allocatedResourceStatuses)) {
+  for (const [name, value] of sortedQuantities(status.allocatedResourceStatuses)) {
     errors.push(...validateResourceKey(name, statusesPath));
     if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statusesPath, name, [...RESIZE_STATUSES].sort()));
   }
-  for (const [name, quantity] of sortedAmounts(status.allocatedResources)) {
+  for (const [name, quantity] of sortedQuantities(status.allocatedResources)) {
     errors.push(...validateAllocatedResource(name, quantity));
   }
   return errors;

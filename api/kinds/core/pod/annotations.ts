@@ -4,13 +4,13 @@
 import { type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { AppArmorProfile, PodSpec, SeccompProfile, Toleration } from "../../schema/api/core.v1.js";
 import { readGoStructs } from "../../validation/go-json-text.js";
-import { DELETION_COST, isValidDeletionCost, type PodValidationOptions } from "./options.js";
+import { DELETION_COST_ANNOTATION, isValidDeletionCost, type PodValidationOptions } from "./options.js";
 import { validateLocalDescendingPath } from "./paths.js";
 import { validateTolerations } from "./scheduling.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
-export const MIRROR_POD = "kubernetes.io/config.mirror";
-export const SECCOMP_POD = "seccomp.security.alpha.kubernetes.io/pod";
+export const MIRROR_POD_ANNOTATION = "kubernetes.io/config.mirror";
+export const SECCOMP_POD_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";
 export const SECCOMP_CONTAINER_PREFIX = "container.seccomp.security.alpha.kubernetes.io/";
 export const APPARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/";
 const TOLERATIONS = "scheduler.alpha.kubernetes.io/tolerations";
@@ -48,20 +48,26 @@ export function validatePodAnnotations(
 ): FieldError[] {
   const podAnnotations = annotations ?? {};
   const errors: FieldError[] = [];
-  if (MIRROR_POD in podAnnotations && !spec.nodeName)
+  if (MIRROR_POD_ANNOTATION in podAnnotations && !spec.nodeName)
     errors.push(
       invalid(
-        `${path}[${MIRROR_POD}]`,
-        podAnnotations[MIRROR_POD],
+        `${path}[${MIRROR_POD_ANNOTATION}]`,
+        podAnnotations[MIRROR_POD_ANNOTATION],
         "must set spec.nodeName if mirror pod annotation is set",
       ),
     );
   if (podAnnotations[TOLERATIONS])
     errors.push(...validateTolerationsAnnotation(podAnnotations[TOLERATIONS], path, options));
   if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(podAnnotations))
-    errors.push(invalid(`${path}[${DELETION_COST}]`, podAnnotations[DELETION_COST], "must be a 32bit integer"));
-  if (podAnnotations[SECCOMP_POD] !== undefined)
-    errors.push(...validateSeccompValue(podAnnotations[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
+    errors.push(
+      invalid(
+        `${path}[${DELETION_COST_ANNOTATION}]`,
+        podAnnotations[DELETION_COST_ANNOTATION],
+        "must be a 32bit integer",
+      ),
+    );
+  if (podAnnotations[SECCOMP_POD_ANNOTATION] !== undefined)
+    errors.push(...validateSeccompValue(podAnnotations[SECCOMP_POD_ANNOTATION], `${path}.${SECCOMP_POD_ANNOTATION}`));
   for (const key of sortedKeysWithPrefix(podAnnotations, SECCOMP_CONTAINER_PREFIX))
     errors.push(...validateSeccompValue(podAnnotations[key], `${path}.${key}`));
   return [...errors, ...validateAppArmorAnnotations(podAnnotations, spec, path)];
@@ -82,7 +88,7 @@ function validateAppArmorAnnotations(
   if (keys.length === 0) return [];
 
   const errors: FieldError[] = [];
-  const names = new Set(visitContainers(spec, "").map(([container]) => container.name));
+  const names = new Set(listContainersWithPaths(spec, "").map(([container]) => container.name));
   for (const key of keys) {
     const container = key.slice(APPARMOR_PREFIX.length);
     const profile = podAnnotations[key];
@@ -96,7 +102,7 @@ function validateAppArmorAnnotations(
 /** Returns an error if the key is that of an AppArmor or mirror pod annotation, which cannot change. */
 function forbidIfImmutable(key: string, change: "add" | "remove or update", path: string): FieldError[] {
   if (key.startsWith(APPARMOR_PREFIX)) return [forbidden(`${path}[${key}]`, `may not ${change} AppArmor annotations`)];
-  if (key === MIRROR_POD) return [forbidden(`${path}[${key}]`, `may not ${change} mirror pod annotation`)];
+  if (key === MIRROR_POD_ANNOTATION) return [forbidden(`${path}[${key}]`, `may not ${change} mirror pod annotation`)];
   return [];
 }
 
@@ -148,7 +154,7 @@ function validateProfileMatch(
 export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (!annotations) return errors;
-  const podAnnotation = annotations[SECCOMP_POD];
+  const podAnnotation = annotations[SECCOMP_POD_ANNOTATION];
   if (spec.securityContext?.seccompProfile && podAnnotation !== undefined)
     errors.push(
       ...validateProfileMatch(
@@ -158,7 +164,7 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
         "seccomp",
       ),
     );
-  for (const [container, containerPath] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
     const annotation = annotations[SECCOMP_CONTAINER_PREFIX + container.name];
     if (container.securityContext?.seccompProfile && annotation !== undefined)
       errors.push(
@@ -180,7 +186,7 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
   const errors: FieldError[] = [];
-  for (const [container, containerPath] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
     const profile = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
     const annotation = annotations[APPARMOR_PREFIX + container.name];
     if (profile && annotation !== undefined)

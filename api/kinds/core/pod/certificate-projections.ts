@@ -10,7 +10,7 @@ import {
 import type { ClusterTrustBundleProjection, PodCertificateProjection } from "../../schema/api/core.v1.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { trustBundleNameRule, validateSignerName } from "../../validation/signer-name.js";
-import { internal, showSelector } from "./internal.js";
+import { showSelector, toInternalStruct } from "./internal.js";
 import { validateLocalNonReservedPath } from "./paths.js";
 
 /** Reserves a file of the volume, and returns an error if another source already writes it. */
@@ -25,7 +25,7 @@ function validateBundleSelection(source: ClusterTrustBundleProjection, path: str
     return [
       invalid(
         path,
-        { ...internal("ClusterTrustBundleProjection", source), User: null },
+        { ...toInternalStruct("ClusterTrustBundleProjection", source), User: null },
         "only one of name and signerName may be used",
       ),
     ];

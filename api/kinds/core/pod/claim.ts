@@ -9,7 +9,7 @@ import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
-import { validateAmount } from "./resources.js";
+import { validateResourceQuantity } from "./resources.js";
 
 /**
  * Options that let an update keep invalid values of the stored claim. Source:
@@ -70,7 +70,7 @@ function validateStorageRequest(spec: Partial<PersistentVolumeClaimSpec>, path: 
   const quantity = String(storage);
   if (compareQuantity(quantity, "0") <= 0)
     return [invalid(fieldPath, canonicalQuantity(quantity), "must be greater than zero")];
-  return validateAmount("storage", quantity, fieldPath);
+  return validateResourceQuantity("storage", quantity, fieldPath);
 }
 
 function validateDataSources(

@@ -9,9 +9,9 @@ import {
   invalid,
   notFound,
   notSupported,
+  printAsJson,
   required,
   tooMany,
-  typed,
 } from "../../../machinery/field.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
 import type {
@@ -45,7 +45,7 @@ export interface ContainerContext {
   readonly spec: PodSpec;
   readonly volumes: VolumesByName;
   /** The names of the pod's resource claims. */
-  readonly claims: ReadonlySet<string>;
+  readonly resourceClaimNames: ReadonlySet<string>;
   readonly options: PodValidationOptions;
 }
 
@@ -101,12 +101,12 @@ function validateResizePolicy(
     const errors: FieldError[] = [];
     const resource = policy.resourceName ?? "";
     const restart = policy.restartPolicy ?? "";
-    if (seen.has(resource)) errors.push(duplicate(`${path}[${i}]`, typed(resource)));
+    if (seen.has(resource)) errors.push(duplicate(`${path}[${i}]`, printAsJson(resource)));
     seen.add(resource);
     errors.push(...validateOneOf(resource, ["cpu", "memory"], path));
     errors.push(...validateOneOf(restart, ["NotRequired", "RestartContainer"], path));
     if (podRestartPolicy === "Never" && restart !== "NotRequired")
-      errors.push(invalid(path, typed(restart), "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
+      errors.push(invalid(path, printAsJson(restart), "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
     return errors;
   });
 }
@@ -163,7 +163,10 @@ function validateContainerCommon(container: Container, path: string, ctx: Contai
     appendAll(errors, validateVolumeDevices(container, ctx.volumes, `${path}.volumeDevices`));
   appendAll(errors, validatePullPolicy(container.imagePullPolicy, `${path}.imagePullPolicy`));
   if (container.resources)
-    appendAll(errors, validateContainerResources(container.resources, ctx.claims, `${path}.resources`, ctx.options));
+    appendAll(
+      errors,
+      validateContainerResources(container.resources, ctx.resourceClaimNames, `${path}.resources`, ctx.options),
+    );
   if (container.resizePolicy)
     appendAll(
       errors,
@@ -242,7 +245,7 @@ function forbidSidecarFields(container: Container, itemPath: string, ctx: Contai
       errors.push(
         invalid(
           `${itemPath}.resizePolicy[${j}].restartPolicy`,
-          typed(policy.restartPolicy),
+          printAsJson(policy.restartPolicy),
           "must not be set to 'RestartContainer' for non-sidecar initContainers",
         ),
       );

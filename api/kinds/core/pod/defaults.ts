@@ -19,8 +19,8 @@ import type {
   Volume,
 } from "../../schema/api/core.v1.js";
 import { imageTag } from "./image.js";
-import { aggregateContainers } from "./requirements.js";
-import { isHugePageName, isOvercommitAllowed, roundAmounts } from "./resources.js";
+import { aggregateContainerResources } from "./requirements.js";
+import { isHugePageName, isOvercommitAllowed, roundUpQuantities } from "./resources.js";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 type MutableAmounts = Record<string, string>;
@@ -28,8 +28,8 @@ type MutableAmounts = Record<string, string>;
 const DEFAULT_FILE_MODE = 0o644;
 
 const defaultRequirements = (requirements: { limits?: unknown; requests?: unknown } | undefined | null): void => {
-  roundAmounts(requirements?.limits as MutableAmounts);
-  roundAmounts(requirements?.requests as MutableAmounts);
+  roundUpQuantities(requirements?.limits as MutableAmounts);
+  roundUpQuantities(requirements?.requests as MutableAmounts);
 };
 
 const defaultPullPolicyFor = (image: string | undefined): string =>
@@ -154,7 +154,7 @@ function defaultPodSpec(spec: Mutable<PodSpec>): void {
   for (const container of spec.initContainers ?? []) defaultContainer(container);
   for (const container of spec.containers ?? []) defaultContainer(container);
   for (const container of spec.ephemeralContainers ?? []) defaultContainer(container);
-  roundAmounts(spec.overhead as MutableAmounts);
+  roundUpQuantities(spec.overhead as MutableAmounts);
   defaultRequirements(spec.resources);
 }
 
@@ -190,7 +190,7 @@ const isPodLevelResource = (name: string): boolean => name === "cpu" || name ===
 /** Returns the pod-level limits. Huge pages default to the containers' sum, unless the pod has a request for them. */
 function limitsWithHugePages(spec: PodSpec): MutableAmounts {
   const limits = { ...spec.resources?.limits };
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits"))) {
+  for (const [name, sum] of Object.entries(aggregateContainerResources(spec, "limits"))) {
     if (isHugePageName(name) && spec.resources?.requests?.[name] === undefined) limits[name] ??= sum;
   }
   return limits;
@@ -199,7 +199,7 @@ function limitsWithHugePages(spec: PodSpec): MutableAmounts {
 /** Returns the pod-level requests. They default to the containers' sum (CPU and memory only), and then to `limits`. */
 function requestsWithDefaults(spec: PodSpec, limits: MutableAmounts): MutableAmounts {
   const requests = { ...spec.resources?.requests };
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests"))) {
+  for (const [name, sum] of Object.entries(aggregateContainerResources(spec, "requests"))) {
     if (isPodLevelResource(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
   }
   for (const [name, limit] of Object.entries(limits)) {
@@ -211,7 +211,7 @@ function requestsWithDefaults(spec: PodSpec, limits: MutableAmounts): MutableAmo
 /** If every container has a limit, defaults the pod's limit to their sum, or to its request if that is larger. */
 function defaultLimitsFromContainers(limits: MutableAmounts, requests: MutableAmounts, spec: PodSpec): void {
   const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits"))) {
+  for (const [name, sum] of Object.entries(aggregateContainerResources(spec, "limits"))) {
     if (!isPodLevelResource(name) || !(name in requests)) continue;
     if (containers.some(({ resources }) => resources?.limits?.[name] === undefined)) continue;
     limits[name] ??= compareQuantity(requests[name], sum) > 0 ? requests[name] : sum;
@@ -274,7 +274,7 @@ export function defaultPodWithoutSpec(pod: Pick<Pod, "metadata" | "status">): vo
 
   for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses]) {
     for (const containerStatus of list ?? []) {
-      roundAmounts(containerStatus.allocatedResources as MutableAmounts);
+      roundUpQuantities(containerStatus.allocatedResources as MutableAmounts);
       defaultRequirements(containerStatus.resources);
     }
   }

@@ -16,7 +16,7 @@ import type {
 } from "../../schema/api/core.v1.js";
 import { validateDNS1123Subdomain, validateQualifiedName, validateRequired } from "../../validation/core.js";
 import { validatePathNoBacksteps } from "./paths.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
 /** Field paths that an environment variable may use, sorted as in errors. */
 const ENV_FIELD_PATHS = [
@@ -209,7 +209,7 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
-  for (const [container, containerPath] of visitContainers(spec, path, (item) => item.env)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path, (item) => item.env)) {
     for (const [i, envVar] of container.env?.entries() ?? []) {
       const ref = envVar.valueFrom?.fileKeyRef;
       if (!ref) continue;

@@ -6,12 +6,12 @@
 
 import { fieldsAbsentFromStructs } from "../../releases/index.js";
 import type { Release } from "../../releases/types.js";
-import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
+import { requireStructFact, structFact, type TypeRef, unqualifiedTypeName } from "../../schema/index.js";
 
 export interface InternalField {
   readonly goName: string;
   /** The field's name in JSON. */
-  readonly json: string;
+  readonly jsonName: string;
   /**
    * The field's type code:
    * - `s` string, `n` number, `b` bool, `q` quantity, `i` int-or-string, `t` time
@@ -61,7 +61,7 @@ function toTypeCode(ref: TypeRef, pointer = false): string {
   if (ref.k === "list") return `[]${toTypeCode(ref.of)}`;
   if (ref.k === "map") return `{}${toTypeCode(ref.of)}`;
   if (ref.k !== "struct") return `${pointer ? "?" : ""}${SCALAR_TYPE_CODES[ref.name] ?? "n"}`;
-  const name = bareName(ref.name);
+  const name = unqualifiedTypeName(ref.name);
   return name === "LabelSelector" ? "j" : `${pointer ? "*" : ""}${name}`;
 }
 
@@ -80,7 +80,7 @@ const ALIGNED_TYPES = [
 function fieldsOfV1Type(type: string, release: Release | undefined): InternalField[] {
   const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
   const struct = `io.k8s.api.${group}.v1.${type}`;
-  const { fields, gvk } = mustStruct(struct);
+  const { fields, gvk } = requireStructFact(struct);
   const absent = release && fieldsAbsentFromStructs(release)[struct];
   // Leave out kind and apiVersion, because the conversion to an internal type clears them.
   const isTypeMeta = (name: string): boolean => gvk !== undefined && (name === "kind" || name === "apiVersion");
@@ -88,8 +88,8 @@ function fieldsOfV1Type(type: string, release: Release | undefined): InternalFie
     .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))
     .map(({ go, name, type: ref, pointer }) =>
       name === "metadata"
-        ? { goName: "~", json: "", type: "" }
-        : { goName: go, json: name, type: toTypeCode(ref, pointer) },
+        ? { goName: "~", jsonName: "", type: "" }
+        : { goName: go, jsonName: name, type: toTypeCode(ref, pointer) },
     );
 }
 
@@ -97,7 +97,7 @@ function fieldsOfV1Type(type: string, release: Release | undefined): InternalFie
 function parseLayout(customLayout: string): InternalField[] {
   return customLayout.split(" ").map((part) => {
     const [goName = "", json = "", typeCode = ""] = part.split(":");
-    return { goName, json: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: typeCode };
+    return { goName, jsonName: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: typeCode };
   });
 }
 

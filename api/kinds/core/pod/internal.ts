@@ -53,7 +53,7 @@ function typesOf(type: string): ReadonlyMap<string, string> {
   if (!found) {
     found = new Map(
       internalFields(type).map((field) =>
-        field.goName === INLINED_METADATA ? [INLINED_METADATA, ""] : [field.json, field.type],
+        field.goName === INLINED_METADATA ? [INLINED_METADATA, ""] : [field.jsonName, field.type],
       ),
     );
     fieldTypesCache.set(type, found);
@@ -138,7 +138,7 @@ function toGoValue(type: string, value: unknown, release = DEFAULT_RELEASE): unk
     case "r": // raw JSON
       return value ?? null;
     default:
-      return internal(type, value ?? {}, release);
+      return toInternalStruct(type, value ?? {}, release);
   }
 }
 
@@ -159,12 +159,12 @@ export function internalMetadata(meta: unknown): Record<string, unknown> {
 }
 
 /** Converts an object to its internal Go struct, with Go's field names and order, and zero values for unset fields. */
-export function internal(type: string, value: unknown, release = DEFAULT_RELEASE): Record<string, unknown> {
+export function toInternalStruct(type: string, value: unknown, release = DEFAULT_RELEASE): Record<string, unknown> {
   const source = internalStruct(type, value);
   const result: Record<string, unknown> = {};
   for (const field of fieldsOf(type, release)) {
     if (field.goName === INLINED_METADATA) Object.assign(result, internalMetadata(source.metadata));
-    else result[field.goName] = toGoValue(field.type, source[field.json], release);
+    else result[field.goName] = toGoValue(field.type, source[field.jsonName], release);
   }
   return result;
 }
@@ -238,7 +238,7 @@ const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
 export const internalEqual = (type: string, a: unknown, b: unknown): boolean => equal(type, a, b);
 
 /** Creates a `generation` hook that reports whether the spec changed semantically. `type` is the spec's Go type. */
-export const specChanged =
+export const createSpecChangedHook =
   (type: string) =>
   (object: SpecAndStatus, old: SpecAndStatus): boolean =>
     !equal(type, object.spec, old.spec);

@@ -10,11 +10,11 @@ import type { Affinity, PodAffinityTerm, PodSpec, VolumeProjection } from "../..
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { isHugePageDivisible, isHugePageName } from "./resources.js";
 import { validateMatchLabelKeys } from "./scheduling.js";
-import { isSidecar, visitContainers } from "./visit.js";
+import { isSidecar, listContainersWithPaths } from "./visit.js";
 
 export type PodValidationOptions = Readonly<ReturnType<typeof podValidationOptions>>;
 
-export const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+export const DELETION_COST_ANNOTATION = "controller.kubernetes.io/pod-deletion-cost";
 
 /** The field path for calls whose paths are never shown. */
 const NO_PATH = "";
@@ -24,7 +24,7 @@ const NO_PATH = "";
  * helper.GetDeletionCostFromPodAnnotations.
  */
 export function isValidDeletionCost(annotations: Readonly<Record<string, string>> | undefined): boolean {
-  const value = annotations?.[DELETION_COST];
+  const value = annotations?.[DELETION_COST_ANNOTATION];
   if (value === undefined) return true;
   if (!/^(0|-\d+|[1-9]\d*)$/.test(value)) return false;
   const n = Number(value);
@@ -54,10 +54,10 @@ export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" |
 
 const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
   spec.hostUsers === false &&
-  visitContainers(spec, NO_PATH).some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
+  listContainersWithPaths(spec, NO_PATH).some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
 
 const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
-  visitContainers(spec, NO_PATH).some(
+  listContainersWithPaths(spec, NO_PATH).some(
     ([{ securityContext }]) =>
       !securityContext?.allowPrivilegeEscalation && securityContext?.capabilities?.add?.includes("CAP_SYS_ADMIN"),
   );
@@ -66,7 +66,7 @@ function usesIndivisibleHugePages(spec: PodSpec): boolean {
   const hasInvalidEntry = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
   return (
-    visitContainers(spec, NO_PATH).some(
+    listContainersWithPaths(spec, NO_PATH).some(
       ([container]) => hasInvalidEntry(container.resources?.limits) || hasInvalidEntry(container.resources?.requests),
     ) || hasInvalidEntry(spec.overhead)
   );

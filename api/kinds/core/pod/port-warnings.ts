@@ -1,7 +1,7 @@
 /** Finds container ports that conflict or repeat. Source: pkg/api/pod/warnings.go. */
 import { quote } from "../../../machinery/field.js";
 import type { ContainerPort, PodSpec } from "../../schema/api/core.v1.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
 /** Formats a port like Go's `%+v`. */
 const goPort = (port: ContainerPort): string =>
@@ -68,7 +68,7 @@ class PortIndex {
 const MAX_WARNINGS = 4096;
 
 const listPorts = (spec: PodSpec, specPath: string): DeclaredPort[] =>
-  visitContainers(spec, specPath, (container) => container.ports).flatMap(([container, containerPath]) =>
+  listContainersWithPaths(spec, specPath, (container) => container.ports).flatMap(([container, containerPath]) =>
     (container.ports ?? []).map((port, i) => ({ path: `${containerPath}.ports[${i}]`, port })),
   );
 

@@ -4,7 +4,7 @@
  */
 
 import { isZeroQuantity } from "../../../machinery/quantity.js";
-import { addLists, maxLists, type ResourceList, type SomeList } from "../../resource-list.js";
+import { addResourceLists, maxResourceLists, type ResourceList, type ResourceListLike } from "../../resource-list.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
 
@@ -22,26 +22,26 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
  * regular containers and sidecars. During initialization, it is one init container plus the sidecars that started
  * before it. Source: AggregateContainerRequests, AggregateContainerLimits.
  */
-export function aggregateContainers(
+export function aggregateContainerResources(
   spec: PodSpec,
   field: ResourceField,
-  resourcesOf: (container: Container) => SomeList = (container) => container.resources?.[field],
+  resourcesOf: (container: Container) => ResourceListLike = (container) => container.resources?.[field],
 ): ResourceList {
   let total: ResourceList = {};
-  for (const container of spec.containers ?? []) total = addLists(total, resourcesOf(container));
+  for (const container of spec.containers ?? []) total = addResourceLists(total, resourcesOf(container));
 
   let sidecars: ResourceList = {};
   let initPeak: ResourceList = {};
   for (const container of spec.initContainers ?? []) {
     if (isSidecar(container)) {
-      total = addLists(total, resourcesOf(container));
-      sidecars = addLists(sidecars, resourcesOf(container));
-      initPeak = maxLists(initPeak, sidecars);
+      total = addResourceLists(total, resourcesOf(container));
+      sidecars = addResourceLists(sidecars, resourcesOf(container));
+      initPeak = maxResourceLists(initPeak, sidecars);
     } else {
-      initPeak = maxLists(initPeak, addLists(resourcesOf(container), sidecars));
+      initPeak = maxResourceLists(initPeak, addResourceLists(resourcesOf(container), sidecars));
     }
   }
-  return maxLists(total, initPeak);
+  return maxResourceLists(total, initPeak);
 }
 
 /**
@@ -52,7 +52,7 @@ function resourcesDuringResize(
   spec: PodSpec,
   status: PodStatus | undefined,
   field: ResourceField,
-): (container: Container) => SomeList {
+): (container: Container) => ResourceListLike {
   const statusByName = new Map<string, ContainerStatus>();
   for (const entry of status?.containerStatuses ?? []) statusByName.set(entry.name ?? "", entry);
   for (const entry of status?.initContainerStatuses ?? []) statusByName.set(entry.name ?? "", entry);
@@ -67,9 +67,9 @@ function resourcesDuringResize(
     const containerStatus = statusByName.get(container.name ?? "");
     if (!containerStatus?.resources) return desired;
     const actual = containerStatus.resources[field];
-    if (field === "limits") return isInfeasible ? actual : maxLists(desired, actual);
-    const allocated = maxLists(actual, containerStatus.allocatedResources);
-    return isInfeasible ? allocated : maxLists(desired, allocated);
+    if (field === "limits") return isInfeasible ? actual : maxResourceLists(desired, actual);
+    const allocated = maxResourceLists(actual, containerStatus.allocatedResources);
+    return isInfeasible ? allocated : maxResourceLists(desired, allocated);
   };
 }
 
@@ -80,7 +80,7 @@ function resourcesDuringResize(
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   const resourcesOf = useStatus ? resourcesDuringResize(spec, pod.status, field) : undefined;
-  let total: Record<string, string> = { ...aggregateContainers(spec, field, resourcesOf) };
+  let total: Record<string, string> = { ...aggregateContainerResources(spec, field, resourcesOf) };
   const podLevel = spec.resources?.[field] ?? {};
   for (const [name, amount] of Object.entries(podLevel)) if (isPodLevelResource(name)) total[name] = String(amount);
 
@@ -89,6 +89,6 @@ export function podRequirements(pod: Pod, field: ResourceField, useStatus = fals
   const overhead = Object.entries(spec.overhead ?? {}).filter(
     ([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])),
   );
-  if (overhead.length > 0) total = { ...addLists(total, Object.fromEntries(overhead)) };
+  if (overhead.length > 0) total = { ...addResourceLists(total, Object.fromEntries(overhead)) };
   return total;
 }

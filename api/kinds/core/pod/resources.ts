@@ -9,28 +9,28 @@ import {
   invalid,
   notFound,
   notSupported,
+  printAsJson,
   required,
-  typed,
 } from "../../../machinery/field.js";
-import { IS_NEGATIVE, isQualifiedName } from "../../../machinery/names.js";
+import { isQualifiedName, NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
 import {
   addQuantity,
   canonicalQuantity,
   compareQuantity,
   formatQuantity,
   int64Value,
-  inUnits,
   isZeroQuantity,
   parseQuantity,
   type Quantity,
+  scaledBigInt,
   signQuantity,
 } from "../../../machinery/quantity.js";
 import { DEFAULT_RELEASE } from "../../releases/index.js";
-import { amountOf, sortedAmounts } from "../../resource-list.js";
+import { quantityOf, sortedQuantities } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import type { PodValidationOptions } from "./options.js";
-import { aggregateContainers } from "./requirements.js";
+import { aggregateContainerResources } from "./requirements.js";
 
 /** Quantities by resource name. */
 type ResourceAmounts = Readonly<Record<string, string>>;
@@ -83,11 +83,11 @@ export function roundUpAmount(text: string, scale: number): string {
   const quantity = parseQuantity(text);
   return quantity.scale >= scale
     ? text
-    : formatQuantity({ unscaled: inUnits(quantity, scale), scale, format: quantity.format });
+    : formatQuantity({ unscaled: scaledBigInt(quantity, scale), scale, format: quantity.format });
 }
 
 /** Rounds quantities up to thousandths, the stored precision, in place. Source: SetDefaults_ResourceList. */
-export function roundAmounts(list: Record<string, string> | null | undefined): void {
+export function roundUpQuantities(list: Record<string, string> | null | undefined): void {
   for (const [name, text] of Object.entries(list ?? {}))
     (list as Record<string, string>)[name] = roundUpAmount(String(text), MILLI_SCALE);
 }
@@ -105,8 +105,8 @@ export function isWholeAmount(quantity: string): boolean {
 /** Whether a quantity of huge pages is a multiple of the page size in the resource's name. */
 export function isHugePageDivisible(name: string, quantity: string): boolean {
   try {
-    const size = inUnits(parseQuantity(name.slice(HUGE_PAGES_PREFIX.length)), 0);
-    return size > 0n && inUnits(parseQuantity(String(quantity)), 0) % size === 0n;
+    const size = scaledBigInt(parseQuantity(name.slice(HUGE_PAGES_PREFIX.length)), 0);
+    return size > 0n && scaledBigInt(parseQuantity(String(quantity)), 0) % size === 0n;
   } catch {
     return false;
   }
@@ -117,9 +117,9 @@ export function isHugePageDivisible(name: string, quantity: string): boolean {
  * validateResourceName.
  */
 export function validateResourceName(name: string, path: string): FieldError[] {
-  const errors = isQualifiedName(name).map((text) => invalid(path, typed(name), text));
+  const errors = isQualifiedName(name).map((text) => invalid(path, printAsJson(name), text));
   if (errors.length === 0 && !name.includes("/") && !isStandardResource(name))
-    errors.push(invalid(path, typed(name), "must be a standard resource type or fully qualified"));
+    errors.push(invalid(path, printAsJson(name), "must be a standard resource type or fully qualified"));
   return errors;
 }
 
@@ -128,9 +128,9 @@ export function validateContainerResourceName(name: string, path: string): Field
   const errors = validateResourceName(name, path);
   if (!name.includes("/")) {
     if (!isContainerResource(name))
-      errors.push(invalid(path, typed(name), "must be a standard resource for containers"));
+      errors.push(invalid(path, printAsJson(name), "must be a standard resource for containers"));
   } else if (!isNativeResource(name) && !isExtendedResource(name))
-    errors.push(invalid(path, typed(name), "doesn't follow extended resource name standard"));
+    errors.push(invalid(path, printAsJson(name), "doesn't follow extended resource name standard"));
   return errors;
 }
 
@@ -144,8 +144,8 @@ function validatePodResourceName(name: string, path: string): FieldError[] {
  * Checks that a quantity is not negative, and is a whole number for countable resources. Source:
  * ValidateResourceQuantityValue.
  */
-export function validateAmount(name: string, quantity: string, path: string): FieldError[] {
-  const errors = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
+export function validateResourceQuantity(name: string, quantity: string, path: string): FieldError[] {
+  const errors = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), NEGATIVE_VALUE_MESSAGE)] : [];
   if (isIntegerResource(name) && !isWholeAmount(quantity))
     errors.push(invalid(path, canonicalQuantity(quantity), "must be an integer"));
   return errors;
@@ -239,15 +239,15 @@ function validateRequirements(
   if (!resources.limits && !resources.requests && !resources.claims) return errors;
 
   const limits = (resources.limits ?? {}) as ResourceAmounts;
-  for (const [name, quantity] of sortedAmounts(limits)) {
+  for (const [name, quantity] of sortedQuantities(limits)) {
     const itemPath = `${path}.limits[${name}]`;
-    errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    errors.push(...validateName(name, itemPath), ...validateResourceQuantity(name, quantity, itemPath));
     if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
   }
-  for (const [name, quantity] of sortedAmounts(resources.requests as ResourceAmounts)) {
+  for (const [name, quantity] of sortedQuantities(resources.requests as ResourceAmounts)) {
     const itemPath = `${path}.requests[${name}]`;
-    errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
-    errors.push(...validateRequestAgainstLimit(name, quantity, amountOf(limits, name), path));
+    errors.push(...validateName(name, itemPath), ...validateResourceQuantity(name, quantity, itemPath));
+    errors.push(...validateRequestAgainstLimit(name, quantity, quantityOf(limits, name), path));
     if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
   }
 
@@ -318,9 +318,9 @@ export function validatePodResources(
  */
 function validateContainerSums(spec: PodSpec, list: "requests" | "limits", path: string): FieldError[] {
   const errors: FieldError[] = [];
-  for (const [name, sum] of sortedAmounts(aggregateContainers(spec, list))) {
+  for (const [name, sum] of sortedQuantities(aggregateContainerResources(spec, list))) {
     if (list === "limits" && !isHugePageName(name)) continue;
-    const podAmount = amountOf(spec.resources?.[list] as ResourceAmounts, name);
+    const podAmount = quantityOf(spec.resources?.[list] as ResourceAmounts, name);
     if (podAmount !== undefined && compareQuantity(sum, podAmount) > 0) {
       const message = `must be greater than or equal to aggregate container ${list} of ${canonicalQuantity(sum)}`;
       errors.push(invalid(`${path}.${list}[${name}]`, canonicalQuantity(podAmount), message));
@@ -332,8 +332,8 @@ function validateContainerSums(spec: PodSpec, list: "requests" | "limits", path:
 function validateContainerLimitsWithinPod(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, container] of (spec.containers ?? []).entries()) {
-    for (const [name, limit] of sortedAmounts(container.resources?.limits as ResourceAmounts)) {
-      const podAmount = amountOf(spec.resources?.limits as ResourceAmounts, name);
+    for (const [name, limit] of sortedQuantities(container.resources?.limits as ResourceAmounts)) {
+      const podAmount = quantityOf(spec.resources?.limits as ResourceAmounts, name);
       if (podAmount !== undefined && compareQuantity(limit, podAmount) > 0) {
         const message = `must be less than or equal to pod limits of ${canonicalQuantity(podAmount)}`;
         errors.push(invalid(`${path}.containers[${i}][${name}].limits`, canonicalQuantity(limit), message));

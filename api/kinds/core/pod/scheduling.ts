@@ -8,11 +8,11 @@ import {
   forbidden,
   invalid,
   notSupported,
+  printAsJson,
   quote,
   required,
-  typed,
 } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { isValidLabelValue } from "../../../machinery/names.js";
 import type {
   Affinity,
@@ -57,7 +57,7 @@ function validateNodeSelectorRequirement(
         errors.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
       break;
     default:
-      errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
+      errors.push(invalid(`${path}.operator`, printAsJson(requirement.operator), "not a valid selector operator"));
   }
 
   errors.push(...validateLabelName(requirement.key ?? "", `${path}.key`));
@@ -71,7 +71,7 @@ function validateNodeSelectorRequirement(
 function validateNodeFieldSelectorRequirement(requirement: NodeSelectorRequirement, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (requirement.operator !== "In" && requirement.operator !== "NotIn") {
-    errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
+    errors.push(invalid(`${path}.operator`, printAsJson(requirement.operator), "not a valid selector operator"));
   } else if (requirement.values?.length !== 1) {
     errors.push(
       required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
@@ -301,13 +301,13 @@ function validateToleration(
     errors.push(
       invalid(
         `${itemPath}.operator`,
-        typed(operator),
+        printAsJson(operator),
         'operator must be Exists when `key` is empty, which means "match all values and all keys"',
       ),
     );
   if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute")
     errors.push(
-      invalid(`${itemPath}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
+      invalid(`${itemPath}.effect`, printAsJson(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
     );
   errors.push(...validateOperatorAndValue(operator, value, itemPath, options));
   if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
@@ -404,7 +404,7 @@ export function validateTopologySpreadConstraints(
     JSON.stringify([topologyKey ?? "", whenUnsatisfiable ?? ""]),
   );
   // Search in reverse, because upstream reports the first of two duplicate constraints.
-  const isRepeated = repeats(identities.toReversed()).toReversed();
+  const isRepeated = flagDuplicates(identities.toReversed()).toReversed();
   return constraints.flatMap((constraint, i) =>
     validateSpreadConstraint(constraint, isRepeated[i], `${path}[${i}]`, options),
   );

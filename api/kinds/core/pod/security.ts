@@ -8,9 +8,9 @@ import {
   forbidden,
   invalid,
   notSupported,
+  printAsJson,
   required,
   tooLong,
-  typed,
 } from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, isValidGroupID, isValidUserID } from "../../../machinery/names.js";
 import type { Features } from "../../releases/types.js";
@@ -24,7 +24,7 @@ import type {
 import { showInternal } from "./internal.js";
 import { hostSysctlConflict, type PodValidationOptions } from "./options.js";
 import { validateLocalDescendingPath } from "./paths.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
 const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
 const MAX_APPARMOR_PROFILE_BYTES = 4095;
@@ -74,7 +74,7 @@ export function validateAppArmorProfile(profile: AppArmorProfile | undefined, pa
     case "RuntimeDefault":
     case "Unconfined":
       if (localhostProfile === undefined) return [];
-      return [invalid(fieldPath, typed(localhostProfile), "can only be set when AppArmor type is Localhost")];
+      return [invalid(fieldPath, printAsJson(localhostProfile), "can only be set when AppArmor type is Localhost")];
     case "":
       return [required(`${path}.type`, "type is required when appArmorProfile is set")];
     default:
@@ -114,15 +114,19 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
   const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
   if (specName !== undefined) {
     for (const message of isDNS1123Subdomain(specName))
-      errors.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), message));
+      errors.push(invalid(`${path}.gmsaCredentialSpecName`, printAsJson(specName), message));
   }
   if (spec === "")
-    errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
+    errors.push(
+      invalid(`${path}.gmsaCredentialSpec`, printAsJson(spec), "gmsaCredentialSpec cannot be an empty string"),
+    );
   else if (spec !== undefined && byteLength(spec) > 65536)
-    errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
+    errors.push(
+      invalid(`${path}.gmsaCredentialSpec`, printAsJson(spec), "gmsaCredentialSpec size must be under 64 KiB"),
+    );
   if (user !== undefined) {
     for (const message of validateWindowsUserName(user))
-      errors.push(invalid(`${path}.runAsUserName`, typed(user), message));
+      errors.push(invalid(`${path}.runAsUserName`, printAsJson(user), message));
   }
   return errors;
 }
@@ -235,7 +239,7 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
 export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
-  const containers = visitContainers(
+  const containers = listContainersWithPaths(
     spec,
     path,
     (container) => podHostProcess !== undefined || container.securityContext?.windowsOptions,
@@ -255,7 +259,7 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
   }
 
   if (hostProcessCount === 0) return errors;
-  if (hostProcessCount !== visitContainers(spec, path).length)
+  if (hostProcessCount !== listContainersWithPaths(spec, path).length)
     errors.push(
       invalid(
         path,
@@ -284,7 +288,7 @@ export function validateHostUsers(spec: PodSpec, path: string, options: PodValid
   if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, message));
   if (options.allowUserNamespacesWithVolumeDevices) return errors;
 
-  for (const [container, containerPath] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
     if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, message));
   }
   return errors;
@@ -326,7 +330,7 @@ function validateLinuxPod(spec: PodSpec, path: string): FieldError[] {
   const errors = spec.securityContext?.windowsOptions
     ? [forbidden(`${path}.securityContext.windowsOptions`, message)]
     : [];
-  for (const [container, containerPath] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
     if (container.securityContext?.windowsOptions)
       errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, message));
   }
@@ -353,7 +357,7 @@ function validateWindowsPod(spec: PodSpec, path: string, features: Features): Fi
     podFields.sort((a, b) => Number(isInSecurityContext(b)) - Number(isInSecurityContext(a)));
   const errors = podFields.map((field) => forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
 
-  for (const [container, containerPath] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
     for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS) {
       if (container.securityContext?.[field] !== undefined)
         errors.push(forbidden(`${containerPath}.securityContext.${field}`, NOT_ON_WINDOWS));

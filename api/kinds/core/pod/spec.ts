@@ -9,7 +9,7 @@ import {
   tooLong,
 } from "../../../machinery/field.js";
 import { isValidIPForLegacyField } from "../../../machinery/ip.js";
-import { byteLength, inclusiveRange, isDNS1123SubdomainWithUnderscore } from "../../../machinery/names.js";
+import { byteLength, inclusiveRangeError, isDNS1123SubdomainWithUnderscore } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { PodDNSConfig, PodResourceClaim, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import {
@@ -19,7 +19,12 @@ import {
   validateQualifiedName,
 } from "../../validation/core.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
-import { MIRROR_POD, validateAppArmorMatch, validatePodAnnotations, validateSeccompMatch } from "./annotations.js";
+import {
+  MIRROR_POD_ANNOTATION,
+  validateAppArmorMatch,
+  validatePodAnnotations,
+  validateSeccompMatch,
+} from "./annotations.js";
 import {
   type ContainerContext,
   validateContainers,
@@ -77,7 +82,7 @@ function validateResourceClaims(
   const seen = new Set<string>();
   return (claims ?? []).flatMap((claim, i) => {
     // Upstream reports this error with an empty field path.
-    if (meta?.annotations && MIRROR_POD in meta.annotations)
+    if (meta?.annotations && MIRROR_POD_ANNOTATION in meta.annotations)
       return [forbidden(EMPTY_PATH, "static pods do not support resource claims")];
     const itemPath = `${path}[${i}]`;
     const errors: FieldError[] = [];
@@ -158,7 +163,7 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
 
 function validateActiveDeadline(seconds: number | undefined, path: string): FieldError[] {
   if (seconds === undefined) return [];
-  return seconds < 1 || seconds > MAX_INT32 ? [invalid(path, seconds, inclusiveRange(1, MAX_INT32))] : [];
+  return seconds < 1 || seconds > MAX_INT32 ? [invalid(path, seconds, inclusiveRangeError(1, MAX_INT32))] : [];
 }
 
 const validateHostAliases = (aliases: PodSpec["hostAliases"], path: string): FieldError[] =>
@@ -178,8 +183,8 @@ export function validatePodSpec(
   options: PodValidationOptions,
 ): FieldError[] {
   const [volumes, volumeErrors] = validateVolumes(spec.volumes, meta, `${path}.volumes`, options);
-  const claims = new Set((spec.resourceClaims ?? []).map((claim) => claim.name).filter(Boolean));
-  const ctx: ContainerContext = { spec, volumes, claims, options };
+  const resourceClaimNames = new Set((spec.resourceClaims ?? []).map((claim) => claim.name).filter(Boolean));
+  const ctx: ContainerContext = { spec, volumes, resourceClaimNames, options };
   const { runtimeClassName } = spec;
   return [
     ...(spec.terminationGracePeriodSeconds === undefined ? [required(`${path}.terminationGracePeriodSeconds`)] : []),
@@ -188,7 +193,7 @@ export function validatePodSpec(
     ...validateContainers(`${path}.containers`, ctx),
     ...validateInitContainers(`${path}.initContainers`, ctx),
     ...validateEphemeralContainers(`${path}.ephemeralContainers`, ctx),
-    ...validatePodResources(spec, claims, `${path}.resources`, options),
+    ...validatePodResources(spec, resourceClaimNames, `${path}.resources`, options),
     ...validateHostNetworkPorts(spec, path, options),
     ...validateOneOf(spec.restartPolicy, ["Always", "OnFailure", "Never"], `${path}.restartPolicy`),
     ...validateOneOf(spec.dnsPolicy, DNS_POLICIES, `${path}.dnsPolicy`),

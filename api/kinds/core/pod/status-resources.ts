@@ -8,14 +8,14 @@ import {
   forbidden,
   invalid,
   notSupported,
+  printAsJson,
   required,
   tooLong,
-  typed,
 } from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { isZeroQuantity } from "../../../machinery/quantity.js";
 import type { Features } from "../../releases/types.js";
-import { amountOf } from "../../resource-list.js";
+import { quantityOf } from "../../resource-list.js";
 import type {
   Container,
   ContainerExtendedResourceRequest,
@@ -43,7 +43,7 @@ const isExtendedResourceRequest = (
     ({ containerName, requestName, resourceName }) =>
       containerName === container.name &&
       name === `claim:${claim?.resourceClaimName}/${requestName}` &&
-      !isZeroQuantity(amountOf(container.resources?.requests, resourceName) ?? "0"),
+      !isZeroQuantity(quantityOf(container.resources?.requests, resourceName) ?? "0"),
   );
 
 /** Checks that an entry of `allocatedResourcesStatus` names a request or claim of its container. */
@@ -56,7 +56,7 @@ function validateAllocatedName(
 ): FieldError[] {
   if (!name.startsWith("claim:")) {
     if (requestsResource(container, name)) return [];
-    return [invalid(path, typed(name), "must match one of the container's resource requests")];
+    return [invalid(path, printAsJson(name), "must match one of the container's resource requests")];
   }
 
   const claimNames = (container.resources?.claims ?? []).map((claim) =>
@@ -68,7 +68,7 @@ function validateAllocatedName(
   const claimFormat = features.CorrectedValidationErrors
     ? "as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty"
     : "in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
-  return [invalid(path, typed(name), `must match one of the container's resource claims ${claimFormat}`)];
+  return [invalid(path, printAsJson(name), `must match one of the container's resource claims ${claimFormat}`)];
 }
 
 function validateResourceHealth(resources: readonly ResourceHealth[], path: string): FieldError[] {
@@ -84,7 +84,7 @@ function validateResourceHealth(resources: readonly ResourceHealth[], path: stri
       errors.push(tooLong(`${resourcePath}.message`, MAX_HEALTH_MESSAGE_BYTES));
 
     if (seen.has(resource.resourceID ?? ""))
-      errors.push(duplicate(`${resourcePath}.resourceID`, typed(resource.resourceID)));
+      errors.push(duplicate(`${resourcePath}.resourceID`, printAsJson(resource.resourceID)));
     seen.add(resource.resourceID ?? "");
   }
   return errors;
@@ -136,7 +136,7 @@ export function validateClaimStatuses(spec: PodSpec, status: PodStatus): FieldEr
 
     if (claimStatus.resourceClaimName === undefined) continue;
     for (const text of nameIsDNSSubdomain(claimStatus.resourceClaimName, false))
-      errors.push(invalid(`${itemPath}.resourceClaimName`, typed(claimStatus.resourceClaimName), text));
+      errors.push(invalid(`${itemPath}.resourceClaimName`, printAsJson(claimStatus.resourceClaimName), text));
   }
   return errors;
 }

@@ -4,7 +4,7 @@
  */
 import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
-import { inclusiveRange, isValidGroupID } from "../../../machinery/names.js";
+import { inclusiveRangeError, isValidGroupID } from "../../../machinery/names.js";
 import type { PrepareContext } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
@@ -157,7 +157,7 @@ function validateUsers(
     if (isWindows) return [forbidden(fieldPath, "cannot be set for a windows pod")];
     return [
       ...(linux.uid < 0 || linux.uid > maxUID
-        ? [invalid(`${fieldPath}.uid`, linux.uid, inclusiveRange(0, maxUID))]
+        ? [invalid(`${fieldPath}.uid`, linux.uid, inclusiveRangeError(0, maxUID))]
         : []),
       ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${fieldPath}.gid`, linux.gid ?? 0, text)),
       ...(linux.supplementalGroups ?? []).flatMap((gid, j) =>

@@ -9,7 +9,7 @@ import { defaultPodLevelResources } from "./defaults.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
 import { validateAppArmorProfile } from "./security.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
 type TermWithLabelKeys =
   | Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">
@@ -49,7 +49,7 @@ function applyAppArmorAnnotations(
   warn?: PrepareContext["warn"],
 ): void {
   if (!annotations || pod.spec.os?.name === "windows") return;
-  for (const [container] of visitContainers(pod.spec, "")) {
+  for (const [container] of listContainersWithPaths(pod.spec, "")) {
     const key = APPARMOR_PREFIX + container.name;
     const annotation = annotations[key];
     if (annotation === undefined || container.securityContext?.appArmorProfile) continue;

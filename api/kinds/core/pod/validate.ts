@@ -1,6 +1,6 @@
 /** Validation of creates and updates of pods. Source: pkg/apis/core/validation ValidatePodCreate, ValidatePodUpdate. */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
-import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { inclusiveRangeError, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Release } from "../../releases/types.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
 import { memoizePerSchema } from "../../schema/schema.js";
@@ -89,7 +89,7 @@ const validateUpdatedImages = (containers: readonly Container[], path: string): 
 function validateNewDeadline(deadline: number | undefined, oldDeadline: number | undefined): FieldError | undefined {
   if (deadline === undefined) return undefined;
   const path = "spec.activeDeadlineSeconds";
-  if (deadline < 0 || deadline > MAX_INT32) return invalid(path, deadline, inclusiveRange(0, MAX_INT32));
+  if (deadline < 0 || deadline > MAX_INT32) return invalid(path, deadline, inclusiveRangeError(0, MAX_INT32));
   if (oldDeadline !== undefined && oldDeadline < deadline)
     return invalid(path, deadline, "must be less than or equal to previous value");
   return undefined;

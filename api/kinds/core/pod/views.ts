@@ -8,11 +8,11 @@
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { PrepareContext, ViewSubresource } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
-import { amountOf } from "../../resource-list.js";
+import { quantityOf } from "../../resource-list.js";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { resetMetadataForStatus, VIEW_VERBS } from "../../status.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { MIRROR_POD, validatePodAnnotationsUpdate } from "./annotations.js";
+import { MIRROR_POD_ANNOTATION, validatePodAnnotationsUpdate } from "./annotations.js";
 import { defaultPodLevelResources } from "./defaults.js";
 import { internalDiff, internalEqual } from "./internal.js";
 import { podValidationOptions } from "./options.js";
@@ -33,7 +33,7 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
   },
   validateUpdate(pod, old, release) {
     const options = podValidationOptions(release, true, old.spec, old.metadata);
-    if (MIRROR_POD in (old.metadata.annotations ?? {}))
+    if (MIRROR_POD_ANNOTATION in (old.metadata.annotations ?? {}))
       return [forbidden(EMPTY_PATH, "static pods do not support ephemeral containers")];
     const errors = [
       ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
@@ -111,7 +111,7 @@ function prepareResize(object: Pod, old: Pod, { release: { features } }: Prepare
 type OptionalAmounts = Readonly<Record<string, string>> | undefined;
 
 const removesResource = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
-  Object.keys(old ?? {}).some((name) => amountOf(next, name) === undefined);
+  Object.keys(old ?? {}).some((name) => quantityOf(next, name) === undefined);
 
 /** Restores the old CPU and memory values, so that any remaining difference is a forbidden change. */
 function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Record<string, string> {
@@ -217,7 +217,8 @@ function validateInitContainerResizes(pod: Pod, old: Pod, features: Features): F
 
 function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
   const { features } = release;
-  if (MIRROR_POD in (old.metadata.annotations ?? {})) return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
+  if (MIRROR_POD_ANNOTATION in (old.metadata.annotations ?? {}))
+    return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
 
   const errors = [

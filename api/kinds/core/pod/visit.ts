@@ -6,7 +6,7 @@ const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
  * Lists containers with their field paths in upstream's order: init, regular, ephemeral. Passing `filter` is faster
  * than filtering the result, because no path is built for a rejected container, and a pod can have thousands.
  */
-export function visitContainers(
+export function listContainersWithPaths(
   spec: PodSpec,
   path: string,
   filter?: (container: Container) => unknown,

@@ -10,7 +10,7 @@ import {
   required,
   tooLong,
 } from "../../../machinery/field.js";
-import { byteLength, inclusiveRange, isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
+import { byteLength, inclusiveRangeError, isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
 import type {
   AzureDiskVolumeSource,
   ISCSIVolumeSource,
@@ -25,7 +25,7 @@ type VolumeSourceCheck = (volume: Volume, path: string) => FieldError[];
 const requireField = (value: unknown, path: string, detail = ""): FieldError[] =>
   value ? [] : [required(path, detail)];
 const validatePartition = (n: number | undefined, path: string): FieldError[] =>
-  n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRange(1, 255))] : [];
+  n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRangeError(1, 255))] : [];
 
 const HOST_PATH_TYPES = [
   "",
@@ -46,7 +46,7 @@ const ISCSI_NAME_FORMATS = new Map([
 ]);
 
 const validateLun = (lun: number, path: string): FieldError[] =>
-  lun < 0 || lun > 255 ? [invalid(path, lun, inclusiveRange(0, 255))] : [];
+  lun < 0 || lun > 255 ? [invalid(path, lun, inclusiveRangeError(0, 255))] : [];
 
 function validateIscsiName(name: string, path: string): FieldError[] {
   const format = ISCSI_NAME_FORMATS.get(name.slice(0, 3));
@@ -130,7 +130,7 @@ export function validateCSIDriverName(name: string | undefined, path: string): F
 }
 
 /** Validators for volume sources, keyed by JSON field name. */
-export const PLAIN_SOURCES = {
+export const VOLUME_SOURCE_VALIDATORS = {
   hostPath: (volume, sourcePath) => {
     const source = volume.hostPath;
     if (!source?.path) return [required(`${sourcePath}.path`)];

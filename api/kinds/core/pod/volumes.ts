@@ -22,7 +22,7 @@ import { VOLUME_FIELD_PATHS, validateObjectFieldSelector, validateResourceFieldS
 import type { PodValidationOptions } from "./options.js";
 import { validateLocalNonReservedPath } from "./paths.js";
 import { isNegativeAmount } from "./resources.js";
-import { PLAIN_SOURCES } from "./volume-sources.js";
+import { VOLUME_SOURCE_VALIDATORS } from "./volume-sources.js";
 
 /** The pod's valid volumes, by name. A mount may refer only to one of these. */
 export type VolumesByName = ReadonlyMap<string, Volume>;
@@ -194,10 +194,10 @@ const SOURCES: readonly SourceRule[] = [
         ? [forbidden(`${sourcePath}.sizeLimit`, "SizeLimit field must be a valid resource quantity")]
         : [],
   ],
-  ["hostPath", PLAIN_SOURCES.hostPath],
-  ["gitRepo", PLAIN_SOURCES.gitRepo],
-  ["gcePersistentDisk", PLAIN_SOURCES.gcePersistentDisk, "persistentDisk", "gcePersistentDisk"],
-  ["awsElasticBlockStore", PLAIN_SOURCES.awsElasticBlockStore],
+  ["hostPath", VOLUME_SOURCE_VALIDATORS.hostPath],
+  ["gitRepo", VOLUME_SOURCE_VALIDATORS.gitRepo],
+  ["gcePersistentDisk", VOLUME_SOURCE_VALIDATORS.gcePersistentDisk, "persistentDisk", "gcePersistentDisk"],
+  ["awsElasticBlockStore", VOLUME_SOURCE_VALIDATORS.awsElasticBlockStore],
   [
     "secret",
     (volume, sourcePath) => [
@@ -206,18 +206,18 @@ const SOURCES: readonly SourceRule[] = [
       ...validateItems(volume.secret?.items, sourcePath),
     ],
   ],
-  ["nfs", PLAIN_SOURCES.nfs],
-  ["iscsi", PLAIN_SOURCES.iscsi],
-  ["glusterfs", PLAIN_SOURCES.glusterfs],
-  ["flocker", PLAIN_SOURCES.flocker],
+  ["nfs", VOLUME_SOURCE_VALIDATORS.nfs],
+  ["iscsi", VOLUME_SOURCE_VALIDATORS.iscsi],
+  ["glusterfs", VOLUME_SOURCE_VALIDATORS.glusterfs],
+  ["flocker", VOLUME_SOURCE_VALIDATORS.flocker],
   [
     "persistentVolumeClaim",
     (volume, sourcePath) => (volume.persistentVolumeClaim?.claimName ? [] : [required(`${sourcePath}.claimName`)]),
   ],
-  ["rbd", PLAIN_SOURCES.rbd],
-  ["cinder", PLAIN_SOURCES.cinder],
-  ["cephfs", PLAIN_SOURCES.cephfs, "cephfs", "cephFS"],
-  ["quobyte", PLAIN_SOURCES.quobyte],
+  ["rbd", VOLUME_SOURCE_VALIDATORS.rbd],
+  ["cinder", VOLUME_SOURCE_VALIDATORS.cinder],
+  ["cephfs", VOLUME_SOURCE_VALIDATORS.cephfs, "cephfs", "cephFS"],
+  ["quobyte", VOLUME_SOURCE_VALIDATORS.quobyte],
   [
     "downwardAPI",
     (volume, sourcePath) => [
@@ -227,8 +227,8 @@ const SOURCES: readonly SourceRule[] = [
     "downwardAPI",
     "downwarAPI",
   ],
-  ["fc", PLAIN_SOURCES.fc],
-  ["flexVolume", PLAIN_SOURCES.flexVolume],
+  ["fc", VOLUME_SOURCE_VALIDATORS.fc],
+  ["flexVolume", VOLUME_SOURCE_VALIDATORS.flexVolume],
   [
     "configMap",
     (volume, sourcePath) => [
@@ -237,18 +237,18 @@ const SOURCES: readonly SourceRule[] = [
       ...validateItems(volume.configMap?.items, sourcePath),
     ],
   ],
-  ["azureFile", PLAIN_SOURCES.azureFile],
-  ["vsphereVolume", PLAIN_SOURCES.vsphereVolume],
-  ["photonPersistentDisk", PLAIN_SOURCES.photonPersistentDisk],
-  ["portworxVolume", PLAIN_SOURCES.portworxVolume],
-  ["azureDisk", PLAIN_SOURCES.azureDisk],
-  ["storageos", PLAIN_SOURCES.storageos],
+  ["azureFile", VOLUME_SOURCE_VALIDATORS.azureFile],
+  ["vsphereVolume", VOLUME_SOURCE_VALIDATORS.vsphereVolume],
+  ["photonPersistentDisk", VOLUME_SOURCE_VALIDATORS.photonPersistentDisk],
+  ["portworxVolume", VOLUME_SOURCE_VALIDATORS.portworxVolume],
+  ["azureDisk", VOLUME_SOURCE_VALIDATORS.azureDisk],
+  ["storageos", VOLUME_SOURCE_VALIDATORS.storageos],
   [
     "projected",
     (volume, sourcePath, options) => validateProjected(volume.projected as ProjectedVolumeSource, sourcePath, options),
   ],
-  ["scaleIO", PLAIN_SOURCES.scaleIO],
-  ["csi", PLAIN_SOURCES.csi],
+  ["scaleIO", VOLUME_SOURCE_VALIDATORS.scaleIO],
+  ["csi", VOLUME_SOURCE_VALIDATORS.csi],
   ["ephemeral", (volume, sourcePath) => validateEphemeral(volume.ephemeral as EphemeralVolumeSource, sourcePath)],
   [
     "image",

@@ -14,13 +14,18 @@ import type {
   Volume,
 } from "../../schema/api/core.v1.js";
 import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
-import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
+import {
+  APPARMOR_PREFIX,
+  appArmorFromAnnotation,
+  SECCOMP_CONTAINER_PREFIX,
+  SECCOMP_POD_ANNOTATION,
+} from "./annotations.js";
 import { internalEqual } from "./internal.js";
 import { overlappingPathWarnings } from "./overlaps.js";
 import { portWarnings } from "./port-warnings.js";
 import { isWholeAmount } from "./resources.js";
 import { cacheBySpec } from "./spec-cache.js";
-import { visitContainers } from "./visit.js";
+import { listContainersWithPaths } from "./visit.js";
 
 const DEPRECATED_ANNOTATIONS: readonly (readonly [key: string, message: string])[] = [
   ["scheduler.alpha.kubernetes.io/critical-pod", 'non-functional in v1.16+; use the "priorityClassName" field instead'],
@@ -193,7 +198,7 @@ function containerWarnings(
   const result: string[] = [];
   const mayHaveWarnings = (container: Container): unknown =>
     meta.annotations || container.env || container.resources?.limits || container.resources?.requests;
-  for (const [container, fieldPath] of visitContainers(spec, path, mayHaveWarnings)) {
+  for (const [container, fieldPath] of listContainersWithPaths(spec, path, mayHaveWarnings)) {
     const seccompKey = SECCOMP_CONTAINER_PREFIX + container.name;
     if (!container.securityContext?.seccompProfile && meta.annotations?.[seccompKey] !== undefined)
       result.push(
@@ -257,9 +262,9 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
     ...fractionalByteWarningsIn(spec.overhead as Record<string, string>, BYTE_RESOURCES, `${path}.overhead`),
   );
 
-  if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
+  if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD_ANNOTATION] !== undefined)
     result.push(
-      `${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
+      `${metaPath}.annotations[${SECCOMP_POD_ANNOTATION}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
     );
   result.push(...containerWarnings(spec, meta, path, metaPath, root !== ""), ...portWarnings(spec, path));
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0)

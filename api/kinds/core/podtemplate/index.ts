@@ -9,10 +9,10 @@ import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
-import { templateEqual, templateOptions } from "./workload.js";
+import { templateEqual, templateValidationOptions } from "./workload.js";
 
 const validate = (object: PodTemplate, release: Release, old?: PodTemplate): FieldError[] =>
-  validatePodTemplateSpec(object.template ?? {}, "template", templateOptions(release, old?.template));
+  validatePodTemplateSpec(object.template ?? {}, "template", templateValidationOptions(release, old?.template));
 
 export const podTemplate: Kind<PodTemplate> = {
   ...builtInKind("v1", "PodTemplate"),

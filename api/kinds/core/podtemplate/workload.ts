@@ -24,7 +24,7 @@ import { validatePodTemplateSpec } from "../pod/spec.js";
  * Returns the validation options for a pod template. `old` is the stored template on updates. Source:
  * GetValidationOptionsFromPodTemplate.
  */
-export const templateOptions = (release: Release, old?: PodTemplateSpec): PodValidationOptions =>
+export const templateValidationOptions = (release: Release, old?: PodTemplateSpec): PodValidationOptions =>
   podValidationOptions(release, false, old?.spec, old?.metadata);
 
 /** Whether two templates are semantically equal: quantities compare by value, missing lists equal empty ones. */
@@ -66,7 +66,7 @@ export function validateTemplateLabels(
   path: string,
 ): FieldError[] {
   const labels = template?.metadata?.labels;
-  if (selector.empty || selector.matches(labels ?? {})) return [];
+  if (selector.isEmpty || selector.matches(labels ?? {})) return [];
   return [invalid(`${path}.metadata.labels`, sortedMap(labels), "`selector` does not match template `labels`")];
 }
 

@@ -23,11 +23,11 @@ import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
-import { internalEqual, STRING_MAP, specChanged } from "../pod/internal.js";
+import { createSpecChangedHook, internalEqual, STRING_MAP } from "../pod/internal.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import {
-  templateOptions,
+  templateValidationOptions,
   validateLongRunningTemplate,
   validateReplicaCounters,
   validateTemplateLabels,
@@ -87,14 +87,14 @@ function validate(object: ReplicationController, release: Release, old?: Replica
   const selector = selectorFromSet(spec.selector);
   const errors = [
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
-    ...(selector.empty ? [required("spec.selector")] : []),
+    ...(selector.isEmpty ? [required("spec.selector")] : []),
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
   ];
   if (!spec.template) return [...errors, required("spec.template")];
   return [
     ...errors,
     ...validateTemplateLabels(spec.template, selector, "spec.template"),
-    ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(release, old?.spec?.template)),
+    ...validatePodTemplateSpec(spec.template, "spec.template", templateValidationOptions(release, old?.spec?.template)),
     ...validateLongRunningTemplate(spec.template, "ReplicationController", "spec.template"),
   ];
 }
@@ -130,7 +130,7 @@ export const replicationController: Kind<ReplicationController> = {
   // Upstream's declarative rule for the name ignores generateName, so any prefix is accepted.
   validateName: (name, prefix) => (prefix ? [] : nameIsDNSSubdomain(name, false)),
   ...workloadStrategy({ replicas: 0 }),
-  generation: specChanged("ReplicationControllerSpec"),
+  generation: createSpecChangedHook("ReplicationControllerSpec"),
   validate: (object, release) => validate(object, release),
   validateUpdate: (object, old, release) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

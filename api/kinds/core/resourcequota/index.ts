@@ -4,10 +4,10 @@ import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import { amountOf, sortedAmounts } from "../../resource-list.js";
+import { quantityOf, sortedQuantities } from "../../resource-list.js";
 import type { ResourceQuota } from "../../schema/api/core.v1.js";
-import { emptyStatus, statusView } from "../../status.js";
-import { roundAmounts } from "../pod/resources.js";
+import { clearStatus, statusView } from "../../status.js";
+import { roundUpQuantities } from "../pod/resources.js";
 import { validateResourceQuota, validateResourceQuotaStatusUpdate, validateResourceQuotaUpdate } from "./validate.js";
 
 const COLUMNS = [
@@ -42,9 +42,9 @@ function formatUsage(object: ResourceQuota): [requests: string, limits: string] 
   const used: Record<string, string> = object.status?.used ?? {};
   const requests: string[] = [];
   const limits: string[] = [];
-  for (const [name, hard] of sortedAmounts(object.status?.hard)) {
+  for (const [name, hard] of sortedQuantities(object.status?.hard)) {
     const cells = name.startsWith("limits.") ? limits : requests;
-    cells.push(`${name}: ${amountOf(used, name) ?? "0"}/${hard}`);
+    cells.push(`${name}: ${quantityOf(used, name) ?? "0"}/${hard}`);
   }
   return [requests.join(", "), limits.join(", ")];
 }
@@ -54,9 +54,9 @@ export const resourceQuota: Kind<ResourceQuota> = {
   shortNames: ["quota"],
   namespaced: true,
   defaults(object) {
-    for (const list of [object.spec?.hard, object.status?.hard, object.status?.used]) roundAmounts(list);
+    for (const list of [object.spec?.hard, object.status?.hard, object.status?.used]) roundUpQuantities(list);
   },
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: validateResourceQuota,
   validateUpdate: validateResourceQuotaUpdate,
   warnings,

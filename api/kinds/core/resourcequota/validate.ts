@@ -3,12 +3,12 @@
  * ValidateResourceQuota and its updates.
  */
 
-import { type FieldError, invalid, PrintedValue, required, showValue, typed } from "../../../machinery/field.js";
+import { type FieldError, invalid, PrintedValue, printAsJson, required, showValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import { sortedAmounts, type WritableResourceList } from "../../resource-list.js";
+import { sortedQuantities, type WritableResourceList } from "../../resource-list.js";
 import type { ResourceQuota, ResourceQuotaSpec, ScopeSelector } from "../../schema/api/core.v1.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { isCountedResource, validateAmount, validateResourceName } from "../pod/resources.js";
+import { isCountedResource, validateResourceName, validateResourceQuantity } from "../pod/resources.js";
 
 type PartialQuotaSpec = Partial<ResourceQuotaSpec>;
 
@@ -48,18 +48,18 @@ function scopeCovers(scope: string, name: string): boolean {
 }
 
 function validateList(list: WritableResourceList | undefined, path: string): FieldError[] {
-  return sortedAmounts(list).flatMap(([name, quantity]) => {
+  return sortedQuantities(list).flatMap(([name, quantity]) => {
     const itemPath = `${path}[${name}]`;
     const errors = validateResourceName(name, itemPath);
     if (!name.includes("/") && !isQuotaResource(name))
-      errors.push(invalid(itemPath, typed(name), "must be a standard resource for quota"));
-    return [...errors, ...validateAmount(name, quantity, itemPath)];
+      errors.push(invalid(itemPath, printAsJson(name), "must be a standard resource for quota"));
+    return [...errors, ...validateResourceQuantity(name, quantity, itemPath)];
   });
 }
 
 /** Counts the standard resources in `hard` that the scope does not apply to. */
 const countUncoveredResources = (scope: string, hard: WritableResourceList | undefined): number =>
-  sortedAmounts(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
+  sortedQuantities(hard).filter(([name]) => isQuotaResource(name) && !scopeCovers(scope, name)).length;
 
 const countScopeConflicts = (scopes: readonly string[]): number =>
   CONFLICTING_SCOPE_PAIRS.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
@@ -111,7 +111,7 @@ function validateOperatorValues(operator: string, values: readonly string[], pat
         ),
       ];
     default:
-      return [invalid(`${path}.operator`, typed(operator), "not a valid selector operator")];
+      return [invalid(`${path}.operator`, printAsJson(operator), "not a valid selector operator")];
   }
 }
 
@@ -122,7 +122,8 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
   const errors: FieldError[] = [];
   const requirements = selector.matchExpressions ?? [];
   for (const { scopeName, operator, values = [] } of requirements) {
-    if (!SCOPES.includes(scopeName)) errors.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
+    if (!SCOPES.includes(scopeName))
+      errors.push(invalid(`${path}.scopeName`, printAsJson(scopeName), "unsupported scope"));
     errors.push(
       ...repeatError(
         countUncoveredResources(scopeName, spec.hard),

@@ -47,7 +47,7 @@ export function bootstrapExpiry(secret: Secret): number | undefined {
  * Returns the token in a Secret and the groups of its user, or undefined if it is not valid for authentication. Source:
  * token/bootstrap AuthenticateToken.
  */
-export function bootstrapLogin(
+export function readBootstrapCredentials(
   secret: Secret,
   now: number,
 ): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {

@@ -14,7 +14,7 @@ const isNegative = (integer: Buffer): boolean => (integer[0] ?? 0) > 0x7f;
 /** Reads the next element's content. Throws a "malformed" error if its first byte is not `tagByte`. */
 function readElement(reader: DerReader, tagByte: number, description: string): Buffer {
   try {
-    const { encoded, content } = reader.any();
+    const { encoded, content } = reader.readAny();
     if (encoded[0] === tagByte) return content;
   } catch (error) {
     if (!(error instanceof DerError)) throw error;

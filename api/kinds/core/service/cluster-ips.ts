@@ -8,8 +8,8 @@ import {
   internal,
   invalid,
   notSupported,
+  printAsJson,
   required,
-  typed,
 } from "../../../machinery/field.js";
 import { isIPv6String, isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
 import { isHeadless, type PartialServiceSpec } from "./types.js";
@@ -31,7 +31,7 @@ function validateFamiliesAndPolicy(spec: PartialServiceSpec): FieldError[] {
   const families = spec.ipFamilies ?? [];
   for (const [i, family] of families.entries()) {
     if (!FAMILIES.includes(family)) errors.push(notSupported(`spec.ipFamilies[${i}]`, family, FAMILIES));
-    if (families.indexOf(family) < i) errors.push(duplicate(`spec.ipFamilies[${i}]`, typed(family)));
+    if (families.indexOf(family) < i) errors.push(duplicate(`spec.ipFamilies[${i}]`, printAsJson(family)));
   }
   const policy = spec.ipFamilyPolicy;
   if (policy !== undefined && policy !== null && !POLICIES.includes(policy))
@@ -101,7 +101,7 @@ function validateSecondaryRelease(spec: PartialServiceSpec, description: string)
   return [
     invalid(
       "spec.ipFamilyPolicy",
-      spec.ipFamilyPolicy && typed(spec.ipFamilyPolicy),
+      spec.ipFamilyPolicy && printAsJson(spec.ipFamilyPolicy),
       `must be set to 'SingleStack' when releasing the secondary ${description}`,
     ),
   ];

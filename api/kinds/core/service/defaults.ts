@@ -19,7 +19,7 @@ function defaultPort(port: ServicePort): void {
   port.targetPort ||= port.port ?? 0;
 }
 
-export function serviceDefaults(object: Service): void {
+export function defaultService(object: Service): void {
   object.spec ??= {};
   const spec = object.spec;
   defaultSessionAffinity(spec);

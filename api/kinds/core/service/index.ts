@@ -6,7 +6,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { Service } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import { serviceDefaults } from "./defaults.js";
+import { defaultService } from "./defaults.js";
 import { servicePrinter } from "./printer.js";
 import { dropTypeDependentFields } from "./strategy.js";
 import { validateService, validateServiceStatusUpdate, validateServiceUpdate } from "./validate.js";
@@ -22,7 +22,7 @@ export const service: Kind<Service> = {
   categories: ["all"],
   namespaced: true,
   storagePath: "services/specs",
-  defaults: serviceDefaults,
+  defaults: defaultService,
   validateName: nameIsDNSLabel,
   prepareForCreate(object) {
     object.status = { loadBalancer: {} };

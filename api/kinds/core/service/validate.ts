@@ -11,8 +11,8 @@ import {
   notSupported,
   notSupportedText,
   PrintedValue,
+  printAsJson,
   required,
-  typed,
 } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { isValidCIDRForLegacyField, isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
@@ -169,7 +169,9 @@ function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServic
     spec.type === "LoadBalancer" &&
     (old.loadBalancerClass ?? null) !== (spec.loadBalancerClass ?? null)
   )
-    errors.push(invalid(path, spec.loadBalancerClass && typed(spec.loadBalancerClass), "may not change once set"));
+    errors.push(
+      invalid(path, spec.loadBalancerClass && printAsJson(spec.loadBalancerClass), "may not change once set"),
+    );
   if (!isSet(spec.loadBalancerClass)) return errors;
   return [
     ...errors,
@@ -183,7 +185,7 @@ function validateExternalTrafficPolicy(spec: PartialServiceSpec): FieldError[] {
   const policy = spec.externalTrafficPolicy ?? "";
   const path = "spec.externalTrafficPolicy";
   if (externallyAccessible(spec)) return validateOneOf(policy, TRAFFIC_POLICIES, path);
-  return policy ? [invalid(path, typed(policy), "may only be set for externally-accessible services")] : [];
+  return policy ? [invalid(path, printAsJson(policy), "may only be set for externally-accessible services")] : [];
 }
 
 function validateHealthCheckNodePort(spec: PartialServiceSpec): FieldError[] {

@@ -2,7 +2,7 @@
 
 import { warningsForIP } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
-import { HOSTNAME } from "../../core/node/labels.js";
+import { HOSTNAME_LABEL } from "../../core/node/labels.js";
 import { internalEqual } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
@@ -38,10 +38,10 @@ const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [
 function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
   const storedNodeNames = new Set(
-    (old ? endpointsOf(old) : []).flatMap((endpoint) => endpoint.deprecatedTopology?.[HOSTNAME] ?? []),
+    (old ? endpointsOf(old) : []).flatMap((endpoint) => endpoint.deprecatedTopology?.[HOSTNAME_LABEL] ?? []),
   );
   for (const endpoint of endpointsOf(object)) {
-    const node = endpoint.deprecatedTopology?.[HOSTNAME];
+    const node = endpoint.deprecatedTopology?.[HOSTNAME_LABEL];
     if (node !== undefined && storedNodeNames.has(node)) endpoint.nodeName ??= node;
     delete endpoint.deprecatedTopology;
   }

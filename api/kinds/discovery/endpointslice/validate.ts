@@ -5,13 +5,13 @@ import {
   internal,
   invalid,
   notSupported,
+  printAsJson,
   required,
   tooMany,
-  typed,
 } from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String, isValidIP, isValidIPForLegacyField } from "../../../machinery/ip.js";
 import { isFullyQualifiedDomainName, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { ZONE } from "../../core/node/labels.js";
+import { ZONE_LABEL } from "../../core/node/labels.js";
 import { internalEqual } from "../../core/pod/internal.js";
 import type { Endpoint, EndpointHints, EndpointPort, EndpointSlice } from "../../schema/api/discovery.v1.js";
 import {
@@ -98,8 +98,8 @@ function validateEndpoint(endpoint: Endpoint, addressType: string, path: string)
   if (topologyLabelCount > MAX_TOPOLOGY_LABELS)
     errors.push(tooMany(`${path}.deprecatedTopology`, topologyLabelCount, MAX_TOPOLOGY_LABELS));
   errors.push(...validateLabels(topology, `${path}.deprecatedTopology`));
-  if (Object.hasOwn(topology, ZONE))
-    errors.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
+  if (Object.hasOwn(topology, ZONE_LABEL))
+    errors.push(internal(`${path}.deprecatedTopology[${ZONE_LABEL}]`, "reserved key was not removed in conversion"));
 
   if (isSet(endpoint.hostname)) errors.push(...validateDNS1123Label(endpoint.hostname, `${path}.hostname`));
   if (endpoint.hints) errors.push(...validateHints(endpoint.hints, `${path}.hints`));
@@ -119,7 +119,7 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
     const errors: FieldError[] = [];
     const name = port.name ?? "";
     if (name) errors.push(...validateDNS1123Label(name, `${path}.name`));
-    if (names.has(name)) errors.push(duplicate(`${path}.name`, typed(name)));
+    if (names.has(name)) errors.push(duplicate(`${path}.name`, printAsJson(name)));
     names.add(name);
 
     if (!isSet(port.protocol)) errors.push(required(`${path}.protocol`));

@@ -8,7 +8,7 @@ import { nameIsDNSSubdomain, nameIsPathSegment } from "../../../machinery/names.
 import { builtInKind } from "../../builtin.js";
 import { EVENT_FIELDS, event, eventPrinter } from "../../core/event/index.js";
 import { validateLegacyEvent } from "../../core/event/validate.js";
-import { internal } from "../../core/pod/internal.js";
+import { toInternalStruct } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type * as coreV1 from "../../schema/api/core.v1.js";
 import type { Event } from "../../schema/api/events.v1.js";
@@ -72,8 +72,8 @@ function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const oldCore = eventToCore(old);
   // Convert both Events to upstream's internal Go type, because error messages print values in that form.
-  const newFields = internal("Event", core);
-  const oldFields = internal("Event", oldCore);
+  const newFields = toInternalStruct("Event", core);
+  const oldFields = toInternalStruct("Event", oldCore);
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMetaUpdate(core.metadata, oldCore.metadata),

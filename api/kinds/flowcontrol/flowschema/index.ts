@@ -4,7 +4,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { emptyStruct } from "../../object.js";
 import type { FlowSchema } from "../../schema/api/flowcontrol.v1.js";
-import { emptyStatus } from "../../status.js";
+import { clearStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { flowSchemaPrinter } from "./printer.js";
 import { validateFlowSchema, validateFlowSchemaUpdate } from "./validate.js";
@@ -16,7 +16,7 @@ export const flowSchema: Kind<FlowSchema> = {
     object.spec ??= emptyStruct();
     object.spec.matchingPrecedence ||= 1000;
   },
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: validateFlowSchema,
   validateUpdate: validateFlowSchemaUpdate,
   generation: "spec",

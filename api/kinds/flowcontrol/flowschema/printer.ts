@@ -36,6 +36,6 @@ export const flowSchemaPrinter = {
       flowSchema.status?.conditions?.find((condition) => condition.type === "Dangling")?.status ?? "?",
     ],
   ),
-  order: (a: FlowSchema, b: FlowSchema): number =>
+  compareRows: (a: FlowSchema, b: FlowSchema): number =>
     precedence(a) - precedence(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
 };

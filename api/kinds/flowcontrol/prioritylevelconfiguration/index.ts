@@ -7,7 +7,7 @@ import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { emptyStruct } from "../../object.js";
 import type { PriorityLevelConfiguration } from "../../schema/api/flowcontrol.v1.js";
-import { emptyStatus } from "../../status.js";
+import { clearStatus } from "../../status.js";
 import { flowStatus } from "../status.js";
 import { priorityLevelPrinter } from "./printer.js";
 import { validatePriorityLevel, validatePriorityLevelUpdate } from "./validate.js";
@@ -31,7 +31,7 @@ export const priorityLevelConfiguration: Kind<PriorityLevelConfiguration> = {
     queuing.queues ||= 64;
     queuing.queueLengthLimit ||= 50;
   },
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: validatePriorityLevel,
   validateUpdate: validatePriorityLevelUpdate,
   generation: "spec",

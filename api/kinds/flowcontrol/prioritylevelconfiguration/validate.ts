@@ -1,6 +1,6 @@
 /** Source: pkg/apis/flowcontrol/validation ValidatePriorityLevelConfiguration. */
 
-import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type {
@@ -92,7 +92,7 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
   const { type = "", limited, exempt } = spec;
   const errors: FieldError[] = [];
   if ((name === "exempt") !== (type === "Exempt"))
-    errors.push(invalid("spec.type", typed(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
+    errors.push(invalid("spec.type", printAsJson(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
 
   if (type === "Exempt") {
     if (limited) errors.push(forbidden("spec.limited", "must be nil if the type is not Limited"));

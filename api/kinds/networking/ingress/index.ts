@@ -2,7 +2,7 @@
 
 import { warningsForIP } from "../../../machinery/ip.js";
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import type { Ingress } from "../../schema/api/networking.v1.js";
 import { statusView } from "../../status.js";
@@ -33,7 +33,7 @@ export const ingress: Kind<Ingress> = {
     if (!hasClassAnnotation || hasClassName) return [];
     return [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`];
   },
-  generation: specChanged("IngressSpec"),
+  generation: createSpecChangedHook("IngressSpec"),
   status: statusView({
     validateUpdate: validateIngressStatusUpdate,
     warningsOnUpdate: (object) =>

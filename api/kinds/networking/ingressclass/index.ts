@@ -1,7 +1,7 @@
 /** IngressClass of networking.k8s.io/v1. Sources: pkg/registry/networking/ingressclass, pkg/apis/networking. */
 
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { IngressClass, IngressClassParametersReference } from "../../schema/api/networking.v1.js";
@@ -27,7 +27,7 @@ export const ingressClass: Kind<IngressClass> = {
   },
   validate: validateIngressClass,
   validateUpdate: validateIngressClassUpdate,
-  generation: specChanged("IngressClassSpec"),
+  generation: createSpecChangedHook("IngressClassSpec"),
   printer: printer(
     [
       NAME_COLUMN,

@@ -27,7 +27,7 @@ export const addressName = (text: string): string => {
 };
 
 /** Returns the IPAddress that assigns an address to a Service. */
-export const addressObject = (address: string, { metadata: { namespace = "", name = "" } }: ApiObject): IPAddress => ({
+export const buildIPAddress = (address: string, { metadata: { namespace = "", name = "" } }: ApiObject): IPAddress => ({
   metadata: {
     name: addressName(address),
     labels: { [FAMILY_LABEL]: familyOf(address), [MANAGED_BY_LABEL]: ALLOCATOR },

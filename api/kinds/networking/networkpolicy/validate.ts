@@ -2,7 +2,7 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
-import { revisedBy } from "../../releases/revised-errors.js";
+import { withFeatureRevision } from "../../releases/revised-errors.js";
 import type {
   IPBlock,
   NetworkPolicy,
@@ -30,7 +30,7 @@ function validatePortRange(startPort: number, endPort: number | undefined, field
     invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
   // The error shows `port` as the invalid value, or `endPort` in releases with CorrectedValidationErrors.
   if (endPort < startPort)
-    errors.push(revisedBy("CorrectedValidationErrors", tooLow(startPort), () => tooLow(endPort)));
+    errors.push(withFeatureRevision("CorrectedValidationErrors", tooLow(startPort), () => tooLow(endPort)));
   return [...errors, ...isValidPortNum(endPort).map((text) => invalid(`${field}.endPort`, endPort, text))];
 }
 
@@ -65,8 +65,9 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
     errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.storedCidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
-    const startsInside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    const isSmaller = except.prefix > cidr.prefix;
+    const startsInside =
+      cidr.addressBits === except.addressBits && cidrContains(cidr, { ...except.ip, bytes: except.network });
+    const isSmaller = except.prefixLength > cidr.prefixLength;
     if (!startsInside || !isSmaller) errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
   }
   return errors;

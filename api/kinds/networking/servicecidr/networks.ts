@@ -10,23 +10,24 @@ const nameOf = (object: ServiceCIDR): string => object.metadata.name ?? "";
 export const networksOf = (object: ServiceCIDR): ParsedCIDR[] =>
   (object.spec?.cidrs ?? []).flatMap((text) => parseCIDRSloppy(text) ?? []);
 const networkIP = (network: ParsedCIDR): ParsedIP => ({ ...network.ip, bytes: network.network });
-const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.bits === b.bits;
+const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.addressBits === b.addressBits;
 
 /** Two networks overlap when the larger one contains the smaller one. */
-export const overlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
-  sameFamily(a, b) && (a.prefix <= b.prefix ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
+export const cidrsOverlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
+  sameFamily(a, b) &&
+  (a.prefixLength <= b.prefixLength ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
 
 /** Returns the names of the ServiceCIDRs that overlap `object`. */
-export const overlapping = (object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): string[] =>
+export const overlappingCIDRNames = (object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): string[] =>
   serviceCidrs
-    .filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b))))
+    .filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => cidrsOverlap(a, b))))
     .map(nameOf);
 
 /** Whether an IPv4 address has all of the network's host bits set. */
 function isBroadcastAddress(network: ParsedCIDR, ip: ParsedIP): boolean {
   // An IPv4 address is the last four of the 16 bytes.
   const address = ip.bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
-  const networkSize = 2 ** (32 - network.prefix);
+  const networkSize = 2 ** (32 - network.prefixLength);
   return address % networkSize === networkSize - 1;
 }
 
@@ -35,7 +36,7 @@ function isBroadcastAddress(network: ParsedCIDR, ip: ParsedIP): boolean {
  * address. Source: PrefixContainsIP.
  */
 function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
-  const isIPv4Network = network.bits === 32;
+  const isIPv4Network = network.addressBits === 32;
   if (isIPv4Network !== ip.is4 || !cidrContains(network, ip)) return false;
   const isNetworkAddress = network.network.every((byte, i) => byte === ip.bytes[i]);
   if (isNetworkAddress) return false;

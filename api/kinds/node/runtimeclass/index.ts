@@ -1,7 +1,7 @@
 /** RuntimeClass of node.k8s.io/v1. Sources: pkg/registry/node/runtimeclass, pkg/apis/node/validation, pkg/api/node. */
 
 import { duplicate, type FieldError, required } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { showInternal } from "../../core/pod/internal.js";
@@ -23,7 +23,7 @@ import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 /** Validates the tolerations and rejects duplicates. The comparison ignores tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const errors = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
-  const isDuplicate = repeats(tolerations.map(tolerationIdentity));
+  const isDuplicate = flagDuplicates(tolerations.map(tolerationIdentity));
   for (const [i, toleration] of tolerations.entries())
     if (isDuplicate[i]) errors.push(duplicate(`${path}[${i}]`, showInternal("Toleration", toleration)));
   return errors;

@@ -6,10 +6,10 @@ import type { Container } from "../../schema/api/core.v1.js";
 import {
   describeContextOwners,
   formatNames,
+  joinQuoted,
   namesOf,
   type PodSecurityCheck,
   plural,
-  quoted,
   sortedUnique,
 } from "../pod.js";
 
@@ -58,7 +58,7 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
   const description = "probe or lifecycle host";
   return {
     reason: description,
-    detail: `${describeUsage(sortedUnique(namesOf(violating)), description, hosts)} ${quoted(hosts)}`,
+    detail: `${describeUsage(sortedUnique(namesOf(violating)), description, hosts)} ${joinQuoted(hosts)}`,
   };
 };
 

@@ -1,5 +1,5 @@
 /** Checks for kernel settings. Sources: pod-security-admission policy/check_{sysctls,procMount_baseline}.go. */
-import { formatNames, namesOf, type PodSecurityCheck, quoted, sortedUnique } from "../pod.js";
+import { formatNames, joinQuoted, namesOf, type PodSecurityCheck, sortedUnique } from "../pod.js";
 
 /** Sysctls that affect only the pod, by the first minor version that allows them. */
 const SAFE_SYSCTLS: readonly { readonly since: number; readonly names: readonly string[] }[] = [
@@ -44,6 +44,6 @@ export const procMount: PodSecurityCheck = ({ containers }) => {
   const types = sortedUnique(violating.map(({ securityContext }) => securityContext?.procMount ?? ""));
   return {
     reason: "procMount",
-    detail: `${formatNames("container", namesOf(violating))} must not set securityContext.procMount to ${quoted(types)}`,
+    detail: `${formatNames("container", namesOf(violating))} must not set securityContext.procMount to ${joinQuoted(types)}`,
   };
 };

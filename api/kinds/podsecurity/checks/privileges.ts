@@ -3,7 +3,7 @@
  * policy/check_{privileged,allowPrivilegeEscalation,capabilities_baseline,capabilities_restricted}.go.
  */
 import type { Container } from "../../schema/api/core.v1.js";
-import { formatNames, namesOf, type PodSecurityCheck, quoted, sortedUnique } from "../pod.js";
+import { formatNames, joinQuoted, namesOf, type PodSecurityCheck, sortedUnique } from "../pod.js";
 
 export const privileged: PodSecurityCheck = ({ containers }) => {
   const violating = containers.filter(({ securityContext }) => securityContext?.privileged);
@@ -48,7 +48,7 @@ function describeForbiddenCapabilities(
     (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
   const violating = containers.filter((container) => forbiddenOf(container).length > 0);
   if (violating.length === 0) return undefined;
-  return `${formatNames("container", namesOf(violating))} must not include ${quoted(sortedUnique(violating.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
+  return `${formatNames("container", namesOf(violating))} must not include ${joinQuoted(sortedUnique(violating.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
 }
 
 export const nonDefaultCapabilities: PodSecurityCheck = ({ containers }) => {

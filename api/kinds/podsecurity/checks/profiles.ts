@@ -6,12 +6,12 @@ import { quote } from "../../../machinery/field.js";
 import {
   describeContextOwners,
   formatNames,
+  joinQuoted,
   namesOf,
   type PodSecurityCheck,
   type PodSecuritySubject,
   type PodViolation,
   plural,
-  quoted,
   type ScopedSecurityContext,
   sortedUnique,
 } from "../pod.js";
@@ -40,7 +40,7 @@ export const appArmorProfile: PodSecurityCheck = ({ securityContexts, annotation
   ];
   return {
     reason: plural("forbidden AppArmor profile", values),
-    detail: `${subjects.join(" and ")} must not set AppArmor profile type to ${quoted(values)}`,
+    detail: `${subjects.join(" and ")} must not set AppArmor profile type to ${joinQuoted(values)}`,
   };
 };
 
@@ -96,7 +96,7 @@ export function seccompProfile({ securityContexts }: PodSecuritySubject): PodVio
   const types = sortedUnique(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {
     reason: SECCOMP_REASON,
-    detail: `${describeContextOwners(violating)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+    detail: `${describeContextOwners(violating)} must not set securityContext.seccompProfile.type to ${joinQuoted(types)}`,
   };
 }
 

@@ -3,7 +3,7 @@
  * policy/check_restrictedVolumes.go.
  */
 import type { Volume } from "../../schema/api/core.v1.js";
-import { formatNames, type PodSecurityCheck, plural, quoted, sortedUnique } from "../pod.js";
+import { formatNames, joinQuoted, type PodSecurityCheck, plural, sortedUnique } from "../pod.js";
 
 const ALLOWED = [
   "configMap",
@@ -28,6 +28,6 @@ export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
   const verb = names.length === 1 ? "uses" : "use";
   return {
     reason: "restricted volume types",
-    detail: `${formatNames("volume", names)} ${verb} ${plural("restricted volume type", types)} ${quoted(types)}`,
+    detail: `${formatNames("volume", names)} ${verb} ${plural("restricted volume type", types)} ${joinQuoted(types)}`,
   };
 };

@@ -5,7 +5,7 @@
 
 import { type FieldError, invalid, notSupported } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
-import { showInternal, specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type {
@@ -74,7 +74,7 @@ export const podDisruptionBudget: Kind<PodDisruptionBudget> = {
   },
   validate: (object) => validateSpec(object.spec),
   validateUpdate: (object, old) => validateSpec(object.spec, old.spec),
-  generation: specChanged("PodDisruptionBudgetSpec"),
+  generation: createSpecChangedHook("PodDisruptionBudgetSpec"),
   allowUnconditionalUpdate: false,
   status: statusView({ validateUpdate: validateStatusUpdate }),
   printer: objectPrinter(

@@ -33,7 +33,7 @@ const VERB_ALIASES: Readonly<Record<string, string[]>> = {
 const GROUP_ALIASES: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8s.io": ["", "events.k8s.io"] };
 
 /** The annotation of roles that the server keeps up to date. */
-export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
+export const AUTO_UPDATE_ANNOTATION = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** Builds fresh copies of the default roles, followed by the default bindings. */
 export function bootstrapPolicy(release: Release): RbacObject[] {
@@ -76,7 +76,7 @@ function parseHeading(
       name: title.slice(slash + 1),
       ...(isNamespaced ? { namespace: title.slice(0, slash) } : {}),
       labels: { "kubernetes.io/bootstrapping": "rbac-defaults", ...labels },
-      annotations: { [AUTO_UPDATE]: "true" },
+      annotations: { [AUTO_UPDATE_ANNOTATION]: "true" },
     },
   };
 }

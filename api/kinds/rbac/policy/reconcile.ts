@@ -6,7 +6,7 @@ import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import type { RbacObject } from "../common.js";
 import { findUncoveredRules } from "../escalation.js";
-import { AUTO_UPDATE } from "./parse.js";
+import { AUTO_UPDATE_ANNOTATION } from "./parse.js";
 
 type Reconciliation =
   | { readonly action: "none" }
@@ -21,7 +21,7 @@ const NONE: Reconciliation = { action: "none" };
  * entries are kept. An object whose autoupdate annotation is "false" is left unchanged.
  */
 export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
-  if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
+  if (existing.metadata.annotations?.[AUTO_UPDATE_ANNOTATION] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };
   const changes = expected.roleRef ? planBindingChanges(existing, expected) : planRoleChanges(existing, expected);
   const labels = withMissingKeys(existing.metadata.labels, expected.metadata.labels);

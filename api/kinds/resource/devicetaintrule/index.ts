@@ -1,12 +1,12 @@
 /** DeviceTaintRule. Sources: pkg/registry/resource/devicetaintrule, pkg/apis/resource/validation. */
 import { type FieldError, tooMany } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
-import { specChanged } from "../../core/pod/internal.js";
+import { createSpecChangedHook } from "../../core/pod/internal.js";
 import { fieldColumn } from "../../field-column.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, objectPrinter, translateTimestampSince } from "../../printing.js";
 import type { DeviceTaint, DeviceTaintRule } from "../../schema/api/resource.v1.js";
-import { emptyStatus, FIXED_METADATA, keepStatus, statusView } from "../../status.js";
+import { clearStatus, FIXED_METADATA, keepStatus, statusView } from "../../status.js";
 import { formatTime } from "../../time.js";
 import { validateConditions, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateDriverName, validateLabelLike, validatePoolName } from "../names.js";
@@ -40,12 +40,12 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
   namespaced: false,
   storageVersion: "v1beta2",
   allowUnconditionalUpdate: false,
-  generation: specChanged("DeviceTaintRuleSpec"),
+  generation: createSpecChangedHook("DeviceTaintRuleSpec"),
   defaults(rule, _, now) {
     if (now !== undefined) taintOf(rule).timeAdded ??= formatTime(now);
   },
   prepareForCreate(rule, { now }) {
-    emptyStatus(rule);
+    clearStatus(rule);
     taintOf(rule).timeAdded ??= formatTime(now);
   },
   prepareForUpdate(rule, old, { now }) {

@@ -7,7 +7,7 @@ import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { ResourceClaim } from "../../schema/api/resource.v1.js";
-import { emptyStatus, resetMetadataForStatus, SPEC_AND_METADATA, statusView } from "../../status.js";
+import { clearStatus, resetMetadataForStatus, SPEC_AND_METADATA, statusView } from "../../status.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultClaimSpec, defaultTolerations, validateClaimSpec } from "../claim-spec.js";
 import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
@@ -34,7 +34,7 @@ export const resourceClaim: Kind<ResourceClaim> = {
     defaultClaimSpec(object.spec);
     for (const result of object.status?.allocation?.devices?.results ?? []) defaultTolerations(result.tolerations);
   },
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: (object) => validateClaimSpec(object.spec, "spec"),
   // The spec is immutable, so an update only checks that it is unchanged.
   validateUpdate: (object, old) => [

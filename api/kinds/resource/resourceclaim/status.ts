@@ -99,7 +99,7 @@ function validateInterfaceAddress(value: string, path: string): FieldError[] {
   if (!cidr)
     return [invalid(path, value, "must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)")];
   // For an IPv4-mapped IPv6 address, subtract the 96 bits that precede the IPv4 part.
-  const length = cidr.ip.is4 && cidr.prefix > 32 ? cidr.prefix - 96 : cidr.prefix;
+  const length = cidr.ip.is4 && cidr.prefixLength > 32 ? cidr.prefixLength - 96 : cidr.prefixLength;
   const canonical = `${ipText(cidr.ip)}/${length}`;
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form (${quote(canonical)})`)];
 }

@@ -3,15 +3,15 @@
  * validateRequestPolicy.
  */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
-import { IS_NEGATIVE } from "../../../machinery/names.js";
+import { NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
 import {
   addQuantity,
   compareQuantity,
   formatQuantity,
   int64Value,
-  inUnits,
   parseQuantity,
   quantityValue,
+  scaledBigInt,
   signQuantity,
 } from "../../../machinery/quantity.js";
 import type { Features } from "../../releases/types.js";
@@ -32,13 +32,13 @@ const MAX_INT64 = "9223372036854775807";
 /** Formats a quantity as a decimal that keeps its scale, so that `1000m` is `1.000`. Source: Quantity.AsDec. */
 function toDecimal(quantity: string): string {
   const { unscaled, scale } = parseQuantity(quantity);
-  if (scale >= 0) return String(inUnits(quantity, 0));
+  if (scale >= 0) return String(scaledBigInt(quantity, 0));
   // There are `-scale` decimal places. Pad with zeros, so that at least one digit precedes the point.
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(1 - scale, "0");
   return `${unscaled < 0n ? "-" : ""}${digits.slice(0, scale)}.${digits.slice(scale)}`;
 }
 
-const isFractional = (quantity: string): boolean => compareQuantity(quantity, String(inUnits(quantity, 0))) !== 0;
+const isFractional = (quantity: string): boolean => compareQuantity(quantity, String(scaledBigInt(quantity, 0))) !== 0;
 
 const validateMilliValue = (quantity: string, path: string): FieldError[] =>
   compareQuantity(quantity, `${int64Value(quantity, MILLI_SCALE)}m`) === 0
@@ -46,7 +46,7 @@ const validateMilliValue = (quantity: string, path: string): FieldError[] =>
     : [invalid(path, quantityText(quantity), "value cannot be represented as a milli value")];
 
 function validateInt64Range(quantity: string, path: string): FieldError[] {
-  if (signQuantity(quantity) < 0) return [invalid(path, quantityText(quantity), IS_NEGATIVE)];
+  if (signQuantity(quantity) < 0) return [invalid(path, quantityText(quantity), NEGATIVE_VALUE_MESSAGE)];
   return compareQuantity(quantity, MAX_INT64) > 0
     ? [invalid(path, quantityText(quantity), `must not be larger than ${MAX_INT64}`)]
     : [];
@@ -83,9 +83,9 @@ function validateOptions(
 
 /** Checks that `value` is `min` plus a multiple of `step`, computing in units of 10^scale. */
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
-  const stepUnits = inUnits(step, scale);
+  const stepUnits = scaledBigInt(step, scale);
   // With a step of zero, older Kubernetes versions divide by zero and panic. mockube reports the error below instead.
-  if (stepUnits !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % stepUnits === 0n) return [];
+  if (stepUnits !== 0n && (scaledBigInt(value, scale) - scaledBigInt(min, scale)) % stepUnits === 0n) return [];
   return [
     invalid(
       path,

@@ -62,8 +62,16 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
   return errors;
 }
 
-const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LENGTH, rule: validateLabelLike };
-const QUALIFIED_NAMES: KeyRules = { max: UNLIMITED, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
+const COUNTER_NAMES: KeyRules = {
+  maxEntries: MAX_COUNTERS,
+  maxKeyLength: MAX_LABEL_LENGTH,
+  validateKey: validateLabelLike,
+};
+const QUALIFIED_NAMES: KeyRules = {
+  maxEntries: UNLIMITED,
+  maxKeyLength: MAX_NAME_LENGTH,
+  validateKey: validateQualifiedName,
+};
 
 /** Accepts any counter, because decoding has already checked its quantity. */
 const acceptAnyCounter = (_: Counter): FieldError[] => [];

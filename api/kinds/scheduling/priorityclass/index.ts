@@ -2,7 +2,7 @@
  * PriorityClass of scheduling.k8s.io/v1. Sources: pkg/registry/scheduling/priorityclass, pkg/apis/scheduling
  * (v1/helpers.go, validation).
  */
-import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
+import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
@@ -70,7 +70,7 @@ function validateUpdate(object: PriorityClass, old: PriorityClass): FieldError[]
   const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if ((object.value ?? 0) !== (old.value ?? 0)) errors.push(forbidden("value", "may not be changed in an update."));
   if (object.preemptionPolicy !== old.preemptionPolicy)
-    errors.push(invalid("preemptionPolicy", typed(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
+    errors.push(invalid("preemptionPolicy", printAsJson(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
   return errors;
 }
 

@@ -1,14 +1,14 @@
 /** CSINode of storage.k8s.io/v1. Sources: pkg/registry/storage/csinode, pkg/apis/storage. */
 
 import { duplicate, type FieldError, invalid, required } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { CSINode, CSINodeDriver } from "../../schema/api/storage.v1.js";
-import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
+import { clearStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
 import {
@@ -29,7 +29,7 @@ function validateNodeID(id: string, field: string): FieldError[] {
 
 /** Validates a driver's topology keys. Errors use the driver's path. */
 function validateKeys(keys: readonly string[], field: string): FieldError[] {
-  const isDuplicate = repeats(keys);
+  const isDuplicate = flagDuplicates(keys);
   return keys.flatMap((key, i) => [
     ...(key === "" ? [required(field)] : []),
     ...(isDuplicate[i] ? [duplicate(field, key)] : []),
@@ -95,7 +95,7 @@ export const csiNode: Kind<CSINode> = {
     validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   }),
   overrides: (features) =>
-    features.CSINodeStatus ? { defaults: defaultStatus, prepareForCreate: emptyStatus } : undefined,
+    features.CSINodeStatus ? { defaults: defaultStatus, prepareForCreate: clearStatus } : undefined,
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
   printer: objectPrinter(

@@ -1,7 +1,7 @@
 /** CSIStorageCapacity of storage.k8s.io/v1. Sources: pkg/registry/storage/csistoragecapacity, pkg/apis/storage. */
 
 import { type FieldError, invalid } from "../../../machinery/field.js";
-import { IS_NEGATIVE, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { NEGATIVE_VALUE_MESSAGE, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { builtInKind } from "../../builtin.js";
 import { selectorsEqual, showSelector } from "../../core/pod/internal.js";
@@ -27,7 +27,7 @@ function validateWith(object: CSIStorageCapacity, options: LabelSelectorOptions)
     ...validateLabelSelector(topologyOf(object), options, "nodeTopology"),
     ...nameIsDNSSubdomain(classOf(object), false).map((text) => invalid("storageClassName", classOf(object), text)),
     ...(capacity !== undefined && compareQuantity(String(capacity), "0") < 0
-      ? [invalid("capacity", canonicalQuantity(String(capacity)), IS_NEGATIVE)]
+      ? [invalid("capacity", canonicalQuantity(String(capacity)), NEGATIVE_VALUE_MESSAGE)]
       : []),
   ];
 }

@@ -3,7 +3,7 @@
  * pkg/apis/storage/validation ValidateStorageClass(Update), pkg/api/storage.
  */
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, STRING_MAP } from "../../core/pod/internal.js";
 import type { TopologySelectorTerm } from "../../schema/api/core.v1.js";
@@ -40,7 +40,7 @@ function validateTopologyTerm(term: TopologySelectorTerm, path: string): FieldEr
     const itemPath = `${path}[${i}]`;
     const values = requirement.values ?? [];
     if (values.length === 0) errors.push(required(`${itemPath}.values`));
-    const isRepeatedValue = repeats(values);
+    const isRepeatedValue = flagDuplicates(values);
     for (const [j, value] of values.entries()) {
       if (isRepeatedValue[j]) errors.push(duplicate(`${itemPath}.values[${j}]`, value));
     }

@@ -3,11 +3,11 @@
  */
 
 import { type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
-import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { byteLength, inclusiveRangeError, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { validateInlineVolumeSpec } from "../../core/persistentvolume/validate.js";
-import { internal, internalEqual } from "../../core/pod/internal.js";
+import { internalEqual, toInternalStruct } from "../../core/pod/internal.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
-import { revisedBy } from "../../releases/revised-errors.js";
+import { withFeatureRevision } from "../../releases/revised-errors.js";
 import type {
   VolumeAttachment,
   VolumeAttachmentSource,
@@ -42,11 +42,13 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
     // Older Kubernetes versions enforce the same limit, but their error message names the limit for metadata.
     const olderError = tooLong(`${field}.message`, MAX_METADATA_BYTES);
     errors.push(
-      revisedBy("CorrectedValidationErrors", olderError, () => tooLong(`${field}.message`, MAX_MESSAGE_BYTES)),
+      withFeatureRevision("CorrectedValidationErrors", olderError, () =>
+        tooLong(`${field}.message`, MAX_MESSAGE_BYTES),
+      ),
     );
   }
   const code = error.errorCode ?? 0;
-  if (code < 0) errors.push(invalid(`${field}.errorCode`, code, inclusiveRange(0, MAX_INT32)));
+  if (code < 0) errors.push(invalid(`${field}.errorCode`, code, inclusiveRangeError(0, MAX_INT32)));
   return errors;
 }
 
@@ -81,7 +83,7 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
   Source: {
     PersistentVolumeName: spec.source?.persistentVolumeName ?? null,
     InlineVolumeSpec: spec.source?.inlineVolumeSpec
-      ? internal("PersistentVolumeSpec", spec.source.inlineVolumeSpec)
+      ? toInternalStruct("PersistentVolumeSpec", spec.source.inlineVolumeSpec)
       : null,
   },
   NodeName: spec.nodeName ?? "",

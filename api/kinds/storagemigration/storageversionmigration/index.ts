@@ -6,7 +6,7 @@ import type { Kind } from "../../kind.js";
 import { column, NAME_COLUMN, printer } from "../../printing.js";
 import type { Condition, GroupResource } from "../../schema/api/meta.v1.js";
 import type { StorageVersionMigration } from "../../schema/api/storagemigration.v1.js";
-import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
+import { clearStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { timeOrNull } from "../../time.js";
 import {
   validateConditions,
@@ -92,7 +92,7 @@ export const storageVersionMigration: Kind<StorageVersionMigration> = {
   namespaced: false,
   storageVersion: "v1beta1",
   allowUnconditionalUpdate: false,
-  prepareForCreate: emptyStatus,
+  prepareForCreate: clearStatus,
   validate: validateSpec,
   validateUpdate: (migration, old) => [
     ...validateKubeObjectMeta(migration.metadata, false, nameIsDNSSubdomain),

@@ -13,12 +13,12 @@ import {
   required,
   tooMany,
 } from "../../../machinery/field.js";
-import { repeats } from "../../../machinery/lists.js";
-import { type FieldFact, mustStruct, type TypeRef } from "../../schema/index.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
+import { type FieldFact, requireStructFact, type TypeRef } from "../../schema/index.js";
 import { FIELD_IS_IMMUTABLE } from "../metadata.js";
 import { validateMaxBytes } from "./formats.js";
 import { VALIDATION_TAGS, type ValidationTags } from "./tags.js";
-import { asList, asStruct, isUnchanged, isUnset, toEncoded } from "./values.js";
+import { asList, asStruct, isUnchanged, isUnset, toGoJsonValue } from "./values.js";
 
 interface TaggedField extends FieldFact {
   readonly tags: ValidationTags;
@@ -39,7 +39,7 @@ function getTaggedFields(type: TypeRef): readonly TaggedField[] {
   let fields = taggedFieldsByStruct.get(type.name);
   if (!fields) {
     const tags = VALIDATION_TAGS[type.name.slice(API_PREFIX.length)] ?? {};
-    fields = mustStruct(type.name)
+    fields = requireStructFact(type.name)
       .fields.filter((field) => field.name in tags || getTaggedFields(field.type).length > 0)
       .map((field) => ({ ...field, tags: tags[field.name] ?? {} }));
     taggedFieldsByStruct.set(type.name, fields);
@@ -93,12 +93,12 @@ function validateUniqueItems(
   items: readonly unknown[],
   path: string,
 ): FieldError[] {
-  const encoded = items.map((item) => toEncoded({ type }, item));
+  const encoded = items.map((item) => toGoJsonValue({ type }, item));
   const keys = encoded.map((item) =>
     JSON.stringify(keyFields.length > 0 ? keyFields.map((key) => asStruct(item)[key]) : item),
   );
   const errors: FieldError[] = [];
-  for (const [i, isDuplicate] of repeats(keys).entries()) {
+  for (const [i, isDuplicate] of flagDuplicates(keys).entries()) {
     if (isDuplicate) errors.push(duplicate(`${path}[${i}]`, encoded[i]));
   }
   return errors;
@@ -199,7 +199,7 @@ export function withDeclarativeErrors(
   if (errors.length === 0 && (handwritten.length === 0 || !struct.startsWith(API_PREFIX))) return handwritten;
 
   // Upstream's ErrorList.Filter also removes repeated errors.
-  const isRepeated = repeats(handwritten.map(({ field, message }) => `${field}: ${message}`));
+  const isRepeated = flagDuplicates(handwritten.map(({ field, message }) => `${field}: ${message}`));
   const covered = new Set(errors.map(matchKey));
   return [...handwritten.filter((error, i) => !isRepeated[i] && !covered.has(matchKey(error))), ...errors];
 }

@@ -1,7 +1,7 @@
 /** Compares and prints values as their versioned Go types. */
 import { compareQuantity } from "../../../machinery/quantity.js";
 import { isObject, sameJson } from "../../go-fmt.js";
-import { mustStruct, type TypeRef } from "../../schema/index.js";
+import { requireStructFact, type TypeRef } from "../../schema/index.js";
 import { sortedMap } from "../equality.js";
 
 export const asStruct = (value: unknown): Readonly<Record<string, unknown>> => (isObject(value) ? value : {});
@@ -28,7 +28,7 @@ export function isUnchanged(field: TypedField, value: unknown, old: unknown): bo
   if (isUnset(field, value) || isUnset(field, old)) return isUnset(field, value) && isUnset(field, old);
   const { type } = field;
   if (type.k === "struct")
-    return mustStruct(type.name).fields.every((child) =>
+    return requireStructFact(type.name).fields.every((child) =>
       isUnchanged(child, asStruct(value)[child.name], asStruct(old)[child.name]),
     );
   if (type.k === "list" || type.k === "map") {
@@ -48,23 +48,26 @@ const ZERO_VALUES: Readonly<Record<string, unknown>> = { string: "", bool: false
  * Returns a copy of a value as Go would encode it in JSON. Fields are put in Go's order, and missing fields get their
  * zero value unless they are `omitempty`.
  */
-export function toEncoded({ type, pointer }: TypedField, value: unknown): unknown {
+export function toGoJsonValue({ type, pointer }: TypedField, value: unknown): unknown {
   const canBeNil = pointer || type.k === "list" || type.k === "map";
   if (canBeNil && (value === undefined || value === null)) return null;
 
   switch (type.k) {
     case "list":
-      return asList(value).map((item) => toEncoded({ type: type.of }, item));
+      return asList(value).map((item) => toGoJsonValue({ type: type.of }, item));
     case "map": {
-      const entries = Object.entries(asStruct(value)).map(([key, item]) => [key, toEncoded({ type: type.of }, item)]);
+      const entries = Object.entries(asStruct(value)).map(([key, item]) => [
+        key,
+        toGoJsonValue({ type: type.of }, item),
+      ]);
       return sortedMap(Object.fromEntries(entries));
     }
     case "struct": {
       const struct = asStruct(value);
-      const fields = mustStruct(type.name).fields.filter(
+      const fields = requireStructFact(type.name).fields.filter(
         (field) => !(field.omitempty && isUnset(field, struct[field.name])),
       );
-      return Object.fromEntries(fields.map((field) => [field.name, toEncoded(field, struct[field.name])]));
+      return Object.fromEntries(fields.map((field) => [field.name, toGoJsonValue(field, struct[field.name])]));
     }
     default:
       return value ?? ZERO_VALUES[type.name] ?? null;

@@ -1,11 +1,11 @@
 /** The admission webhook of Kubernetes' own tests. Source: test/images/agnhost/webhook/main.go. */
 import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Process } from "../../../program.js";
-import { readFlags } from "../../go/flags.js";
-import { log } from "../../go/log.js";
+import { parseGoFlags } from "../../go/flags.js";
+import { writeKlog } from "../../go/log.js";
 import { createTextResponse, httpError, notFound } from "../../go/web.js";
 import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../../web/http.js";
-import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../identity.js";
+import { FATAL_EXIT_CODE, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../identity.js";
 import { readReview } from "../reviews.js";
 import type { AgnhostCommand } from "../servers.js";
 import { serve } from "../serving.js";
@@ -17,7 +17,7 @@ const REVIEW_VERSIONS = ["admission.k8s.io/v1", "admission.k8s.io/v1beta1"];
 type AgnhostHandler = (
   request: verdicts.AdmissionRequest,
   process: Process,
-) => ReturnType<typeof verdicts.pods> | undefined | Promise<verdicts.AgnhostVerdict | undefined>;
+) => ReturnType<typeof verdicts.admitPods> | undefined | Promise<verdicts.AgnhostVerdict | undefined>;
 
 const handlers = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>> => ({
   async "/always-allow-delay-5s"(request, process) {
@@ -26,15 +26,15 @@ const handlers = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>
   },
   "/always-deny": verdicts.alwaysDeny,
   "/add-label": verdicts.addLabel,
-  "/pods": verdicts.pods,
+  "/pods": verdicts.admitPods,
   "/pods/attach": verdicts.admitAttach,
   "/mutating-pods": verdicts.mutatePods,
   "/mutating-pods-sidecar": verdicts.addSidecar(sidecarImage),
-  "/configmaps": verdicts.configMaps,
+  "/configmaps": verdicts.admitConfigMaps,
   "/mutating-configmaps": verdicts.mutateConfigMaps,
-  "/custom-resource": verdicts.customResources,
+  "/custom-resource": verdicts.admitCustomResources,
   "/mutating-custom-resource": verdicts.mutateCustomResources,
-  "/crd": verdicts.admitDefinition,
+  "/crd": verdicts.admitCrd,
 });
 
 interface AdmissionReview {
@@ -51,7 +51,7 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
     (reason) => `Request could not be decoded: ${reason}`,
   );
   if (typeof review === "string") {
-    await log(process, review, "E", "main.go:114");
+    await writeKlog(process, review, "E", "main.go:114");
     return httpError(review, 400);
   }
 
@@ -67,19 +67,19 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
 }
 
 export const webhook: AgnhostCommand = async (process, args) => {
-  const { flags } = readFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
+  const { flags } = parseGoFlags(args, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
   const identity = await loadTlsIdentity(process, flags, "config.go:34");
-  if (!identity) return FATAL;
+  if (!identity) return FATAL_EXIT_CODE;
   const handlersByPath = handlers(flags["sidecar-image"]);
   const handleRequest: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
     if (!Object.hasOwn(handlersByPath, path)) return notFound();
     const type = headers["content-type"] ?? "";
     if (type !== "application/json") {
-      await log(child, `contentType=${type}, expect application/json`, "E", "main.go:104");
+      await writeKlog(child, `contentType=${type}, expect application/json`, "E", "main.go:104");
       return createTextResponse("");
     }
-    if (flags.v >= 2) await log(child, `handling request: ${body.toString()}`, "I", "main.go:108");
+    if (flags.v >= 2) await writeKlog(child, `handling request: ${body.toString()}`, "I", "main.go:108");
     return reply(child, handlersByPath[path] as AgnhostHandler, body);
   };
   return serve(process, [[flags.port, handleRequest, identity]]);

@@ -115,15 +115,15 @@ const forConfigMapsOnly =
   (request) =>
     isCoreResource(request, "configmaps") ? rule(request) : undefined;
 
-export const configMaps = forConfigMapsOnly(validateByData("configmap", "key and value"));
+export const admitConfigMaps = forConfigMapsOnly(validateByData("configmap", "key and value"));
 export const mutateConfigMaps = forConfigMapsOnly(mutateInStages);
-export const customResources = validateByData("custom resource", "data");
+export const admitCustomResources = validateByData("custom resource", "data");
 export const mutateCustomResources: AgnhostRule = (request) =>
   request.object ? mutateInStages(request) : denyWithError(EMPTY_OBJECT_ERROR);
 
 const CRD_RESOURCES = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
-export const admitDefinition: AgnhostRule = ({ resource, object }) => {
+export const admitCrd: AgnhostRule = ({ resource, object }) => {
   const actual = formatResource(resource);
   if (!CRD_RESOURCES.includes(actual))
     return denyWithError(`expect resource to be one of [${CRD_RESOURCES.join(", ")}] but got ${actual}`);
@@ -140,7 +140,7 @@ const hasContainer = (object: ReviewedObject | null | undefined, list: Container
   containersOf(object, list).some((container) => container.name === name);
 
 /** Admits or denies a pod. Returns `forever` if the webhook should hang. */
-export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
+export const admitPods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
   if (!isCoreResource(request, "pods")) return denyWithError(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];
   if (label === "wait-forever") return "forever";

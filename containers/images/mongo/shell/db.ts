@@ -30,10 +30,10 @@ class Cursor extends ShellObject {
   }
 
   /** Runs the query and returns its results. */
-  value = async (): Promise<readonly MongoDocument[]> =>
+  displayValue = async (): Promise<readonly MongoDocument[]> =>
     batchOf(await this.server.runCommand(this.db, { ...this.query, ...this.options }));
 
-  first = async (): Promise<MongoDocument | undefined> => (await this.addOption({ limit: 1 }).value())[0];
+  first = async (): Promise<MongoDocument | undefined> => (await this.addOption({ limit: 1 }).displayValue())[0];
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
     limit: (limit) => this.addOption({ limit: limit as number }),
@@ -41,16 +41,16 @@ class Cursor extends ShellObject {
     sort: (sort) => this.addOption({ sort: asDocument(sort) }),
     pretty: () => this,
     readPref: () => this,
-    toArray: () => this.value(),
-    count: async () => (await this.value()).length,
+    toArray: () => this.displayValue(),
+    count: async () => (await this.displayValue()).length,
     forEach: async (callback) => {
       if (typeof callback !== "function") return;
-      for (const document of await this.value()) await callback(document);
+      for (const document of await this.displayValue()) await callback(document);
     },
     map: async (callback) => {
       if (typeof callback !== "function") return [];
       const results: ScriptValue[] = [];
-      for (const document of await this.value()) results.push(await callback(document));
+      for (const document of await this.displayValue()) results.push(await callback(document));
       return results;
     },
   };
@@ -68,8 +68,8 @@ class Collection extends ShellObject {
     this.title = `${db}.${name}`;
   }
 
-  value = (): string => this.title;
-  override text = this.value;
+  displayValue = (): string => this.title;
+  override text = this.displayValue;
 
   protected override fallbackProperty(name: string): ScriptValue {
     // `db.a.b` can mean the collection "a.b". An unknown name is reported as unsupported only if it looks like a
@@ -167,8 +167,8 @@ export class MongoshDatabase extends ShellObject {
   private get currentName(): string {
     return this.name ?? this.server.db;
   }
-  value = (): string => this.currentName;
-  override text = this.value;
+  displayValue = (): string => this.currentName;
+  override text = this.displayValue;
 
   /** Reports unsupported methods of the real `db`. Any other name is a collection. */
   protected override fallbackProperty(name: string): ScriptValue {

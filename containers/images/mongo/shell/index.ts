@@ -6,7 +6,7 @@ import { unsimulatedOrUnknown, warnOfIgnored } from "../../../kernel/unsimulated
 import type { Process, Program } from "../../../program.js";
 import { Editor } from "../../../shell/language/interactive/editor.js";
 import { readAll } from "../../../shell/streams.js";
-import { NameError, Unreachable } from "../../../shell/system/connection.js";
+import { HostUnreachableError, NameResolutionError } from "../../../shell/system/connection.js";
 import { searchRecords } from "../../../shell/system/dns/resolver.js";
 import { writeAndReturn } from "../../write.js";
 import { MongoClient, MongoNetworkError } from "../client.js";
@@ -32,7 +32,7 @@ class Quit extends Error {
 const MAX_PRIMARY_POLLS = 20;
 const PRIMARY_POLL_MS = 100;
 
-/** Connects to `host`. If `isSet` is true and another member is the primary, connects to that member instead. */
+/** Connects to `host`. If `isReplicaSet` is true and another member is the primary, connects to that member instead. */
 async function connectThrough(process: Process, host: string, isSet: boolean): Promise<MongoClient> {
   const client = await MongoClient.connect(process, ...splitHost(host));
   // Poll, because members that have just started may still be electing a primary.
@@ -50,13 +50,13 @@ async function connectThrough(process: Process, host: string, isSet: boolean): P
 }
 
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
-async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
+async function connectToPrimary(process: Process, { hosts, isReplicaSet }: MongoshOptions): Promise<MongoClient> {
   let lastError: unknown;
   for (const host of hosts) {
     try {
-      return await connectThrough(process, host, isSet);
+      return await connectThrough(process, host, isReplicaSet);
     } catch (error) {
-      if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
+      if (!(error instanceof NameResolutionError || error instanceof HostUnreachableError)) throw error;
       lastError = error;
     }
   }
@@ -129,7 +129,7 @@ class Mongosh implements ShellServer {
   }
 
   private readonly formatValue = async (value: ScriptValue): Promise<string> =>
-    inspectValue(value instanceof ScriptObject ? await value.value() : value);
+    inspectValue(value instanceof ScriptObject ? await value.displayValue() : value);
 
   /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
   private async tryShellCommand(line: string): Promise<string | undefined> {
@@ -157,7 +157,7 @@ class Mongosh implements ShellServer {
 
   private async printError(error: unknown): Promise<void> {
     if (error instanceof ScriptSyntaxError) await this.process.stderr.write(`SyntaxError: ${error.message}\n`);
-    else if (error instanceof ScriptError) await this.process.stderr.write(`${error.title}: ${error.message}\n`);
+    else if (error instanceof ScriptError) await this.process.stderr.write(`${error.errorName}: ${error.message}\n`);
     else throw error;
   }
 
@@ -196,7 +196,7 @@ class Mongosh implements ShellServer {
       const setPrefix = hello.setName === undefined ? "" : `${String(hello.setName)} [direct: ${promptRole(hello)}] `;
       const line = await editor.read(isContinuation ? "... " : `${setPrefix}${this.db}> `);
       if (line === "interrupted") return undefined;
-      if (line !== undefined) editor.remember(line);
+      if (line !== undefined) editor.addToHistory(line);
       return line;
     });
   }
@@ -231,8 +231,8 @@ async function lookUpSeedList(process: Process, name: string): Promise<string[]>
 
 /** Formats a network or system error that ends the shell. Rethrows any other error. */
 function formatFatalError(error: unknown, { hosts }: MongoshOptions): string {
-  if (error instanceof NameError) return `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`;
-  if (error instanceof Unreachable) {
+  if (error instanceof NameResolutionError) return `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`;
+  if (error instanceof HostUnreachableError) {
     const code = error.cause instanceof SystemError ? error.cause.code : "";
     const [, port] = splitHost(hosts[0]);
     return `MongoNetworkError: connect ${code} ${error.address}:${port}\n`;
@@ -246,13 +246,13 @@ export const mongosh =
   (version: string): Program =>
   async (process) => {
     let options = readMongoshOptions(process.args);
-    if (options.asks === "version") return writeAndReturn(process.stdout, `${version}\n`);
-    if (options.asks)
+    if (options.infoFlag === "version") return writeAndReturn(process.stdout, `${version}\n`);
+    if (options.infoFlag)
       return writeAndReturn(
         process.stdout,
         "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n",
       );
-    await warnOfIgnored(process, options.ignored);
+    await warnOfIgnored(process, options.ignoredOptions);
 
     let client: MongoClient | undefined;
     try {

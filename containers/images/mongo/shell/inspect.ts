@@ -2,7 +2,7 @@
  * Shows values as mongosh does, which uses Node's `util.inspect`. Source: reduceToSingleString in Node's
  * lib/internal/util/inspect.js.
  */
-import { isDocument, specialType } from "../values.js";
+import { extendedJsonType, isDocument } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
 const MAX_LINE_WIDTH = 80;
@@ -46,7 +46,7 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   if (typeof value === "string") return { text: quoted(value), levels: 0 };
   if (typeof value === "function" || value instanceof ScriptObject) return { text: "[Function]", levels: 0 };
   if (typeof value !== "object" || value === null) return { text: String(value), levels: 0 };
-  const type = isDocument(value) ? specialType(value) : undefined;
+  const type = isDocument(value) ? extendedJsonType(value) : undefined;
   if (type) return { text: SPECIAL_TYPE_FORMATTERS[type](Object.values(value)[0]), levels: 0 };
 
   const isList = Array.isArray(value);

@@ -5,7 +5,7 @@ export interface MongoshOptions {
   /** The servers to connect to, such as `mongo-0.mongo:27017`. */
   readonly hosts: readonly string[];
   /** Whether the target is a replica set, in which case the shell connects to its primary. */
-  readonly isSet: boolean;
+  readonly isReplicaSet: boolean;
   readonly db: string;
   /** The code given with `--eval`. */
   readonly scripts: readonly string[];
@@ -17,9 +17,9 @@ export interface MongoshOptions {
    */
   readonly isSrv: boolean;
   /** The options that have no effect. */
-  readonly ignored: readonly string[];
+  readonly ignoredOptions: readonly string[];
   /** Set by `--version` or `--help`, which print their text without connecting. */
-  readonly asks?: "version" | "help";
+  readonly infoFlag?: "version" | "help";
 }
 
 const FLAGS_WITH_VALUE =
@@ -77,17 +77,17 @@ export function readMongoshOptions(args: readonly string[]): MongoshOptions {
   // mongodb+srv:// turns TLS on by default.
   const usesTls = isSrv ? !/\b(?:tls|ssl)=false/.test(query) : /\b(?:tls|ssl)=true/.test(query);
 
-  const ignored = [...flags.keys()].filter((name) => !SIMULATED_FLAGS.test(name));
-  if (url?.credentials) ignored.push("the user and password");
-  if (usesTls) ignored.push("TLS");
+  const ignoredOptions = [...flags.keys()].filter((name) => !SIMULATED_FLAGS.test(name));
+  if (url?.credentials) ignoredOptions.push("the user and password");
+  if (usesTls) ignoredOptions.push("TLS");
   return {
     hosts,
     isSrv,
-    ignored,
-    isSet: isSrv || namesReplicaSet || hosts.length > 1,
+    ignoredOptions,
+    isReplicaSet: isSrv || namesReplicaSet || hosts.length > 1,
     db: target.db || "test",
     scripts: valuesOf("--eval"),
     files: [...operands.filter(isScriptFile), ...valuesOf("-f", "--file")],
-    asks: (["version", "help"] as const).find((name) => flags.has(`--${name}`)),
+    infoFlag: (["version", "help"] as const).find((name) => flags.has(`--${name}`)),
   };
 }

@@ -3,7 +3,7 @@
  * never passed to Node.
  */
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
-import { type MongoshToken, ScriptSyntaxError, tokenize, unescaped } from "./tokens.js";
+import { type MongoshToken, ScriptSyntaxError, tokenize, unescapeString } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
 /** The binary operators, from the lowest precedence to the highest. */
@@ -83,9 +83,9 @@ class MongoshParser {
     if (this.isAt("{")) return this.parseBlock();
     if (this.accept("if")) {
       const test = this.parseParenthesized();
-      const yes = this.parseStatement();
+      const consequent = this.parseStatement();
       this.accept(";");
-      return { kind: "if", test, yes, ...(this.accept("else") ? { no: this.parseStatement() } : {}) };
+      return { kind: "if", test, consequent, ...(this.accept("else") ? { alternate: this.parseStatement() } : {}) };
     }
     if (this.accept("while")) return { kind: "while", test: this.parseParenthesized(), body: this.parseStatement() };
     if (this.accept("for")) return this.parseFor();
@@ -104,7 +104,7 @@ class MongoshParser {
     this.expect("catch");
     const name = this.accept("(") ? this.expectName() : undefined;
     if (name !== undefined) this.expect(")");
-    return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.parseBlock() };
+    return { kind: "try", body, ...(name === undefined ? {} : { name }), catchBody: this.parseBlock() };
   }
 
   /** Parses `for (const item of items)` or a C-style for loop. */
@@ -163,10 +163,14 @@ class MongoshParser {
     if (!isAssignable) return left;
     if (this.accept("=")) return { kind: "assign", target: left, value: this.parseExpression() };
     // `x += y` and `x -= y` become plain assignments.
-    for (const sign of ["+", "-"]) {
-      if (this.accept(`${sign}=`))
-        return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.parseExpression() } };
-      if (this.accept(sign + sign)) return { kind: "postfix", sign, target: left };
+    for (const operator of ["+", "-"]) {
+      if (this.accept(`${operator}=`))
+        return {
+          kind: "assign",
+          target: left,
+          value: { kind: "binary", operator, left, right: this.parseExpression() },
+        };
+      if (this.accept(operator + operator)) return { kind: "postfix", operator, target: left };
     }
     return left;
   }
@@ -199,9 +203,9 @@ class MongoshParser {
     return names;
   }
 
-  private functionNode = (names: readonly string[], body: ScriptStatement): ScriptNode => ({
+  private functionNode = (params: readonly string[], body: ScriptStatement): ScriptNode => ({
     kind: "function",
-    names,
+    params,
     body,
   });
   private parseParametersAndBody = (): ScriptNode => this.functionNode(this.parseParameters(), this.parseBlock());
@@ -209,19 +213,19 @@ class MongoshParser {
   private parseConditional(): ScriptNode {
     const test = this.parseBinary(0);
     if (!this.accept("?")) return test;
-    const yes = this.parseExpression();
+    const consequent = this.parseExpression();
     this.expect(":");
-    return { kind: "choice", test, yes, no: this.parseExpression() };
+    return { kind: "choice", test, consequent, alternate: this.parseExpression() };
   }
 
   private parseBinary(level: number): ScriptNode {
     if (level === PRECEDENCE_LEVELS.length) return this.parseUnary();
     let left = this.parseBinary(level + 1);
     for (;;) {
-      const sign = this.token.text;
-      if (this.token.kind !== "sign" || !PRECEDENCE_LEVELS[level].includes(sign)) return left;
+      const operator = this.token.text;
+      if (this.token.kind !== "sign" || !PRECEDENCE_LEVELS[level].includes(operator)) return left;
       this.position++;
-      left = { kind: "binary", sign, left, right: this.parseBinary(level + 1) };
+      left = { kind: "binary", operator, left, right: this.parseBinary(level + 1) };
     }
   }
 
@@ -238,12 +242,12 @@ class MongoshParser {
       if (this.accept(".") || this.accept("?."))
         node = {
           kind: "member",
-          of: node,
+          operand: node,
           name: { kind: "value", value: this.expectName() },
           ...(isOptional ? { isOptional } : {}),
         };
       else if (this.accept("[")) {
-        node = { kind: "member", of: node, name: this.parseExpression() };
+        node = { kind: "member", operand: node, name: this.parseExpression() };
         this.expect("]");
       } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.parseExpressionList(")") };
       else return node;
@@ -295,9 +299,11 @@ function parseTemplate(text: string): ScriptNode {
     .split(/\$\{([^}]*)\}/)
     .map(
       (part, i): ScriptNode =>
-        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokenize(part)).parseExpression(),
+        i % 2 === 0
+          ? { kind: "value", value: unescapeString(part) }
+          : new MongoshParser(tokenize(part)).parseExpression(),
     );
-  return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
+  return parts.reduce((left, right) => ({ kind: "binary", operator: "+", left, right }));
 }
 
 /** Parses a mongosh script. Throws ScriptSyntaxError. */

@@ -15,7 +15,7 @@ export class ReplicaSetHelper extends ShellObject {
     super();
   }
 
-  value = (): string => "Replica Set class";
+  displayValue = (): string => "Replica Set class";
 
   private adminCommand = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
 

@@ -85,7 +85,7 @@ export class ScriptRunner {
         scope.set(statement.name, { value: await this.evaluate(statement.value, scope) });
         return undefined;
       case "if": {
-        const next = isTruthy(await this.evaluate(statement.test, scope)) ? statement.yes : statement.no;
+        const next = isTruthy(await this.evaluate(statement.test, scope)) ? statement.consequent : statement.alternate;
         return next && this.execute(next, scope, onValue);
       }
       case "while":
@@ -163,7 +163,7 @@ export class ScriptRunner {
       if (!(error instanceof ScriptError)) throw error;
       if (statement.name !== undefined)
         scope.set(statement.name, { value: { message: error.message, ...error.properties } });
-      return this.execute(statement.otherwise, scope, onValue);
+      return this.execute(statement.catchBody, scope, onValue);
     }
   }
 
@@ -196,7 +196,7 @@ export class ScriptRunner {
         return Object.fromEntries(node.entries.map(([name], i) => [name, values[i]]));
       }
       case "member": {
-        const object = await this.evaluate(node.of, scope);
+        const object = await this.evaluate(node.operand, scope);
         if (node.isOptional && (object === null || object === undefined)) return undefined;
         return getMember(object, valueToString(await this.evaluate(node.name, scope)));
       }
@@ -217,17 +217,20 @@ export class ScriptRunner {
       case "binary":
         return this.evaluateBinary(node, scope);
       case "choice":
-        return this.evaluate(isTruthy(await this.evaluate(node.test, scope)) ? node.yes : node.no, scope);
+        return this.evaluate(isTruthy(await this.evaluate(node.test, scope)) ? node.consequent : node.alternate, scope);
       case "assign":
         return this.assign(node.target, await this.evaluate(node.value, scope), scope);
       case "postfix": {
         const previous = numberOf(await this.evaluate(node.target, scope));
-        await this.assign(node.target, OPERATORS[node.sign](previous, 1), scope);
+        await this.assign(node.target, OPERATORS[node.operator](previous, 1), scope);
         return previous;
       }
       case "function":
         return async (...args) => {
-          const inner: Scope = new Map([...scope, ...node.names.map((name, i) => [name, { value: args[i] }] as const)]);
+          const inner: Scope = new Map([
+            ...scope,
+            ...node.params.map((name, i) => [name, { value: args[i] }] as const),
+          ]);
           if (this.callDepth >= MAX_CALL_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
           this.callDepth++;
           const returned = await this.execute(node.body, inner).finally(() => this.callDepth--);
@@ -237,19 +240,19 @@ export class ScriptRunner {
   }
 
   private async evaluateBinary(
-    { sign, left, right }: ScriptNode & { readonly kind: "binary" },
+    { operator, left, right }: ScriptNode & { readonly kind: "binary" },
     scope: Scope,
   ): Promise<ScriptValue> {
     const first = await this.evaluate(left, scope);
-    if (sign === "&&") return isTruthy(first) ? this.evaluate(right, scope) : first;
-    if (sign === "||") return isTruthy(first) ? first : this.evaluate(right, scope);
-    if (sign === "??") return first ?? this.evaluate(right, scope);
-    return checkLength(OPERATORS[sign](first, await this.evaluate(right, scope)));
+    if (operator === "&&") return isTruthy(first) ? this.evaluate(right, scope) : first;
+    if (operator === "||") return isTruthy(first) ? first : this.evaluate(right, scope);
+    if (operator === "??") return first ?? this.evaluate(right, scope);
+    return checkLength(OPERATORS[operator](first, await this.evaluate(right, scope)));
   }
 
   private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {
     if (target.kind === "member") {
-      const object = await this.evaluate(target.of, scope);
+      const object = await this.evaluate(target.operand, scope);
       if (typeof object !== "object" || object === null || object instanceof ScriptObject)
         throw new ScriptError("TypeError", "Cannot set properties of this value");
       // Use defineProperty, because assigning to `__proto__` would change the object's prototype.
@@ -276,6 +279,6 @@ const REAL_GLOBALS =
 function describeCallee(node: ScriptNode): string {
   if (node.kind === "name") return node.name;
   if (node.kind === "member")
-    return `${describeCallee(node.of)}.${node.name.kind === "value" ? String(node.name.value) : "?"}`;
+    return `${describeCallee(node.operand)}.${node.name.kind === "value" ? String(node.name.value) : "?"}`;
   return "(intermediate value)";
 }

@@ -27,7 +27,7 @@ const TOKEN =
 const COMMENTS = /\/\/[^\n]*|\/\*[\s\S]*?\*\//g;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
 
-export const unescaped = (text: string): string =>
+export const unescapeString = (text: string): string =>
   text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
 
 const hasOnlySpaceAndComments = (text: string): boolean => text.replace(COMMENTS, "").trim() === "";
@@ -37,7 +37,7 @@ function toToken(groups: Readonly<Record<string, string>>): MongoshToken {
   const { space, number, text: quoted, template, name, sign } = groups;
   const startsLine = space.includes("\n");
   if (number !== undefined) return { kind: "number", text: number, startsLine };
-  if (quoted !== undefined) return { kind: "text", text: unescaped(quoted.slice(1, -1)), startsLine };
+  if (quoted !== undefined) return { kind: "text", text: unescapeString(quoted.slice(1, -1)), startsLine };
   if (template !== undefined) return { kind: "template", text: template, startsLine };
   if (name !== undefined) return { kind: "name", text: name, startsLine };
   return { kind: "sign", text: sign, startsLine };

@@ -1,13 +1,13 @@
 /** The values of mongosh scripts and their methods. Scripts have no access to Node's objects. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
-import { isDocument, type MongoDocument, specialType } from "../values.js";
+import { extendedJsonType, isDocument, type MongoDocument } from "../values.js";
 
 export type MongoshFunction = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptValue>;
 /** An object whose properties are created on access, such as the collections of `db`. */
 export abstract class ScriptObject {
   abstract get(name: string): ScriptValue;
   /** Returns the value to print when this object is a script's result. */
-  abstract value(): ScriptValue | Promise<ScriptValue>;
+  abstract displayValue(): ScriptValue | Promise<ScriptValue>;
   /** Converts the object to a string. */
   text(): string {
     return "[object Object]";
@@ -29,7 +29,7 @@ export type ScriptValue =
 export class ScriptError extends Error {
   constructor(
     /** The error's name, such as `TypeError`. */
-    readonly title: string,
+    readonly errorName: string,
     message: string,
     /** Properties of the error object that a script catches. */
     readonly properties: MongoDocument = {},
@@ -43,7 +43,7 @@ export const valueToString = (value: ScriptValue): string => {
   if (value instanceof ScriptObject) return value.text();
   if (typeof value !== "object" || value === null) return String(value);
   // A special type, such as a date or an object ID, keeps its text in its only field.
-  return specialType(value as MongoDocument) ? String(Object.values(value)[0]) : JSON.stringify(value);
+  return extendedJsonType(value as MongoDocument) ? String(Object.values(value)[0]) : JSON.stringify(value);
 };
 
 export const requireFunction = (value: ScriptValue, name: string): MongoshFunction => {

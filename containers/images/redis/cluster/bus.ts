@@ -3,20 +3,20 @@
  * masters.
  */
 import { SystemError } from "../../../errors.js";
-import { NextDecision } from "../../decision-timer.js";
+import { DecisionTimer } from "../../decision-timer.js";
 import { acceptConnections } from "../../listener.js";
 import { type PeerHandler, PeerLinks } from "../../peers.js";
 import { replaceFile } from "../../write.js";
 import type { RedisServer } from "../server.js";
 import { newId } from "../stream.js";
 import type { ClusterMessage, RedisNodeInfo } from "./messages.js";
-import { readNodesFile, writeNodesFile } from "./nodes-file.js";
-import { SLOTS } from "./slots.js";
+import { formatNodesFile, readNodesFile } from "./nodes-file.js";
+import { SLOT_COUNT } from "./slots.js";
 import { ClusterView } from "./view.js";
 
 const BUS_PORT_OFFSET = 10_000;
 
-const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOTS;
+const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOT_COUNT;
 
 const isSlotRange = (range: unknown): boolean => Array.isArray(range) && range.length === 2 && range.every(isSlot);
 
@@ -45,7 +45,7 @@ export class ClusterBus implements PeerHandler {
   /** The state as last broadcast, and as last saved. */
   private lastBroadcast = "";
   private lastSaved = "";
-  private readonly decisionTimer: NextDecision;
+  private readonly decisionTimer: DecisionTimer;
 
   constructor(private readonly server: RedisServer) {
     const { config, process, log } = server;
@@ -62,8 +62,8 @@ export class ClusterBus implements PeerHandler {
     this.view = new ClusterView(
       { ...announcedAddress, id: savedIdentity.id, epoch: savedIdentity.epoch, main: savedIdentity.main },
       {
-        timeout: Number(config.get("cluster-node-timeout")),
-        needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
+        nodeTimeoutMs: Number(config.get("cluster-node-timeout")),
+        requiresFullCoverage: config.get("cluster-require-full-coverage") !== "no",
         mayFailOver: config.get("cluster-replica-no-failover") !== "yes",
         random: Math.random,
         log: (text) => log("*", text),
@@ -77,7 +77,7 @@ export class ClusterBus implements PeerHandler {
     );
 
     this.links = new PeerLinks(process, this);
-    this.decisionTimer = new NextDecision(process, () => this.onChange());
+    this.decisionTimer = new DecisionTimer(process, () => this.onChange());
     if (stored) this.restoreView(stored, savedIdentity.id);
   }
 
@@ -137,7 +137,7 @@ export class ClusterBus implements PeerHandler {
 
   stateFor(to: string | undefined): ClusterMessage {
     this.sent++;
-    return { ...this.view.gossip(), offset: this.server.stream.offset, to };
+    return { ...this.view.buildGossip(), offset: this.server.replicationStream.offset, to };
   }
 
   /** Returns the ID of the sender, which is the message's first node, or undefined to reject the message. */
@@ -159,9 +159,9 @@ export class ClusterBus implements PeerHandler {
    */
   onChange(): void {
     const { view, links } = this;
-    const { process, stream } = this.server;
+    const { process, replicationStream } = this.server;
     if (this.isClosed) return;
-    view.updateNode(view.me.id, { offset: stream.offset });
+    view.updateNode(view.me.id, { offset: replicationStream.offset });
     view.evaluate(process.now());
     this.replicateFrom(view.master);
 
@@ -174,7 +174,7 @@ export class ClusterBus implements PeerHandler {
   }
 
   private broadcastIfChanged(): void {
-    const message = this.view.gossip();
+    const message = this.view.buildGossip();
     // Ignore the slots of other nodes when deciding whether to broadcast, because each master announces its own
     // changes. The message itself still has all slots, for nodes that rejoin.
     const [me, ...otherNodes] = message.nodes;
@@ -190,7 +190,7 @@ export class ClusterBus implements PeerHandler {
   private save(): void {
     const { view } = this;
     const { process, log } = this.server;
-    const text = writeNodesFile(view, 0);
+    const text = formatNodesFile(view, 0);
     if (text === this.lastSaved) return;
     this.lastSaved = text;
     try {
@@ -203,11 +203,11 @@ export class ClusterBus implements PeerHandler {
 
   /** Points replication at a new master, or promotes this server if `master` is undefined. */
   private replicateFrom(master: RedisNodeInfo | undefined): void {
-    const { link, stream } = this.server;
-    if (master?.host === link.master?.host && master?.port === link.master?.port) return;
-    const becomesReplica = master && !link.master;
-    if (becomesReplica) stream.hasBacklog = true;
-    link.setMaster(master && { host: master.host, port: master.port });
-    if (!master) stream.rotateId();
+    const { masterLink, replicationStream } = this.server;
+    if (master?.host === masterLink.master?.host && master?.port === masterLink.master?.port) return;
+    const becomesReplica = master && !masterLink.master;
+    if (becomesReplica) replicationStream.hasBacklog = true;
+    masterLink.setMaster(master && { host: master.host, port: master.port });
+    if (!master) replicationStream.rotateId();
   }
 }

@@ -39,14 +39,14 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
 export const describeNodes = (view: ClusterView, now: number): string =>
   [...view.nodes.values()].map((node) => `${describeNode(view, node, now)}\n`).join("");
 
-export const writeNodesFile = (view: ClusterView, now: number): string =>
+export const formatNodesFile = (view: ClusterView, now: number): string =>
   `${describeNodes(view, now)}vars currentEpoch ${view.epoch} lastVoteEpoch ${view.me.vote?.epoch ?? 0}\n`;
 
 export interface StoredNode extends RedisNodeInfo {
   readonly isMe: boolean;
   readonly flags: readonly string[];
   /** Migrating and importing slots, such as `[42->-id]`. */
-  readonly moves: readonly string[];
+  readonly slotMigrations: readonly string[];
   readonly slots: readonly SlotRange[];
 }
 
@@ -87,7 +87,7 @@ function parseNode(fields: readonly string[]): StoredNode | undefined {
     isMe: flagList.includes("myself"),
     flags: flagList,
     slots,
-    moves: ranges.filter((range) => range.startsWith("[")),
+    slotMigrations: ranges.filter((range) => range.startsWith("[")),
   };
 }
 

@@ -30,7 +30,7 @@ interface RoutedRequest {
   /** Whether the client's previous command was `ASKING`. */
   readonly isAsking: boolean;
   /** Whether the client has sent `READONLY`, which lets a replica serve its reads. */
-  readonly isReading: boolean;
+  readonly allowsReplicaReads: boolean;
   /** Whether this node stores the key. */
   hasKey(key: string): boolean;
 }
@@ -38,7 +38,7 @@ interface RoutedRequest {
 /** The redirection error, or undefined if this node serves the command. */
 export function findRedirection(
   view: ClusterView,
-  { keys, isWrite, isAsking, isReading, hasKey }: RoutedRequest,
+  { keys, isWrite, isAsking, allowsReplicaReads, hasKey }: RoutedRequest,
 ): string | undefined {
   if (keys.length === 0) return undefined;
   const slot = hashSlot(keys[0]);
@@ -60,7 +60,7 @@ export function findRedirection(
       : undefined;
 
   const { me } = view;
-  const canServeAsReplica = isReading && !isWrite && me.main === owner.id;
+  const canServeAsReplica = allowsReplicaReads && !isWrite && me.main === owner.id;
   if (owner === me || canServeAsReplica) return undefined;
   return `MOVED ${slot} ${owner.host}:${owner.port}`;
 }

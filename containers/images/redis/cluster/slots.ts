@@ -1,6 +1,6 @@
 /** Hash slots and slot ranges. Source: crc16.c, and keyHashSlot in cluster.h. */
 
-export const SLOTS = 16_384;
+export const SLOT_COUNT = 16_384;
 
 /** The first and the last slot. */
 export type SlotRange = readonly [from: number, to: number];
@@ -21,7 +21,7 @@ function crc16(text: string): number {
 /** Returns a key's hash slot. Keys with the same `{hash tag}` share a slot. */
 export function hashSlot(key: string): number {
   const hashTag = /^[^{]*\{([^}]+)\}/s.exec(key)?.[1];
-  return crc16(hashTag ?? key) % SLOTS;
+  return crc16(hashTag ?? key) % SLOT_COUNT;
 }
 
 /** Formats a slot range as `0-5460`, or a single slot as one number. */
@@ -34,10 +34,10 @@ export const sizeOfRanges = (ranges: readonly SlotRange[]): number =>
 export function rangesByOwner(owners: readonly (string | undefined)[]): ReadonlyMap<string, readonly SlotRange[]> {
   const found = new Map<string, SlotRange[]>();
   let from = 0;
-  while (from < SLOTS) {
+  while (from < SLOT_COUNT) {
     const owner = owners[from];
     let to = from;
-    while (to + 1 < SLOTS && owners[to + 1] === owner) to++;
+    while (to + 1 < SLOT_COUNT && owners[to + 1] === owner) to++;
     if (owner !== undefined) found.set(owner, [...(found.get(owner) ?? []), [from, to]]);
     from = to + 1;
   }
@@ -46,7 +46,7 @@ export function rangesByOwner(owners: readonly (string | undefined)[]): Readonly
 
 /** Maps each slot to the ID of the node that owns it. */
 export class SlotOwners {
-  private readonly owners = new Array<string | undefined>(SLOTS).fill(undefined);
+  private readonly owners = new Array<string | undefined>(SLOT_COUNT).fill(undefined);
   /** A cache of each node's ranges, which is discarded whenever a slot changes its owner. */
   private ranges: ReadonlyMap<string, readonly SlotRange[]> | undefined;
 

@@ -5,13 +5,13 @@
  * quorum). An epoch is a logical clock: the master with the higher one wins a slot conflict. Source: cluster_legacy.c.
  */
 import type { Ballot, ClusterMessage, RedisNode, RedisNodeInfo, RedisNodeReport } from "./messages.js";
-import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
+import { SLOT_COUNT, SlotOwners, sizeOfRanges } from "./slots.js";
 
 export interface ClusterRules {
   /** The node timeout in milliseconds. */
-  readonly timeout: number;
+  readonly nodeTimeoutMs: number;
   /** Whether the cluster fails when any slot has no master. */
-  readonly needsAllSlots: boolean;
+  readonly requiresFullCoverage: boolean;
   readonly mayFailOver: boolean;
   /** Returns a random number from 0 to 1, which scales the jitter before an election. */
   random(): number;
@@ -103,7 +103,7 @@ export class ClusterView {
   }
 
   /** Builds this node's gossip message. */
-  gossip(): Omit<ClusterMessage, "to" | "offset"> {
+  buildGossip(): Omit<ClusterMessage, "to" | "offset"> {
     const report = (node: RedisNode): RedisNodeReport => ({
       ...nodeInfoOf(node),
       health: node.health,
@@ -240,10 +240,10 @@ export class ClusterView {
    * masters agree.
    */
   private detectFailures(now: number, quorum: number): void {
-    const { timeout, log } = this.rules;
+    const { nodeTimeoutMs, log } = this.rules;
     const { voters } = this;
     for (const { id, isLinked, since, health } of this.peers) {
-      if (isLinked || health === "fail" || (health === "" && now < since + timeout)) continue;
+      if (isLinked || health === "fail" || (health === "" && now < since + nodeTimeoutMs)) continue;
       this.updateNode(id, { health: "fail?" });
       const witnesses = voters.filter(
         (voter) => voter.id === this.myId || (voter.isLinked && voter.missing.includes(id)),
@@ -259,7 +259,7 @@ export class ClusterView {
     const servedRanges = this.voters
       .filter(({ health }) => health !== "fail")
       .flatMap(({ id }) => this.slots.rangesFor(id));
-    const hasSlotCoverage = !this.rules.needsAllSlots || sizeOfRanges(servedRanges) === SLOTS;
+    const hasSlotCoverage = !this.rules.requiresFullCoverage || sizeOfRanges(servedRanges) === SLOT_COUNT;
     const reachableVoters = this.voters.filter(({ health }) => health === "").length;
     const state = hasSlotCoverage && reachableVoters > this.voters.length / 2 ? "ok" : "fail";
     if (state !== this.state) this.rules.log(`Cluster state changed: ${state}`);
@@ -282,7 +282,7 @@ export class ClusterView {
   }
 
   private get electionRetryMs(): number {
-    return 2 * Math.max(2 * this.rules.timeout, 2000);
+    return 2 * Math.max(2 * this.rules.nodeTimeoutMs, 2000);
   }
 
   /**
@@ -340,7 +340,7 @@ export class ClusterView {
   nextDeadline(): number {
     const peerDeadlines = this.peers
       .filter(({ isLinked, health }) => !isLinked && health === "")
-      .map(({ since }) => since + this.rules.timeout);
+      .map(({ since }) => since + this.rules.nodeTimeoutMs);
     return Math.min(...peerDeadlines, this.electionDeadline());
   }
 

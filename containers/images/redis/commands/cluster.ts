@@ -6,7 +6,7 @@
 import type { RedisNode } from "../cluster/messages.js";
 import { describeNode, describeNodes } from "../cluster/nodes-file.js";
 import { clusterInfo, clusterShards, clusterSlots } from "../cluster/reports.js";
-import { hashSlot, SLOTS } from "../cluster/slots.js";
+import { hashSlot, SLOT_COUNT } from "../cluster/slots.js";
 import type { ClusterView } from "../cluster/view.js";
 import { type CommandGroup, parseInteger, type RedisCall, syntaxError } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
@@ -21,8 +21,8 @@ interface ClusterCall extends RedisCall {
 type ClusterHandler = (call: ClusterCall, ...words: string[]) => RedisReply;
 
 function parseSlot(text: string): number {
-  const slot = /^\d+$/.test(text) ? Number(text) : SLOTS;
-  if (slot >= SLOTS) throw new RedisError("ERR Invalid or out of range slot");
+  const slot = /^\d+$/.test(text) ? Number(text) : SLOT_COUNT;
+  if (slot >= SLOT_COUNT) throw new RedisError("ERR Invalid or out of range slot");
   return slot;
 }
 
@@ -210,7 +210,7 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   "FAILOVER option?": failover,
   FLUSHSLOTS: ({ view, db }) => {
     if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
-    for (let slotNumber = 0; slotNumber < SLOTS; slotNumber++)
+    for (let slotNumber = 0; slotNumber < SLOT_COUNT; slotNumber++)
       if (view.ownerOf(slotNumber) === view.me) view.slots.assign(slotNumber, undefined);
     return OK;
   },
@@ -263,7 +263,7 @@ const readOnlyCommand =
   (isReading: boolean) =>
   ({ server, session }: RedisCall): RedisReply => {
     if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
-    session.isReading = isReading;
+    session.allowsReplicaReads = isReading;
     return OK;
   };
 

@@ -22,12 +22,12 @@ function auth({ server, session }: RedisCall, ...args: string[]): RedisReply {
 
 /** Formats a client as a line of `CLIENT LIST`. The server's log uses the same format. */
 export const describeClient = (
-  { id, address, name, since, db, lastCommand, channels, patterns, queue }: RedisSession,
+  { id, address, name, connectedAt, db, lastCommand, channels, patterns, queuedCommands }: RedisSession,
   { server }: Pick<RedisCall, "server">,
 ): string => {
-  const age = Math.floor((server.process.now() - since) / 1000);
+  const age = Math.floor((server.process.now() - connectedAt) / 1000);
   const localAddress = `${server.process.machine.network.address}:${server.config.get("port")}`;
-  const counts = `sub=${channels.size} psub=${patterns.size} ssub=0 multi=${queue?.length ?? -1}`;
+  const counts = `sub=${channels.size} psub=${patterns.size} ssub=0 multi=${queuedCommands?.length ?? -1}`;
   return `id=${id} addr=${address} laddr=${localAddress} fd=${id + 7} name=${name} age=${age} idle=0 flags=N db=${db} ${counts} cmd=${lastCommand} user=default resp=2`;
 };
 
@@ -62,7 +62,7 @@ function hello(call: RedisCall, version = "2", ...args: string[]): RedisReply {
     );
   const { server, session } = call;
   if (args[0]?.toUpperCase() === "AUTH") auth(call, args[1], args[2]);
-  const role = server.link.master ? "replica" : "master";
+  const role = server.masterLink.master ? "replica" : "master";
   // The reply alternates between field names and values.
   return [
     "server",

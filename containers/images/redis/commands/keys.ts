@@ -1,4 +1,4 @@
-import { wildcard } from "../../../shell/wildcard.js";
+import { compileWildcard } from "../../../shell/wildcard.js";
 import {
   type CommandGroup,
   parseCommandOptions,
@@ -78,7 +78,7 @@ export const KEYS: CommandGroup = {
     DBSIZE: ({ db }) => db.entries().size,
     "EXISTS key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
     "EXPIRETIME key": timeToLiveCommand(SECONDS, { isAbsolute: true }),
-    "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(wildcard(pattern)),
+    "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(compileWildcard(pattern)),
     "PEXPIRETIME key": timeToLiveCommand(MILLISECONDS, { isAbsolute: true }),
     "PTTL key": timeToLiveCommand(MILLISECONDS),
     RANDOMKEY: ({ db }) => {
@@ -91,7 +91,7 @@ export const KEYS: CommandGroup = {
       const options = parseCommandOptions(args, { MATCH: 1, COUNT: 1, TYPE: 1 });
       if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
       const [type] = options.get("TYPE") ?? [];
-      const isSelected = wildcard(options.get("MATCH")?.[0] ?? "*");
+      const isSelected = compileWildcard(options.get("MATCH")?.[0] ?? "*");
       return [
         "0",
         [...db.entries()]

@@ -3,7 +3,7 @@ import type { Process } from "../../../program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
 import { parseCommandOptions, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
-import { parseRdb, RdbError, type RdbRecord, write } from "../rdb.js";
+import { parseRdb, RdbError, type RdbRecord, serializeRdb } from "../rdb.js";
 
 const NO_AUX_FIELDS: ReadonlyMap<string, string> = new Map();
 
@@ -34,7 +34,7 @@ async function sendKeys(
       if (!entry) continue;
       if (server.cluster) await client.request(["ASKING"]);
       // The TTL argument is 0, because the payload already has the expiry time.
-      const payload = write([new Map([[key, entry]])], NO_AUX_FIELDS);
+      const payload = serializeRdb([new Map([[key, entry]])], NO_AUX_FIELDS);
       const reply = await client.request(["RESTORE", key, "0", payload, ...(target.isReplacing ? ["REPLACE"] : [])]);
       if (reply instanceof RedisError)
         return new RedisError(`ERR Target instance replied with error: ${reply.message}`);
@@ -103,7 +103,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
     if (error) return error;
     if (options.has("COPY")) return OK;
     for (const name of keys) call.db.drop(name);
-    call.server.propagate(call.server.stream.encodeCommand(call.session.db, ["DEL", ...keys]));
+    call.server.propagate(call.server.replicationStream.encodeCommand(call.session.db, ["DEL", ...keys]));
     return OK;
   });
 }

@@ -1,4 +1,4 @@
-import { wildcard } from "../../../shell/wildcard.js";
+import { compileWildcard } from "../../../shell/wildcard.js";
 import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
 import { encode, type RedisReply } from "../protocol.js";
 
@@ -30,7 +30,7 @@ function publish({ server }: RedisCall, channel: string, message: string): numbe
   for (const session of server.sessions) {
     if (session.channels.has(channel)) send(session, "message", channel, message);
     for (const pattern of session.patterns)
-      if (wildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
+      if (compileWildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
   }
   return receivers;
 }
@@ -41,8 +41,9 @@ export const PUBSUB: CommandGroup = {
     "PUBLISH channel message": (call, channel, message) => {
       const { server, session } = call;
       // A master forwards the message to its replicas, so that their subscribers receive it too.
-      const isMaster = !server.link.master;
-      if (isMaster) server.replicas.propagate(server.stream.encodeCommand(session.db, ["PUBLISH", channel, message]));
+      const isMaster = !server.masterLink.master;
+      if (isMaster)
+        server.replicas.propagate(server.replicationStream.encodeCommand(session.db, ["PUBLISH", channel, message]));
       return publish(call, channel, message);
     },
     "PUNSUBSCRIBE ...": subscriptionCommand("punsubscribe", "patterns", "delete"),

@@ -3,29 +3,29 @@ import { OK, RedisError, type RedisReply } from "../protocol.js";
 import { describeClient } from "./connection.js";
 
 /** Implements `REPLICAOF NO ONE`. */
-function promoteToMaster({ link, stream, log }: RedisCall["server"], requesterNote: string): void {
-  link.setMaster(undefined);
-  stream.rotateId();
+function promoteToMaster({ masterLink, replicationStream, log }: RedisCall["server"], requesterNote: string): void {
+  masterLink.setMaster(undefined);
+  replicationStream.rotateId();
   log(
     "*",
-    `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
+    `Setting secondary replication ID to ${replicationStream.formerId}, valid up to offset: ${replicationStream.formerEndOffset}. New replication ID is ${replicationStream.id}`,
   );
   log("*", `MASTER MODE enabled ${requesterNote}`);
 }
 
 function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   const { server, session } = call;
-  const { link, stream, log } = server;
+  const { masterLink, replicationStream, log } = server;
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
   const requesterNote = `(user request from '${describeClient(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
-    if (link.master) promoteToMaster(server, requesterNote);
+    if (masterLink.master) promoteToMaster(server, requesterNote);
     return OK;
   }
 
   const portNumber = parseInteger(port, "ERR Invalid master port");
   if (portNumber < 0 || portNumber > 65_535) throw new RedisError("ERR Invalid master port");
-  if (link.master?.host === host && link.master.port === portNumber) {
+  if (masterLink.master?.host === host && masterLink.master.port === portNumber) {
     log(
       "*",
       "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
@@ -33,12 +33,12 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     return OK;
   }
 
-  if (!link.master) {
-    stream.hasBacklog = true;
+  if (!masterLink.master) {
+    replicationStream.hasBacklog = true;
     const reason = "I may be able to synchronize with the new master with just a partial transfer.";
     log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${reason}`);
   }
-  link.setMaster({ host, port: portNumber });
+  masterLink.setMaster({ host, port: portNumber });
   log("*", `REPLICAOF ${host}:${portNumber} enabled ${requesterNote}`);
   return OK;
 }
@@ -62,7 +62,7 @@ function replconf({ server, session }: RedisCall, ...args: string[]): RedisReply
 export const REPLICATION: CommandGroup = {
   reads: {
     "PSYNC replicationid offset": ({ server, session }, id, offset) => {
-      if (server.link.master && server.link.state !== "connected")
+      if (server.masterLink.master && server.masterLink.state !== "connected")
         throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
       server.replicas.handlePsync(session, id, parseInteger(offset));
       return undefined;
@@ -70,24 +70,24 @@ export const REPLICATION: CommandGroup = {
     "REPLCONF ...": replconf,
     "REPLICAOF host port": replicaOf,
     ROLE: ({ server }) => {
-      const { link, stream, replicas } = server;
-      if (link.master)
+      const { masterLink, replicationStream, replicas } = server;
+      if (masterLink.master)
         return [
           "slave",
-          link.master.host,
-          link.master.port,
-          link.state,
-          link.state === "connected" ? stream.offset : -1,
+          masterLink.master.host,
+          masterLink.master.port,
+          masterLink.state,
+          masterLink.state === "connected" ? replicationStream.offset : -1,
         ];
       return [
         "master",
-        stream.offset,
-        replicas.list().map(({ session, port, acknowledged }) => [session.host, String(port), String(acknowledged)]),
+        replicationStream.offset,
+        replicas.list().map(({ session, port, ackOffset }) => [session.host, String(port), String(ackOffset)]),
       ];
     },
     "SLAVEOF host port": replicaOf,
     "WAIT numreplicas timeout": ({ server, session }, count, ms) => {
-      if (server.link.master)
+      if (server.masterLink.master)
         throw new RedisError(
           "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
         );

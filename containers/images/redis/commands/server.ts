@@ -11,16 +11,16 @@ function getConfig({ server }: RedisCall, patterns: readonly string[]): RedisRep
 }
 
 function setConfig({ server }: RedisCall, args: string[]): RedisReply {
-  const { config: settings, disk } = server;
+  const { config: settings, persistence } = server;
   for (const [name] of toPairs(args, "config|set")) {
     if (!settings.has(name)) throw unknownError(`the setting ${name}`);
   }
   for (const [name, value] of toPairs(args, "config|set")) settings.set(name, value);
 
   // Apply the persistence settings. AOF is the append-only file.
-  if (settings.get("appendonly") === "yes" && !disk.aof.isOpen) {
+  if (settings.get("appendonly") === "yes" && !persistence.aof.isOpen) {
     try {
-      disk.startAof();
+      persistence.startAof();
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       settings.set("appendonly", "no");
@@ -29,8 +29,8 @@ function setConfig({ server }: RedisCall, args: string[]): RedisReply {
       );
     }
   }
-  if (settings.get("appendonly") !== "yes") disk.close();
-  disk.scheduleSave();
+  if (settings.get("appendonly") !== "yes") persistence.close();
+  persistence.scheduleSave();
   return OK;
 }
 
@@ -47,7 +47,7 @@ function config(call: RedisCall, word: string, ...args: string[]): RedisReply {
         throw new RedisError("ERR The server is running without a config file");
       throw unsimulatedError("CONFIG REWRITE");
     case "RESETSTAT":
-      server.commands = 0;
+      server.totalCommandsReceived = 0;
       return OK;
     default:
       throw unknownError(`CONFIG ${word}`);
@@ -55,28 +55,28 @@ function config(call: RedisCall, word: string, ...args: string[]): RedisReply {
 }
 
 const assertNotSaving = ({ server }: RedisCall): void => {
-  if (server.disk.isSaving) throw new RedisError("ERR Background save already in progress");
+  if (server.persistence.isSaving) throw new RedisError("ERR Background save already in progress");
 };
 
 export const SERVER: CommandGroup = {
   reads: {
     BGREWRITEAOF: ({ server }) => {
-      if (server.disk.aof.isOpen) server.disk.startAof();
+      if (server.persistence.aof.isOpen) server.persistence.startAof();
       return new StatusReply("Background append only file rewriting started");
     },
     "BGSAVE ...": (call) => {
       assertNotSaving(call);
-      call.server.disk.backgroundSave();
+      call.server.persistence.backgroundSave();
       return new StatusReply("Background saving started");
     },
     "COMMAND ...": ({ server }, word = "") =>
-      word.toUpperCase() === "COUNT" ? server.commandCount : unsimulatedError(`COMMAND ${word}`.trim()),
+      word.toUpperCase() === "COUNT" ? server.knownCommandCount : unsimulatedError(`COMMAND ${word}`.trim()),
     "CONFIG subcommand ...": config,
     "INFO ...": ({ server }, ...sections) => info(server, sections) || unknownError(`INFO ${sections.join(" ")}`),
-    LASTSAVE: ({ server }) => server.disk.savedAt,
+    LASTSAVE: ({ server }) => server.persistence.lastSaveSeconds,
     SAVE: (call) => {
       assertNotSaving(call);
-      if (!call.server.disk.save()) throw new RedisError("ERR");
+      if (!call.server.persistence.save()) throw new RedisError("ERR");
       return OK;
     },
     "SHUTDOWN ...": ({ server, session }, ...args) => {

@@ -9,14 +9,16 @@ import {
   syntaxError,
   toSliceRange,
 } from "../command.js";
-import { estimateBytes, type RedisKeyspace, Scores } from "../keyspace.js";
+import { estimateBytes, type RedisKeyspace, RedisSortedSet } from "../keyspace.js";
 import { RedisError, type RedisReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
 
 /** Returns a sorted set's members, ordered by score and then by name. */
 const sortedMembers = (db: RedisKeyspace, key: string): ScoredMember[] =>
-  [...(db.scores(key) ?? [])].sort(([nameA, scoreA], [nameB, scoreB]) => scoreA - scoreB || (nameA < nameB ? -1 : 1));
+  [...(db.getSortedSet(key) ?? [])].sort(
+    ([nameA, scoreA], [nameB, scoreB]) => scoreA - scoreB || (nameA < nameB ? -1 : 1),
+  );
 
 const namesOf = (entries: readonly ScoredMember[]): string[] => entries.map(([member]) => member);
 
@@ -28,7 +30,7 @@ const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): s
 
 /** Sets a member's score, and returns whether the member is new. */
 function setScore(db: RedisKeyspace, key: string, member: string, score: number): boolean {
-  const scores = db.scores(key) ?? db.createCollection(key, new Scores());
+  const scores = db.getSortedSet(key) ?? db.createCollection(key, new RedisSortedSet());
   const isNew = !scores.has(member);
   scores.set(member, score);
   db.recordChange(key, isNew ? estimateBytes([member, score]) : 0);
@@ -66,7 +68,7 @@ function incrementScore(
   [member, increment]: ScoredMember,
   options: SortedSetAddOptions,
 ): RedisReply {
-  const old = db.scores(key)?.get(member);
+  const old = db.getSortedSet(key)?.get(member);
   const score = increment + (old ?? 0);
   if (shouldSetScore(options, old, score)) setScore(db, key, member, score);
   else if (score !== old) return null;
@@ -80,7 +82,7 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
   let addedCount = 0;
   let updatedCount = 0;
   for (const [member, score] of entries) {
-    if (!shouldSetScore(options, db.scores(key)?.get(member), score)) continue;
+    if (!shouldSetScore(options, db.getSortedSet(key)?.get(member), score)) continue;
     const isNew = setScore(db, key, member, score);
     if (isNew) addedCount++;
     else updatedCount++;
@@ -152,7 +154,7 @@ const popCommand =
   };
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
-  const scores = db.scores(key);
+  const scores = db.getSortedSet(key);
   const removed = members.filter((member) => scores?.delete(member));
   if (removed.length > 0) db.recordChange(key, -estimateBytes(removed.flatMap((member) => [member, 0])));
   return removed.length;
@@ -160,7 +162,7 @@ function remove(db: RedisKeyspace, key: string, members: readonly string[]): num
 
 export const SORTED_SETS: CommandGroup = {
   reads: {
-    "ZCARD key": ({ db }, key) => db.scores(key)?.size ?? 0,
+    "ZCARD key": ({ db }, key) => db.getSortedSet(key)?.size ?? 0,
     "ZCOUNT key min max": ({ db }, key, min, max) => membersInScoreRange(db, key, min, max).length,
     "ZRANGE key start stop ...": (call, key, first, last, ...args) => {
       const options = parseCommandOptions(args, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
@@ -183,14 +185,14 @@ export const SORTED_SETS: CommandGroup = {
     "ZREVRANGEBYSCORE key max min ...": rangeByScoreCommand({ isReversed: true }),
     "ZREVRANK key member ...": rankCommand({ isReversed: true }),
     "ZSCORE key member": ({ db }, key, member) => {
-      const score = db.scores(key)?.get(member);
+      const score = db.getSortedSet(key)?.get(member);
       return score === undefined ? null : formatFloat(score);
     },
   },
   writes: {
     "ZADD key score member ...": add,
     "ZINCRBY key increment member": ({ db }, key, by, member) => {
-      const score = parseDouble(by) + (db.scores(key)?.get(member) ?? 0);
+      const score = parseDouble(by) + (db.getSortedSet(key)?.get(member) ?? 0);
       setScore(db, key, member, score);
       return formatFloat(score);
     },

@@ -4,26 +4,26 @@ import { OK, RedisError, type RedisReply } from "../protocol.js";
 export const TRANSACTIONS: CommandGroup = {
   reads: {
     DISCARD: ({ session }) => {
-      if (!session.queue) throw new RedisError("ERR DISCARD without MULTI");
-      session.queue = undefined;
+      if (!session.queuedCommands) throw new RedisError("ERR DISCARD without MULTI");
+      session.queuedCommands = undefined;
       session.hasQueueError = false;
       return OK;
     },
     EXEC: ({ server, session }) => {
-      const { queue, hasQueueError } = session;
-      if (!queue) throw new RedisError("ERR EXEC without MULTI");
-      session.queue = undefined;
+      const { queuedCommands, hasQueueError } = session;
+      if (!queuedCommands) throw new RedisError("ERR EXEC without MULTI");
+      session.queuedCommands = undefined;
       session.hasQueueError = false;
       if (hasQueueError) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
       session.isInTransaction = true;
       // No reply is a promise here, because blocking commands return immediately in a transaction.
-      const replies = queue.map((words) => (server.handleCommand(session, words) ?? null) as RedisReply);
+      const replies = queuedCommands.map((words) => (server.handleCommand(session, words) ?? null) as RedisReply);
       session.isInTransaction = false;
       return replies;
     },
     MULTI: ({ session }) => {
-      if (session.queue) throw new RedisError("ERR MULTI calls can not be nested");
-      session.queue = [];
+      if (session.queuedCommands) throw new RedisError("ERR MULTI calls can not be nested");
+      session.queuedCommands = [];
       return OK;
     },
   },

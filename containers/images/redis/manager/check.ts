@@ -2,7 +2,7 @@
  * Implements `redis-cli --cluster check` and `redis-cli --cluster info`. Source: clusterManagerCheckCluster and
  * clusterManagerShowClusterInfo.
  */
-import { SLOTS } from "../cluster/slots.js";
+import { SLOT_COUNT } from "../cluster/slots.js";
 import { type ClusterManager, hostPortOf } from "./nodes.js";
 
 export async function showSummary(manager: ClusterManager): Promise<void> {
@@ -14,7 +14,7 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
     await manager.print(`${hostPortOf(node)} (${node.id.slice(0, 8)}...) -> ${summary}\n`);
   }
   await manager.log("ok", `[OK] ${keys} keys in ${manager.masters.length} masters.`);
-  await manager.print(`${(keys / SLOTS).toFixed(2)} keys per slot on average.\n`);
+  await manager.print(`${(keys / SLOT_COUNT).toFixed(2)} keys per slot on average.\n`);
 }
 
 /** `CLUSTER NODES` shows a slot that is being moved as `[SLOT->-ID]` on its source, and `[SLOT-<-ID]` on its target. */
@@ -29,7 +29,9 @@ async function reportOpenSlots(manager: ClusterManager): Promise<void> {
   const openSlots = new Set<string>();
   for (const node of manager.nodes) {
     for (const { arrow, state } of MOVE_DIRECTIONS) {
-      const slots = node.moves.filter((move) => move.includes(arrow)).map((move) => move.slice(1, move.indexOf(arrow)));
+      const slots = node.slotMigrations
+        .filter((move) => move.includes(arrow))
+        .map((move) => move.slice(1, move.indexOf(arrow)));
       for (const slot of slots) openSlots.add(slot);
       if (slots.length > 0)
         await manager.reportError(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
@@ -42,7 +44,7 @@ async function reportOpenSlots(manager: ClusterManager): Promise<void> {
 /** Checks the cluster, and returns false if it has problems. */
 export async function check(manager: ClusterManager, isQuiet = false): Promise<boolean> {
   const { nodes } = manager;
-  const errorsBefore = manager.errors;
+  const errorsBefore = manager.errorCount;
   await manager.log("info", `>>> Performing Cluster Check (using node ${hostPortOf(nodes[0])})`);
   if (!isQuiet) await manager.print(nodes.map((node) => manager.describe(node)).join(""));
   if (await manager.isConsistent()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
@@ -52,7 +54,7 @@ export async function check(manager: ClusterManager, isQuiet = false): Promise<b
 
   await manager.log("info", ">>> Check slots coverage...");
   const covered = new Set(nodes.flatMap(({ slots }) => [...slots])).size;
-  if (covered === SLOTS) await manager.log("ok", `[OK] All ${SLOTS} slots covered.`);
-  else await manager.reportError(`[ERR] Not all ${SLOTS} slots are covered by nodes.\n`);
-  return manager.errors === errorsBefore;
+  if (covered === SLOT_COUNT) await manager.log("ok", `[OK] All ${SLOT_COUNT} slots covered.`);
+  else await manager.reportError(`[ERR] Not all ${SLOT_COUNT} slots are covered by nodes.\n`);
+  return manager.errorCount === errorsBefore;
 }

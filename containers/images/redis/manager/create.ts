@@ -1,6 +1,6 @@
 /** `redis-cli --cluster create`, `add-node` and `del-node`. Source: clusterManagerCommandCreate and its neighbours. */
 import { resolveAddresses } from "../../../shell/system/dns/resolver.js";
-import { SLOTS } from "../cluster/slots.js";
+import { SLOT_COUNT } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
 import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
@@ -9,10 +9,10 @@ const MIN_MASTERS = 3;
 
 /** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
-  const slotsPerMaster = SLOTS / masters;
+  const slotsPerMaster = SLOT_COUNT / masters;
   let first = 0;
   return Array.from({ length: masters }, (_, i) => {
-    const last = i === masters - 1 ? SLOTS - 1 : Math.round(slotsPerMaster * (i + 1) - 1);
+    const last = i === masters - 1 ? SLOT_COUNT - 1 : Math.round(slotsPerMaster * (i + 1) - 1);
     const range = [first, last] as const;
     first = last + 1;
     return range;
@@ -55,7 +55,7 @@ async function allocate(
     const otherHostIndex = unassigned.findIndex(({ host }) => host !== master.host);
     const [replica] = unassigned.splice(otherHostIndex < 0 ? 0 : otherHostIndex, 1);
     if (!replica) return;
-    replica.main = master.id;
+    replica.masterId = master.id;
     await manager.print(`Adding replica ${hostPortOf(replica)} to ${hostPortOf(master)}\n`);
   };
 
@@ -90,7 +90,7 @@ async function formCluster(manager: ClusterManager): Promise<void> {
   await manager.waitForJoin();
 
   for (const node of nodes) {
-    if (node.main) await manager.request(node, "CLUSTER", "REPLICATE", node.main);
+    if (node.masterId) await manager.request(node, "CLUSTER", "REPLICATE", node.masterId);
   }
   await manager.load(first.host, first.port);
 }
@@ -99,7 +99,7 @@ async function formCluster(manager: ClusterManager): Promise<void> {
 export async function create(manager: ClusterManager, endpoints: readonly string[]): Promise<boolean> {
   for (const endpoint of endpoints) {
     const [host, port] = parseAddress([endpoint], `Invalid address format: ${endpoint}\n`);
-    manager.nodes.push(await manager.loadEmpty(host, port));
+    manager.nodes.push(await manager.connectToEmptyNode(host, port));
   }
 
   const { nodes } = manager;
@@ -146,7 +146,7 @@ export async function addNode(manager: ClusterManager, [endpoint, ...existing]: 
   if (master && masterId === undefined) await manager.print(`Automatically selected master ${hostPortOf(master)}\n`);
 
   const [first] = manager.nodes;
-  const node = await manager.loadEmpty(host, port);
+  const node = await manager.connectToEmptyNode(host, port);
   manager.nodes.push(node);
   await manager.log("info", `>>> Send CLUSTER MEET to node ${hostPortOf(node)} to make it join the cluster.`);
   await manager.request(node, "CLUSTER", "MEET", await resolveHost(manager, first.host), first.port);
@@ -176,11 +176,11 @@ export async function deleteNode(manager: ClusterManager, [endpoint, id]: readon
   await manager.log("info", ">>> Sending CLUSTER FORGET messages to the cluster...");
   manager.nodes = manager.nodes.filter((peer) => peer !== node);
   for (const peer of manager.nodes) {
-    if (peer.main === id) {
+    if (peer.masterId === id) {
       const master = manager.masterWithFewestReplicas;
       await manager.log("info", `>>> ${hostPortOf(peer)} as replica of ${hostPortOf(master)}`);
       await manager.request(peer, "CLUSTER", "REPLICATE", master.id);
-      peer.main = master.id;
+      peer.masterId = master.id;
     }
     await manager.request(peer, "CLUSTER", "FORGET", id);
   }

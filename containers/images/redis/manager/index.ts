@@ -25,7 +25,7 @@ async function call(manager: ClusterManager, [address, ...args]: readonly string
   await manager.load(...parseAddress([address]));
   await manager.print(`>>> Calling ${args.join(" ")}\n`);
   for (const node of manager.nodes) {
-    const isReplica = Boolean(node.main);
+    const isReplica = Boolean(node.masterId);
     const isExcluded = manager.option(isReplica ? "only-masters" : "only-replicas") !== undefined;
     if (isExcluded) continue;
     await manager.print(`${hostPortOf(node)}: ${formatRawReply(await node.client.request(args))}\n`);
@@ -61,7 +61,7 @@ const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
 const UNSIMULATED_SUBCOMMANDS = new Set(["fix", "set-timeout", "import", "backup", "help"]);
 
 /** Runs a `--cluster` subcommand and returns the exit code. */
-export async function manage(
+export async function runClusterSubcommand(
   process: Process,
   options: RedisOptions,
   [name, ...args]: readonly string[],

@@ -6,7 +6,7 @@ import type { Process } from "../../../program.js";
 import { readLine } from "../../../shell/streams.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
 import { readNodesFile, type StoredNode } from "../cluster/nodes-file.js";
-import { rangesByOwner, SLOTS } from "../cluster/slots.js";
+import { rangesByOwner, SLOT_COUNT } from "../cluster/slots.js";
 import type { RedisOptions } from "../options.js";
 import { RedisError, type RedisReply } from "../protocol.js";
 
@@ -19,9 +19,9 @@ export interface ManagedNode {
   readonly flags: readonly string[];
   readonly slots: Set<number>;
   /** Migrating and importing slots, as `CLUSTER NODES` shows them. */
-  readonly moves: readonly string[];
+  readonly slotMigrations: readonly string[];
   /** For a replica, the ID of its master. */
-  main: string | undefined;
+  masterId: string | undefined;
 }
 
 const COLOURS = { info: "29;1m", warning: "33;1m", error: "31;1m", ok: "32;1m" } as const;
@@ -36,7 +36,7 @@ const expandSlotRanges = ({ slots }: StoredNode): Set<number> =>
 
 /** Formats slots as ranges, such as `[0-5460],[6000]`. */
 function formatSlotRanges({ id, slots }: ManagedNode): string {
-  const ownerBySlot = Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined));
+  const ownerBySlot = Array.from({ length: SLOT_COUNT }, (_, slot) => (slots.has(slot) ? id : undefined));
   const ranges = rangesByOwner(ownerBySlot).get(id) ?? [];
   return ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
 }
@@ -44,7 +44,7 @@ function formatSlotRanges({ id, slots }: ManagedNode): string {
 export class ClusterManager {
   nodes: ManagedNode[] = [];
   /** The number of problems found. */
-  errors = 0;
+  errorCount = 0;
   private readonly clients: RedisClient[] = [];
 
   constructor(
@@ -69,7 +69,7 @@ export class ClusterManager {
   }
 
   async reportError(text: string): Promise<void> {
-    this.errors++;
+    this.errorCount++;
     await this.log("error", text);
   }
 
@@ -117,7 +117,16 @@ export class ClusterManager {
     const me = all.find(({ isMe }) => isMe);
     if (!me) throw new ManagerError("Error: invalid CLUSTER NODES reply\n");
     const flags = me.flags.filter((flag) => flag !== "myself");
-    const node = { client, host, port, id: me.id, flags, slots: expandSlotRanges(me), moves: me.moves, main: me.main };
+    const node = {
+      client,
+      host,
+      port,
+      id: me.id,
+      flags,
+      slots: expandSlotRanges(me),
+      slotMigrations: me.slotMigrations,
+      masterId: me.main,
+    };
     return { node, peers: all.filter((peer) => peer !== me) };
   }
 
@@ -135,14 +144,17 @@ export class ClusterManager {
       }
     }
 
-    for (const { main, ...peer } of this.nodes) {
-      if (main && !this.find(main))
-        await this.log("warning", `*** WARNING: ${hostPortOf(peer)} claims to be slave of unknown node ID ${main}.`);
+    for (const { masterId, ...peer } of this.nodes) {
+      if (masterId && !this.find(masterId))
+        await this.log(
+          "warning",
+          `*** WARNING: ${hostPortOf(peer)} claims to be slave of unknown node ID ${masterId}.`,
+        );
     }
   }
 
   /** Connects to a node that is about to join a cluster. Throws ManagerError if it already has data or peers. */
-  async loadEmpty(host: string, port: number): Promise<ManagedNode> {
+  async connectToEmptyNode(host: string, port: number): Promise<ManagedNode> {
     const { node, peers } = await this.connect(host, port);
     if (peers.length === 0 && (await this.request(node, "DBSIZE")) === 0) return node;
     const reason =
@@ -152,10 +164,10 @@ export class ClusterManager {
   }
 
   get masters(): ManagedNode[] {
-    return this.nodes.filter(({ main }) => !main);
+    return this.nodes.filter(({ masterId }) => !masterId);
   }
   find = (id: string): ManagedNode | undefined => this.nodes.find((node) => node.id === id);
-  countReplicas = (id: string): number => this.nodes.filter(({ main }) => main === id).length;
+  countReplicas = (id: string): number => this.nodes.filter(({ masterId }) => masterId === id).length;
   get masterWithFewestReplicas(): ManagedNode {
     return this.masters.reduce((min, node) => (this.countReplicas(node.id) < this.countReplicas(min.id) ? node : min));
   }
@@ -165,14 +177,14 @@ export class ClusterManager {
    * clusterManagerNodeInfo.
    */
   describe(node: ManagedNode, indent = "", isPlanned = false): string {
-    const { id, slots, flags, main } = node;
-    const lines = [`${main ? "S" : "M"}: ${id} ${hostPortOf(node)}`];
+    const { id, slots, flags, masterId } = node;
+    const lines = [`${masterId ? "S" : "M"}: ${id} ${hostPortOf(node)}`];
 
-    const isPlannedReplica = isPlanned && main;
+    const isPlannedReplica = isPlanned && masterId;
     if (!isPlannedReplica) lines.push(`   slots:${formatSlotRanges(node)} (${slots.size} slots) ${flags.join(",")}`);
 
     const replicas = this.countReplicas(id);
-    if (main) lines.push(`   replicates ${main}`);
+    if (masterId) lines.push(`   replicates ${masterId}`);
     else if (replicas > 0 && !isPlanned) lines.push(`   ${replicas} additional replica(s)`);
     return lines.map((line) => `${indent}${line}\n`).join("");
   }

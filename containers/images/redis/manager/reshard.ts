@@ -2,7 +2,7 @@
  * `redis-cli --cluster reshard` and `rebalance`. Source: clusterManagerCommandReshard and
  * clusterManagerCommandRebalance.
  */
-import { SLOTS } from "../cluster/slots.js";
+import { SLOT_COUNT } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
 import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
@@ -104,8 +104,8 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
   if (!(await check(manager))) throw new ManagerError("*** Please fix your cluster problems before resharding\n");
 
   let count = Number(manager.option("slots") ?? 0);
-  while (!(count > 0 && count <= SLOTS))
-    count = Number.parseInt(await manager.prompt(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
+  while (!(count > 0 && count <= SLOT_COUNT))
+    count = Number.parseInt(await manager.prompt(`How many slots do you want to move (from 1 to ${SLOT_COUNT})? `), 10);
   const target = await requireMaster(
     manager,
     manager.option("to") ?? (await manager.prompt("What is the receiving node ID? ")),
@@ -187,7 +187,7 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     return false;
   }
 
-  const expected = Math.floor(SLOTS / involved.length);
+  const expected = Math.floor(SLOT_COUNT / involved.length);
   const threshold = Number(manager.option("threshold") ?? DEFAULT_THRESHOLD_PERCENT);
   const exceedsThreshold = ({ slots }: ManagedNode): boolean =>
     slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1;

@@ -3,20 +3,20 @@ import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
 import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { join } from "../copying.js";
-import { BLOCK, encodeHeader, type Member, paddingBytes } from "./member.js";
+import { encodeHeader, paddingBytes, TAR_BLOCK_SIZE, type TarMember } from "./member.js";
 
 export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
   readonly followLinks: boolean;
   isExcluded(path: string): boolean;
   /** Called before each member is written. */
-  onMember(member: Member): Promise<void>;
+  onMember(member: TarMember): Promise<void>;
   warn(text: string): Promise<void>;
 }
 
 const CHUNK_BYTES = 65_536;
 /** The length of an archive is padded to a multiple of this size, tar's record size. */
-const RECORD_BYTES = 20 * BLOCK;
+const RECORD_BYTES = 20 * TAR_BLOCK_SIZE;
 
 /** Strips the leading components that would escape the extraction folder. */
 function safeName(path: string): string {
@@ -53,13 +53,14 @@ export async function* createArchive(
   const groups = readGroups(files);
   let hasWarnedOfPrefix = false;
 
-  const describeMember = (path: string, name: string, stat: Stat): Member => ({
+  const describeMember = (path: string, name: string, stat: Stat): TarMember => ({
     ...stat,
+    mtimeMs: stat.modified,
     name: stat.kind === "directory" ? `${name.replace(/\/+$/, "") || "."}/` : name,
     user: lookUpName(users, stat.uid) ?? "",
     group: lookUpName(groups, stat.gid) ?? "",
     size: stat.kind === "file" ? stat.size : 0,
-    target: stat.kind === "link" ? files.readLink(path) : "",
+    linkTarget: stat.kind === "link" ? files.readLink(path) : "",
   });
 
   async function* archivePath(path: string): AsyncGenerator<Uint8Array, void> {
@@ -97,5 +98,5 @@ export async function* createArchive(
     }
   }
   // End with two blocks of zeros, padded to a whole record.
-  yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD_BYTES) * RECORD_BYTES - bytesWritten);
+  yield new Uint8Array(Math.ceil((bytesWritten + 2 * TAR_BLOCK_SIZE) / RECORD_BYTES) * RECORD_BYTES - bytesWritten);
 }

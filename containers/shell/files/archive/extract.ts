@@ -5,11 +5,11 @@ import { tryOrReport } from "../../complain.js";
 import { lookUpId, readGroups, readUsers } from "../../users.js";
 import { lstatIfExists } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
-import type { Member } from "./member.js";
+import type { TarMember } from "./member.js";
 
 interface ExtractOptions {
   /** How many leading parts of each name to remove. */
-  readonly strip: number;
+  readonly stripComponents: number;
   readonly keepTime: boolean;
   readonly keepOwner: boolean;
   readonly keepMode: boolean;
@@ -26,7 +26,7 @@ const stripComponents = (name: string, strip: number): string =>
     .slice(strip)
     .join("/");
 
-async function createMember(files: ProcessFiles, path: string, member: Member, bytes: Bytes): Promise<void> {
+async function createMember(files: ProcessFiles, path: string, member: TarMember, bytes: Bytes): Promise<void> {
   const existing = lstatIfExists(files, path);
   if (member.kind === "directory") {
     if (existing?.kind !== "directory" && files.kind(path) !== "directory") makeFolders(files, path);
@@ -36,7 +36,7 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
   // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
   if (existing) files.remove(path);
   // The kind "link" is a symbolic link.
-  if (member.kind === "link") return files.makeLink(path, member.target);
+  if (member.kind === "link") return files.makeLink(path, member.linkTarget);
   const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });
   try {
     for await (const piece of bytes) handle.write(piece);
@@ -52,21 +52,21 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
 export function createExtractor(
   process: Process,
   options: ExtractOptions,
-): (member: Member, bytes: Bytes) => Promise<boolean> {
+): (member: TarMember, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
   const isRoot = files.user.uid === 0;
-  const restoreAttributes = (path: string, member: Member): void => {
+  const restoreAttributes = (path: string, member: TarMember): void => {
     // Symbolic links ("link") and hard links ("join") are left as they were created.
     if (member.kind === "link" || member.kind === "join") return;
     if (isRoot && options.keepOwner)
       files.setOwner(path, lookUpId(users, member.user) ?? member.uid, lookUpId(groups, member.group) ?? member.gid);
     files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
-    if (options.keepTime) files.setTime(path, member.modified);
+    if (options.keepTime) files.setTime(path, member.mtimeMs);
   };
 
-  const extractTo = async (path: string, member: Member, bytes: Bytes): Promise<true> => {
+  const extractTo = async (path: string, member: TarMember, bytes: Bytes): Promise<true> => {
     if (path.split("/").includes("..")) throw new SystemError("EINVAL");
     if (path.includes("/")) {
       const parentFolder = path.replace(/\/[^/]*$/, "");
@@ -74,14 +74,14 @@ export function createExtractor(
     }
     if (member.kind === "join") {
       if (lstatIfExists(files, path)) files.remove(path);
-      files.hardLink(path, stripComponents(member.target, options.strip));
+      files.hardLink(path, stripComponents(member.linkTarget, options.stripComponents));
     } else await createMember(files, path, member, bytes);
     restoreAttributes(path, member);
     return true;
   };
 
   return async (member, bytes) => {
-    const path = stripComponents(member.name, options.strip);
+    const path = stripComponents(member.name, options.stripComponents);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
     // The kind "join" is a hard link.
     const noun = member.kind === "join" ? "link" : member.kind;

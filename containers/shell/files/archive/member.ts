@@ -3,7 +3,7 @@
 /** A "link" is a symbolic link, and a "join" a hard link. */
 type MemberKind = "file" | "directory" | "link" | "join";
 
-export interface Member {
+export interface TarMember {
   readonly name: string;
   readonly kind: MemberKind;
   readonly mode: number;
@@ -13,12 +13,12 @@ export interface Member {
   readonly group: string;
   readonly size: number;
   /** The modification time in milliseconds. */
-  readonly modified: number;
+  readonly mtimeMs: number;
   /** The target of a symlink or hard link. */
-  readonly target: string;
+  readonly linkTarget: string;
 }
 
-export const BLOCK = 512;
+export const TAR_BLOCK_SIZE = 512;
 const TYPE_FLAG_BY_KIND: Readonly<Record<MemberKind, string>> = { file: "0", directory: "5", link: "2", join: "1" };
 const KIND_BY_TYPE_FLAG: Readonly<Record<string, MemberKind>> = {
   "\0": "file",
@@ -53,13 +53,13 @@ const BINARY_NUMBER_MARKER = 0x80;
 /** The size of the largest integer that `Buffer.readUIntBE` supports. */
 const BINARY_NUMBER_BYTES = 6;
 
-const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
+const padding = (size: number): number => (TAR_BLOCK_SIZE - (size % TAR_BLOCK_SIZE)) % TAR_BLOCK_SIZE;
 export const paddingBytes = (size: number): Uint8Array => new Uint8Array(padding(size));
 
 /** Computes a header's checksum, counting the checksum field itself as spaces. */
 function computeChecksum(header: Buffer): number {
   let sum = CHECKSUM_BYTES * SPACE;
-  for (let i = 0; i < BLOCK; i++) {
+  for (let i = 0; i < TAR_BLOCK_SIZE; i++) {
     const isInChecksumField = i >= OFFSET.checksum && i < OFFSET.checksum + CHECKSUM_BYTES;
     if (!isInChecksumField) sum += header[i];
   }
@@ -77,16 +77,16 @@ function writeNumber(header: Buffer, offset: number, length: number, value: numb
   }
 }
 
-function encodeHeaderBlock(member: Omit<Member, "kind">, flag: string): Buffer {
-  const header = Buffer.alloc(BLOCK);
+function encodeHeaderBlock(member: Omit<TarMember, "kind">, flag: string): Buffer {
+  const header = Buffer.alloc(TAR_BLOCK_SIZE);
   header.write(member.name, 0, MAX_NAME_LENGTH);
   writeNumber(header, OFFSET.mode, 8, member.mode & 0o7777);
   writeNumber(header, OFFSET.uid, 8, member.uid);
   writeNumber(header, OFFSET.gid, 8, member.gid);
   writeNumber(header, OFFSET.size, 12, member.size);
-  writeNumber(header, OFFSET.modified, 12, Math.max(0, Math.floor(member.modified / 1000)));
+  writeNumber(header, OFFSET.modified, 12, Math.max(0, Math.floor(member.mtimeMs / 1000)));
   header.write(flag, OFFSET.flag, "latin1");
-  header.write(member.target, OFFSET.target, MAX_NAME_LENGTH);
+  header.write(member.linkTarget, OFFSET.target, MAX_NAME_LENGTH);
   header.write("ustar  \0", OFFSET.magic, "latin1");
   header.write(member.user.slice(0, 31), OFFSET.user);
   header.write(member.group.slice(0, 31), OFFSET.group);
@@ -101,7 +101,7 @@ function encodeHeaderBlock(member: Omit<Member, "kind">, flag: string): Buffer {
 function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
   if (bytes.length <= MAX_NAME_LENGTH) return [];
-  const owner = { mode: 0o644, uid: 0, gid: 0, user: "root", group: "root", modified: 0, target: "" };
+  const owner = { mode: 0o644, uid: 0, gid: 0, user: "root", group: "root", mtimeMs: 0, linkTarget: "" };
   return [
     encodeHeaderBlock({ ...owner, name: "././@LongLink", size: bytes.length }, flag),
     bytes,
@@ -109,16 +109,16 @@ function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   ];
 }
 
-export const encodeHeader = (member: Member): Buffer =>
+export const encodeHeader = (member: TarMember): Buffer =>
   Buffer.concat([
-    ...longNameBlocks(member.target, "K"),
+    ...longNameBlocks(member.linkTarget, "K"),
     ...longNameBlocks(member.name, "L"),
     encodeHeaderBlock(member, TYPE_FLAG_BY_KIND[member.kind]),
   ]);
 
 /** A raw header, before extended headers are applied. `flag` is the tar type flag. */
-export interface MemberHeader extends Omit<Member, "kind"> {
-  readonly flag: string;
+export interface MemberHeader extends Omit<TarMember, "kind"> {
+  readonly typeFlag: string;
 }
 
 const readString = (header: Buffer, offset: number, length: number): string => {
@@ -142,18 +142,18 @@ export function readHeader(header: Buffer): MemberHeader | undefined {
   const name = readString(header, 0, MAX_NAME_LENGTH);
   return {
     name: prefix ? `${prefix}/${name}` : name,
-    flag: String.fromCharCode(header[OFFSET.flag]),
+    typeFlag: String.fromCharCode(header[OFFSET.flag]),
     mode: readNumber(header, OFFSET.mode, 8) & 0o7777,
     uid: readNumber(header, OFFSET.uid, 8),
     gid: readNumber(header, OFFSET.gid, 8),
     size: readNumber(header, OFFSET.size, 12),
-    modified: readNumber(header, OFFSET.modified, 12) * 1000,
-    target: readString(header, OFFSET.target, MAX_NAME_LENGTH),
+    mtimeMs: readNumber(header, OFFSET.modified, 12) * 1000,
+    linkTarget: readString(header, OFFSET.target, MAX_NAME_LENGTH),
     user: readString(header, OFFSET.user, 32),
     group: readString(header, OFFSET.group, 32),
   };
 }
 
 /** Returns a member's type. Older archives mark a folder only by a trailing slash. */
-export const kindOf = ({ flag, name }: MemberHeader): MemberKind | undefined =>
-  name.endsWith("/") && KIND_BY_TYPE_FLAG[flag] === "file" ? "directory" : KIND_BY_TYPE_FLAG[flag];
+export const kindOf = ({ typeFlag, name }: MemberHeader): MemberKind | undefined =>
+  name.endsWith("/") && KIND_BY_TYPE_FLAG[typeFlag] === "file" ? "directory" : KIND_BY_TYPE_FLAG[typeFlag];

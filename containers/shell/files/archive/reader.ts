@@ -1,6 +1,6 @@
 import type { ProgramInput } from "../../../program.js";
 import { takeBytes } from "../../streams.js";
-import { BLOCK, kindOf, type Member, type MemberHeader, paddingBytes, readHeader } from "./member.js";
+import { kindOf, type MemberHeader, paddingBytes, readHeader, TAR_BLOCK_SIZE, type TarMember } from "./member.js";
 
 /** The input is not a tar file, or is truncated. */
 export class ArchiveError extends Error {}
@@ -43,13 +43,13 @@ interface ArchiveExtension {
   readonly pax?: ReadonlyMap<string, string>;
 }
 
-function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): Member | undefined {
+function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): TarMember | undefined {
   const paxNumber = (key: string, factor = 1): number | undefined =>
     pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined;
   const full = {
     ...header,
     name: pax?.get("path") ?? name ?? header.name,
-    target: pax?.get("linkpath") ?? target ?? header.target,
+    linkTarget: pax?.get("linkpath") ?? target ?? header.linkTarget,
   };
   const kind = kindOf(full);
   if (!kind) return undefined;
@@ -57,7 +57,7 @@ function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExt
     ...full,
     kind,
     size: kind === "file" ? (paxNumber("size") ?? header.size) : 0,
-    modified: paxNumber("mtime", 1000) ?? header.modified,
+    mtimeMs: paxNumber("mtime", 1000) ?? header.mtimeMs,
     uid: paxNumber("uid") ?? header.uid,
     gid: paxNumber("gid") ?? header.gid,
   };
@@ -69,7 +69,7 @@ async function readNextHeader(input: ProgramInput, isFirst: boolean): Promise<Me
   if (!peeked) return isFirst ? throwTruncated() : undefined;
   input.unread(peeked);
 
-  const block = await readExactly(input, BLOCK);
+  const block = await readExactly(input, TAR_BLOCK_SIZE);
   // A block of zeros ends the archive. Drain the remaining padding, so that the writer does not get SIGPIPE.
   if (block.every((byte) => byte === 0)) {
     while (await input.read());
@@ -93,21 +93,21 @@ async function readExtension(input: ProgramInput, header: MemberHeader): Promise
   await skip(input, paddingBytes(header.size).length);
 
   const text = bytes.toString("utf8").replace(/\0.*$/s, "");
-  if (header.flag === "L") return { name: text };
-  if (header.flag === "K") return { target: text };
-  return header.flag === "x" ? { pax: parsePaxRecords(bytes) } : {};
+  if (header.typeFlag === "L") return { name: text };
+  if (header.typeFlag === "K") return { target: text };
+  return header.typeFlag === "x" ? { pax: parsePaxRecords(bytes) } : {};
 }
 
 /** Passes each member with its bytes to `consume`, and skips bytes that are not read. Throws ArchiveError. */
 export async function readArchive(
   input: ProgramInput,
-  consume: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
+  consume: (member: TarMember, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
 ): Promise<void> {
   let extensions: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
     const header = await readNextHeader(input, isFirst);
     if (!header) return;
-    if (EXTENDED_HEADER_FLAGS.includes(header.flag)) {
+    if (EXTENDED_HEADER_FLAGS.includes(header.typeFlag)) {
       extensions = { ...extensions, ...(await readExtension(input, header)) };
       continue;
     }

@@ -20,7 +20,7 @@ export interface FindWalk {
   /** Set by `-xdev`: the walk does not enter other mounts. */
   isOneDevice: boolean;
   /** The exit code of `find`. */
-  code: number;
+  exitCode: number;
   /** Callbacks to run after the last file. They flush the batches of `-exec … +`. */
   readonly finalizers: (() => Promise<void>)[];
 }
@@ -184,7 +184,7 @@ class FindParser {
         else files.remove(path);
         return true;
       });
-      if (!isDeleted) this.walk.code = 1;
+      if (!isDeleted) this.walk.exitCode = 1;
       return isDeleted ?? false;
     };
   }
@@ -215,7 +215,7 @@ class FindParser {
       paths = [];
       if (batch.length === 0) return;
       const exitCode = await runCommand(process, [...args.slice(0, -1), ...batch]);
-      if (exitCode !== 0) walk.code = 1;
+      if (exitCode !== 0) walk.exitCode = 1;
     };
     walk.finalizers.push(flush);
     return async ({ path }) => {

@@ -26,7 +26,7 @@ export function compilePathRegex(source: string, { ignoreCase, type, isGnu }: Re
   const regex = new Regex(isEmacs ? emacsToExtended(toBinaryString(source)) : toBinaryString(source), {
     extended: isEmacs || /extended|egrep|awk/.test(type ?? ""),
     ignoreCase,
-    whole: "text",
+    matchWhole: "text",
   });
   return (path) => regex.test(toBinaryString(path));
 }

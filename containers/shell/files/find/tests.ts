@@ -6,7 +6,7 @@ import { applyModeSpec } from "../../modes.js";
 import { UsageError } from "../../options.js";
 import { parseDate } from "../../parse-date.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../users.js";
-import { wildcard } from "../../wildcard.js";
+import { compileWildcard } from "../../wildcard.js";
 import { baseName } from "../copying.js";
 
 export interface FindEntry {
@@ -70,7 +70,7 @@ type TestCompiler = (text: string, process: Process) => FindTest;
 const patternTest =
   (textOf: (path: string) => string, { ignoreCase = false } = {}): TestCompiler =>
   (text) => {
-    const matches = wildcard(text, { ignoreCase });
+    const matches = compileWildcard(text, { ignoreCase });
     return ({ path }) => matches(textOf(path));
   };
 const numericTest =

@@ -6,17 +6,17 @@ import type { ShellBuiltin } from "./index.js";
 
 export interface CompletionRule {
   /** A program to query with cobra's completion protocol. */
-  readonly cobra?: string;
+  readonly cobraProgram?: string;
   /** A program that prints the completions: `complete -C`. */
   readonly program?: string;
   /** A fixed list of completions: `complete -W`. */
   readonly words?: readonly string[];
   /** Whether file names are offered. */
-  readonly hasFiles?: boolean;
+  readonly suggestsFiles?: boolean;
   /** Whether folder names are offered. */
-  readonly hasFolders?: boolean;
+  readonly suggestsFolders?: boolean;
   /** No space is appended after a completion. */
-  readonly isOpen?: boolean;
+  readonly noSpace?: boolean;
   /** The options of the `complete` command that defined the rule, for `complete -p` to print. */
   readonly text: string;
 }
@@ -44,15 +44,15 @@ function createRule(options: CommandOptions, optionArgs: readonly string[]): Com
   const words = options.value("W")?.split(/\s+/);
   const optionWords = [...options.values("o"), ...options.values("A")];
   return {
-    ...(cobra === undefined ? {} : { cobra }),
+    ...(cobra === undefined ? {} : { cobraProgram: cobra }),
     ...(program === undefined ? {} : { program }),
     ...(words ? { words } : {}),
-    hasFiles:
+    suggestsFiles:
       options.has("f") ||
       optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
       (options.has("F") && cobra === undefined),
-    hasFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
-    isOpen: optionWords.includes("nospace"),
+    suggestsFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
+    noSpace: optionWords.includes("nospace"),
     text: optionArgs.map((word) => `${quoteIfNeeded(word)} `).join(""),
   };
 }
@@ -63,7 +63,7 @@ function createRule(options: CommandOptions, optionArgs: readonly string[]): Com
  */
 export const complete: ShellBuiltin = (shell, args) => {
   const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
-  const names = options.rest;
+  const names = options.operands;
   if (options.has("p") || args.length === 1) return printRules(shell, names);
   if (options.has("r")) {
     if (names.length === 0) shell.completions.clear();

@@ -8,8 +8,8 @@ import { openInput, readAll } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
 import type { Shell } from "../shell.js";
-import { runText } from "../source.js";
-import { drive, wait } from "../steps.js";
+import { runScriptText } from "../source.js";
+import { runCoroutine, wait } from "../steps.js";
 import type { TrapEvent } from "../traps.js";
 import type { ShellBuiltin } from "./index.js";
 
@@ -24,7 +24,7 @@ function parseExitStatus(shell: Shell, word: string | undefined): number {
 }
 
 export const exit: ShellBuiltin = async (shell, args) => {
-  if (shell.isInteractive && shell.isBash) await shell.print("exit\n");
+  if (shell.isInteractive && shell.isBash) await shell.printStderr("exit\n");
   try {
     throw new ShellExit(parseExitStatus(shell, args[1]));
   } catch (error) {
@@ -35,7 +35,7 @@ export const exit: ShellBuiltin = async (shell, args) => {
 };
 
 export const returnBuiltin: ShellBuiltin = (shell, args) => {
-  if (shell.isBash && shell.functionDepth === 0 && !shell.isInFile)
+  if (shell.isBash && shell.functionDepth === 0 && !shell.isSourcing)
     throw new ShellError("can only `return' from a function or sourced script", 2);
   const status = parseExitStatus(shell, args[1]);
   shell.pendingJump = { kind: "return", levels: 0 };
@@ -66,7 +66,7 @@ export const continueBuiltin = loopControlBuiltin("continue");
  */
 async function runNestedCode(shell: Shell, text: string, line = 1): Promise<number> {
   try {
-    return await drive(shell.nested(() => wait(runText(shell, text, false, line))));
+    return await runCoroutine(shell.withNestingLimit(() => wait(runScriptText(shell, text, false, line))));
   } catch (error) {
     if (!(error instanceof ShellSyntaxError) || !shell.isBash || shell.isInteractive) throw error;
     return shell.reportError(error);
@@ -76,13 +76,13 @@ async function runNestedCode(shell: Shell, text: string, line = 1): Promise<numb
 export const evalBuiltin: ShellBuiltin = async (shell, args) => {
   const text = args.slice(args[1] === "--" ? 2 : 1).join(" ");
   if (text === "") return 0;
-  const { textName } = shell;
-  shell.command = shell.isBash ? undefined : args[0];
-  if (shell.isBash) shell.textName = "eval";
+  const { inlineSourceName } = shell;
+  shell.currentBuiltin = shell.isBash ? undefined : args[0];
+  if (shell.isBash) shell.inlineSourceName = "eval";
   try {
     return await runNestedCode(shell, text, shell.isDash ? 1 : shell.line);
   } finally {
-    shell.textName = textName;
+    shell.inlineSourceName = inlineSourceName;
   }
 };
 
@@ -115,19 +115,22 @@ export const source: ShellBuiltin = async (shell, args) => {
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     if (!shell.isBash) throw unreadableSourceError(name, error);
-    shell.command = undefined;
+    shell.currentBuiltin = undefined;
     await shell.printError(`${name}: ${error.message}`);
     return 1;
   }
 
-  const { positional, command, isInFile, textName, fileName, calls } = shell;
+  const { positional, currentBuiltin, isSourcing, inlineSourceName, sourcedFileName, callStack } = shell;
   if (words.length > 0) shell.positional = words;
-  shell.isInFile = true;
-  shell.calls = ["source", ...calls];
+  shell.isSourcing = true;
+  shell.callStack = ["source", ...callStack];
   // Make error messages name the sourced file. Dash and busybox print it where the command's name goes, and bash prints
   // it instead of the script's name.
-  shell.command = shell.isBash ? undefined : name;
-  if (shell.isBash) Object.assign(shell, { textName: undefined, fileName: name });
+  shell.currentBuiltin = shell.isBash ? undefined : name;
+  if (shell.isBash) {
+    shell.inlineSourceName = undefined;
+    shell.sourcedFileName = name;
+  }
   try {
     const status = await runNestedCode(shell, text);
     // A `return` in the sourced file ends only that file.
@@ -135,7 +138,11 @@ export const source: ShellBuiltin = async (shell, args) => {
     shell.pendingJump = undefined;
     return shell.status;
   } finally {
-    Object.assign(shell, { command, isInFile, textName, fileName, calls });
+    shell.currentBuiltin = currentBuiltin;
+    shell.isSourcing = isSourcing;
+    shell.inlineSourceName = inlineSourceName;
+    shell.sourcedFileName = sourcedFileName;
+    shell.callStack = callStack;
     if (words.length > 0) shell.positional = positional;
   }
 };
@@ -174,7 +181,7 @@ export const trap: ShellBuiltin = async (shell, args) => {
       shell.traps.set(event, action === "-" ? undefined : action);
       continue;
     }
-    if (shell.isDash) await shell.print(`trap: ${word}: bad trap\n`);
+    if (shell.isDash) await shell.printStderr(`trap: ${word}: bad trap\n`);
     else await shell.printError(`${word}: invalid signal specification`);
     status = 1;
   }

@@ -24,13 +24,13 @@ export const history: ShellBuiltin = async (shell, args) => {
   const { history, process } = shell;
   const [word, value] = args.slice(1);
   if (!history) return 0;
-  const { lines, first } = history;
+  const { lines, firstNumber } = history;
   switch (word) {
     case "-c":
       lines.splice(0);
       break;
     case "-d":
-      deleteEntry(lines, first, value);
+      deleteEntry(lines, firstNumber, value);
       break;
     case "-s":
       // The arguments replace the newest entry.
@@ -47,7 +47,7 @@ export const history: ShellBuiltin = async (shell, args) => {
       // These options synchronize with the history file. They do nothing here, because that file is always up to date.
       break;
     default:
-      await process.stdout.write(formatEntries(lines, first, word));
+      await process.stdout.write(formatEntries(lines, firstNumber, word));
   }
   return 0;
 };

@@ -4,7 +4,7 @@ import { decode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
 import { unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
-import { isSet } from "../tests.js";
+import { variableHasValue } from "../tests.js";
 import { complete } from "./complete.js";
 import { formatEcho } from "./echo.js";
 import { breakBuiltin, continueBuiltin, evalBuiltin, exit, returnBuiltin, source, times, trap } from "./flow.js";
@@ -31,10 +31,10 @@ const echo: ShellBuiltin = async ({ process, dialect }, args) => {
   return 0;
 };
 const testBuiltin: ShellBuiltin = (shell, args) => {
-  const isVariableSet = shell.isBash ? (name: string): boolean => isSet(shell, name) : undefined;
+  const isVariableSet = shell.isBash ? (name: string): boolean => variableHasValue(shell, name) : undefined;
   const statusOrError = test(shell.process, args, shell.dialect, isVariableSet);
   if (typeof statusOrError === "number") return statusOrError;
-  return shell.printAppletError(statusOrError.words).then(() => 2);
+  return shell.printAppletError(statusOrError.messages).then(() => 2);
 };
 const printfBuiltin: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-v" && shell.isBash) {

@@ -19,11 +19,11 @@ const lastProcessOf = ({ children }: ShellJob): ShellJob["children"][number] => 
  */
 async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
   const status = job.status ?? (await shell.traps.interruptible(lastProcessOf(job).exited));
-  if (status === undefined) return shell.traps.status;
+  if (status === undefined) return shell.traps.interruptStatus;
   shell.jobs.remove(job);
   const { endedBy } = lastProcessOf(job);
   const text = endedBy && describeSignal(endedBy);
-  if (text !== undefined && !shell.isBash) await shell.print(`${text}\n`);
+  if (text !== undefined && !shell.isBash) await shell.printStderr(`${text}\n`);
   return status;
 }
 
@@ -33,7 +33,7 @@ async function waitForAnyJob(shell: Shell): Promise<number> {
   if (jobs.length === 0) return 127;
   const exits = jobs.map(async (job) => ({ job, status: job.status ?? (await lastProcessOf(job).exited) }));
   const first = await shell.traps.interruptible(Promise.race(exits));
-  if (!first) return shell.traps.status;
+  if (!first) return shell.traps.interruptStatus;
   shell.jobs.remove(first.job);
   return first.status;
 }
@@ -41,7 +41,7 @@ async function waitForAnyJob(shell: Shell): Promise<number> {
 async function waitForAllJobs(shell: Shell): Promise<number> {
   for (const job of shell.jobs.list()) {
     await waitFor(shell, job);
-    if (shell.traps.isPending) return shell.traps.status;
+    if (shell.traps.isPending) return shell.traps.interruptStatus;
   }
   return 0;
 }
@@ -130,7 +130,7 @@ function formatSignalNames(number: string | undefined): string {
 
 function printKillUsage(shell: Shell): Promise<void> {
   if (shell.isBash)
-    return shell.print(
+    return shell.printStderr(
       "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n",
     );
   const usage = "kill [-s sigspec | -signum | -sigspec] [pid | job]... or\nkill -l [exitstatus]";

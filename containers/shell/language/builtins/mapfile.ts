@@ -31,7 +31,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const firstIndex = numericOption(options, "O", 0);
   const quantum = numericOption(options, "c", DEFAULT_QUANTUM);
   const maxLines = numericOption(options, "n", 0) || Number.POSITIVE_INFINITY;
-  const name = options.rest[0] ?? "MAPFILE";
+  const name = options.operands[0] ?? "MAPFILE";
   const callback = options.value("C");
   const delimiterByte = toDelimiterByte(options.value("d"));
   const lineEnding = options.has("t") ? "" : decode(Uint8Array.of(delimiterByte));
@@ -51,7 +51,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
 
     const line = hasInputEnded ? text : text + lineEnding;
     if (callback !== undefined && (index + 1) % quantum === 0)
-      await shell.evaluate(`${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
+      await shell.runPreservingStatus(`${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(firstIndex + index), line);
     if (hasInputEnded) break;

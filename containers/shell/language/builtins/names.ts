@@ -1,5 +1,5 @@
 /** Builtins that resolve or define command names, such as `type`, `command`, `hash` and `alias`. */
-import { locate } from "../../../kernel/find.js";
+import { resolveExecutablePath } from "../../../kernel/find.js";
 import { tryCall } from "../../complain.js";
 import { ExecRequest, ShellError } from "../errors.js";
 import { findProgram } from "../programs.js";
@@ -19,7 +19,7 @@ function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
   if (RESERVED.test(name)) return { kind: "keyword", text: name };
   if (shell.functions.has(name)) return { kind: "function", text: name };
   if (findBuiltin(shell.dialect, name)) return { kind: "builtin", text: name };
-  const path = tryCall(() => locate(shell.process.files, name, shell.get("PATH")));
+  const path = tryCall(() => resolveExecutablePath(shell.process.files, name, shell.get("PATH")));
   return path === undefined ? undefined : { kind: "file", text: path };
 }
 
@@ -88,7 +88,7 @@ export const command: ShellBuiltin = async (shell, args) => {
   const words = args.slice(option === "-p" || option === "--" ? 2 : 1);
   if (words.length === 0) return 0;
   const handler = findBuiltin(shell.dialect, words[0]);
-  shell.command = handler ? words[0] : undefined;
+  shell.currentBuiltin = handler ? words[0] : undefined;
   if (handler) return handler(shell, words);
 
   const env = shell.variables.environment();
@@ -140,7 +140,7 @@ export const alias: ShellBuiltin = async (shell, args) => {
 };
 
 const reportNotFound = (shell: Shell, command: string, name: string): Promise<void> =>
-  shell.isBash ? shell.printError(`${name}: not found`) : shell.print(`${command}: ${name} not found\n`);
+  shell.isBash ? shell.printError(`${name}: not found`) : shell.printStderr(`${command}: ${name} not found\n`);
 
 export const unalias: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-a") shell.aliases.clear();

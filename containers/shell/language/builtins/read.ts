@@ -6,7 +6,7 @@ import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
-import { isName } from "../variables.js";
+import { isVariableName } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
 
@@ -73,7 +73,7 @@ export async function readUpTo(
     // `next` is undefined if a trapped signal interrupted the read, and a number if the timer exited.
     if (typeof next !== "object") {
       cancelRead();
-      return finish(next === undefined ? shell.traps.status : TIMED_OUT);
+      return finish(next === undefined ? shell.traps.interruptStatus : TIMED_OUT);
     }
     if (!next.bytes) return finish(1);
 
@@ -134,12 +134,12 @@ function parseReadOptions(shell: Shell, args: readonly string[]): CommandOptions
   if (isDash && args.slice(1).some((arg) => /^-[^rp]/.test(arg)))
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
-  if (isDash && options.rest.length === 0) throw new ShellError("arg count");
+  if (isDash && options.operands.length === 0) throw new ShellError("arg count");
 
   // Only bash also accepts array elements, such as `a[1]`. The messages and exit codes are for dash, ash and bash.
   const invalidName =
-    options.rest.find((name) => !isName(name) && !isBash) ??
-    options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
+    options.operands.find((name) => !isVariableName(name) && !isBash) ??
+    options.operands.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
   if (invalidName !== undefined)
     throw new ShellError(
       [
@@ -195,10 +195,12 @@ function assignLine(shell: Shell, options: CommandOptions, line: string): void {
   if (arrayName !== undefined) {
     const fields = splitLine(text, Number.POSITIVE_INFINITY, separators);
     shell.variables.setItems(arrayName, new Map(fields.map((field, i) => [String(i), field])));
-  } else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
+  } else if (options.operands.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
   else {
-    const fields = options.has("N") ? [text.replaceAll("\0", "")] : splitLine(text, options.rest.length, separators);
-    for (const [i, name] of options.rest.entries()) setElement(shell, name, fields[i] ?? "");
+    const fields = options.has("N")
+      ? [text.replaceAll("\0", "")]
+      : splitLine(text, options.operands.length, separators);
+    for (const [i, name] of options.operands.entries()) setElement(shell, name, fields[i] ?? "");
   }
 }
 
@@ -207,7 +209,7 @@ export const read: ShellBuiltin = async (shell, args) => {
   const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));
   const { source, terminal } = descriptor ?? {};
   if (!source) throw new ShellError(`${options.value("u") ?? 0}: Bad file descriptor`, 1);
-  if (terminal && options.has("p")) await shell.print(options.value("p") ?? "");
+  if (terminal && options.has("p")) await shell.printStderr(options.value("p") ?? "");
 
   const seconds = options.value("t");
   const timer = seconds === undefined ? undefined : startTimer(shell, Number(seconds));

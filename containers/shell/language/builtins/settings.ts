@@ -1,10 +1,10 @@
 /** Builtins for the shell's settings and arguments: `set`, `shift`, `getopts`, `umask` and `ulimit`. */
 import { warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { ShellError } from "../errors.js";
-import type { Option, Shell } from "../shell.js";
+import type { Shell, ShellOption } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
-export const LETTERS: Readonly<Record<string, Option>> = {
+export const OPTIONS_BY_LETTER: Readonly<Record<string, ShellOption>> = {
   a: "allexport",
   b: "notify",
   C: "noclobber",
@@ -17,7 +17,11 @@ export const LETTERS: Readonly<Record<string, Option>> = {
   v: "verbose",
   x: "xtrace",
 };
-const OPTION_NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
+const OPTION_NAMES: readonly ShellOption[] = [
+  ...Object.values(OPTIONS_BY_LETTER),
+  "pipefail",
+  "vi",
+].sort() as ShellOption[];
 /** Options of `set -o` that are accepted, but have no effect. */
 const IGNORED_OPTIONS =
   /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/;
@@ -32,29 +36,29 @@ export function setOptions(
   args: readonly string[],
   from: number,
   callerFlags = "",
-): { readonly next: number; readonly extraFlags: string } {
-  let next = from;
+): { readonly nextIndex: number; readonly extraFlags: string } {
+  let nextIndex = from;
   let extraFlags = "";
-  for (; /^[-+]./.test(args[next] ?? "") && args[next] !== "--"; next++) {
-    const word = args[next];
+  for (; /^[-+]./.test(args[nextIndex] ?? "") && args[nextIndex] !== "--"; nextIndex++) {
+    const word = args[nextIndex];
     const isOn = word.startsWith("-");
     for (const letter of word.slice(1)) {
       if (callerFlags.includes(letter)) extraFlags += letter;
       else if (letter !== "o") setOptionByLetter(shell, letter, isOn);
       else {
-        next++;
-        const name = args[next];
+        nextIndex++;
+        const name = args[nextIndex];
         if (name !== undefined) setOption(shell, name, isOn);
         else extraFlags += "o";
       }
     }
   }
-  return { next, extraFlags };
+  return { nextIndex, extraFlags };
 }
 
 function setOptionByLetter(shell: Shell, letter: string, isOn: boolean): void {
   if (letter === "H" && shell.isBash) setOption(shell, "histexpand", isOn);
-  else if (Object.hasOwn(LETTERS, letter)) toggleOption(shell, LETTERS[letter], isOn);
+  else if (Object.hasOwn(OPTIONS_BY_LETTER, letter)) toggleOption(shell, OPTIONS_BY_LETTER[letter], isOn);
   else {
     const flag = `${isOn ? "-" : "+"}${letter}`;
     throw new ShellError([`Illegal option ${flag}`, `illegal option ${flag}`, `${flag}: invalid option`], 2);
@@ -64,8 +68,8 @@ function setOptionByLetter(shell: Shell, letter: string, isOn: boolean): void {
 function setOption(shell: Shell, name: string, isOn: boolean): void {
   const option = OPTION_NAMES.find((candidate) => candidate === name);
   if (name === "histexpand" && shell.isBash) {
-    if (isOn) shell.extras.add(name);
-    else shell.extras.delete(name);
+    if (isOn) shell.shoptOptions.add(name);
+    else shell.shoptOptions.delete(name);
     return;
   }
   if (!option && IGNORED_OPTIONS.test(name)) return;
@@ -78,7 +82,7 @@ function setOption(shell: Shell, name: string, isOn: boolean): void {
   toggleOption(shell, option, isOn);
 }
 
-function toggleOption(shell: Shell, option: Option, isOn: boolean): void {
+function toggleOption(shell: Shell, option: ShellOption, isOn: boolean): void {
   if (isOn) shell.options.add(option);
   else shell.options.delete(option);
 }
@@ -103,13 +107,13 @@ export const set: ShellBuiltin = async (shell, args) => {
     throw error;
   }
 
-  const { next, extraFlags } = result;
+  const { nextIndex, extraFlags } = result;
   if (extraFlags.includes("o"))
     await shell.process.stdout.write(
       OPTION_NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""),
     );
-  if (args[next] === "--") shell.positional = args.slice(next + 1);
-  else if (next < args.length) shell.positional = args.slice(args[next] === "-" ? next + 1 : next);
+  if (args[nextIndex] === "--") shell.positional = args.slice(nextIndex + 1);
+  else if (nextIndex < args.length) shell.positional = args.slice(args[nextIndex] === "-" ? nextIndex + 1 : nextIndex);
   return 0;
 };
 
@@ -222,7 +226,7 @@ export const getopts: ShellBuiltin = async (shell, args) => {
   if (letter === ":" || !optionSpec.includes(letter)) {
     cursor.advanceIfWordDone();
     if (isQuiet) shell.variables.set("OPTARG", letter);
-    else await shell.print(illegalOptionMessage(shell, letter));
+    else await shell.printStderr(illegalOptionMessage(shell, letter));
     return finish("?", 0);
   }
 
@@ -239,7 +243,7 @@ export const getopts: ShellBuiltin = async (shell, args) => {
     return finish(letter, 0);
   }
   if (isQuiet) shell.variables.set("OPTARG", letter);
-  else await shell.print(missingValueMessage(shell, letter));
+  else await shell.printStderr(missingValueMessage(shell, letter));
   return finish(isQuiet ? ":" : "?", 0);
 };
 

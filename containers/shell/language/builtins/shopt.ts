@@ -20,12 +20,12 @@ const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
 /** Whether a `shopt` option is on. `extras` holds the names of the options that differ from their defaults. */
-const isShoptOn = ({ extras }: Shell, name: string): boolean =>
-  DEFAULT_ON.has(name) ? !extras.has(name) : extras.has(name);
+const isShoptOn = ({ shoptOptions }: Shell, name: string): boolean =>
+  DEFAULT_ON.has(name) ? !shoptOptions.has(name) : shoptOptions.has(name);
 
 function setShopt(shell: Shell, name: string, newState: boolean): void {
-  if (newState === DEFAULT_ON.has(name)) shell.extras.delete(name);
-  else shell.extras.add(name);
+  if (newState === DEFAULT_ON.has(name)) shell.shoptOptions.delete(name);
+  else shell.shoptOptions.add(name);
 }
 
 interface ShoptArguments {

@@ -1,11 +1,11 @@
 import type { Process } from "../../../program.js";
 import { parseBinaryOperators } from "../../precedence.js";
 import type { Dialect, PerDialect } from "../dialect.js";
-import { COMPARISONS, NUMBER_COMPARISONS, TESTS } from "../tests.js";
+import { COMPARISONS, NUMBER_COMPARISONS, UNARY_TESTS } from "../tests.js";
 
 /** An invalid `test` expression. It has the messages of dash, ash and bash, in that order. */
 class TestSyntaxError extends Error {
-  constructor(readonly words: PerDialect<string>) {
+  constructor(readonly messages: PerDialect<string>) {
     super("misuse");
   }
 }
@@ -118,9 +118,9 @@ class TestEvaluator {
       this.position += 2;
       return this.isSet(nextWord);
     }
-    if (nextWord !== undefined && Object.hasOwn(TESTS, word)) {
+    if (nextWord !== undefined && Object.hasOwn(UNARY_TESTS, word)) {
       this.position += 2;
-      return TESTS[word](this.process, nextWord);
+      return UNARY_TESTS[word](this.process, nextWord);
     }
     this.position++;
     return word !== "";

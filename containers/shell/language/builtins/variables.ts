@@ -1,13 +1,13 @@
 /**
  * The builtins that manage variables: `export`, `readonly`, `unset`, `declare`, `local` and `let`. A variable with
- * `items` is an array, which is associative if it has `hasKeys`. An error with three messages has one each for dash,
+ * `items` is an array, which is associative if it has `isAssociative`. An error with three messages has one each for dash,
  * ash and bash.
  */
 import { evaluateArithmetic } from "../arithmetic.js";
 import { ShellError } from "../errors.js";
 import { arithmeticContext, resolveSubscript } from "../expansion.js";
 import type { Shell } from "../shell.js";
-import { isName, keysOf, type Variable } from "../variables.js";
+import { isVariableName, keysOf, type Variable } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 
 /** Matches an array element such as `a[1]`, and captures the name and the subscript. */
@@ -18,7 +18,7 @@ const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 /** Parses `x`, `x=1` or `x+=1`. Throws ShellError. */
 function parseAssignment(word: string): { readonly name: string; readonly value?: string; readonly isAppend: boolean } {
   const [, name = word, plus, value] = /^([^=+]*)(\+?)=(.*)$/s.exec(word) ?? [];
-  if (!isName(name))
+  if (!isVariableName(name))
     throw new ShellError([
       `${name}: bad variable name`,
       `${name}: bad variable name`,
@@ -31,7 +31,7 @@ function parseAssignment(word: string): { readonly name: string; readonly value?
 function applyAssignment(shell: Shell, word: string): string {
   const { name, value, isAppend } = parseAssignment(word);
   if (value === undefined) return name;
-  const isNumber = shell.variables.find(name)?.isNumber;
+  const isNumber = shell.variables.find(name)?.isInteger;
   const text = isAppend ? (shell.get(name) ?? "") + value : value;
   shell.variables.set(name, isNumber ? String(evaluateArithmetic(text, arithmeticContext(shell))) : text);
   return name;
@@ -39,21 +39,21 @@ function applyAssignment(shell: Shell, word: string): string {
 
 /** Formats the `=value` part of a declaration. It is empty for a variable without a value. */
 function formatInitializer({ isBash }: Shell, variable: Variable): string {
-  const { items, value, hasKeys } = variable;
+  const { items, value, isAssociative } = variable;
   if (items) {
     const entries = keysOf(variable).map((key) => `[${key}]="${items.get(key)}"`);
-    return `=(${entries.join(" ")}${hasKeys && entries.length > 0 ? " " : ""})`;
+    return `=(${entries.join(" ")}${isAssociative && entries.length > 0 ? " " : ""})`;
   }
   if (value === undefined) return "";
   return isBash ? `="${value.replace(/["\\$`]/g, "\\$&")}"` : `=${quoted(value)}`;
 }
 
 /** Formats a variable's attributes as flags of `declare`, such as `-rx`, or as `--` if it has none. */
-function formatAttributes({ items, hasKeys, isNumber, isReadOnly, isExported }: Variable): string {
+function formatAttributes({ items, isAssociative, isInteger, isReadOnly, isExported }: Variable): string {
   let letters = "";
-  if (hasKeys) letters += "A";
+  if (isAssociative) letters += "A";
   else if (items) letters += "a";
-  if (isNumber) letters += "i";
+  if (isInteger) letters += "i";
   if (isReadOnly) letters += "r";
   if (isExported) letters += "x";
   return `-${letters || "-"}`;
@@ -153,17 +153,17 @@ const ATTRIBUTES: Readonly<Record<string, (variable: Variable, isOn: boolean) =>
     delete variable.value;
   },
   A: (variable) => {
-    variable.hasKeys = true;
+    variable.isAssociative = true;
     variable.items ??= new Map();
   },
   i: (variable, isOn) => {
-    variable.isNumber = isOn;
+    variable.isInteger = isOn;
   },
   l: (variable, isOn) => {
-    variable.recase = isOn ? "lower" : undefined;
+    variable.caseConversion = isOn ? "lower" : undefined;
   },
   u: (variable, isOn) => {
-    variable.recase = isOn ? "upper" : undefined;
+    variable.caseConversion = isOn ? "upper" : undefined;
   },
 };
 /** Options that `declare` handles separately. `t` has no effect on variables. */
@@ -261,10 +261,10 @@ export const declare: ShellBuiltin = async (shell, args) => {
  */
 const createAttributeFilter =
   (letters: string) =>
-  ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean => {
-    if (letters.includes("a") && (!items || hasKeys)) return false;
-    if (letters.includes("A") && !hasKeys) return false;
-    const attributes = Object.entries({ i: isNumber, x: isExported, r: isReadOnly });
+  ({ items, isAssociative, isInteger, isExported, isReadOnly }: Variable): boolean => {
+    if (letters.includes("a") && (!items || isAssociative)) return false;
+    if (letters.includes("A") && !isAssociative) return false;
+    const attributes = Object.entries({ i: isInteger, x: isExported, r: isReadOnly });
     const requested = attributes.filter(([letter]) => letters.includes(letter));
     return requested.length === 0 || requested.some(([, isSet]) => isSet);
   };

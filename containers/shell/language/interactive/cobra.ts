@@ -6,17 +6,17 @@
 export interface Suggestion {
   readonly text: string;
   /** A short description. */
-  readonly about?: string;
+  readonly description?: string;
 }
 
 export interface Suggestions {
   readonly all: readonly Suggestion[];
   /** If true, no space is appended after the completion, because the word is unfinished (for example, `pod/`). */
-  readonly isOpen?: boolean;
+  readonly noSpace?: boolean;
   /** Whether to suggest file names if no suggestion matches. */
-  readonly hasFiles?: boolean;
+  readonly suggestsFiles?: boolean;
   /** Whether to suggest only folder names if no suggestion matches. */
-  readonly hasFolders?: boolean;
+  readonly suggestsFolders?: boolean;
   /** Completes only files with these extensions. */
   readonly extensions?: readonly string[];
 }
@@ -43,12 +43,12 @@ export function parseCompletions(output: string): Suggestions {
   const hasFlag = (bit: number): boolean => (directive & bit) !== 0;
   if (hasFlag(ERROR)) return { all: [] };
   const candidates = lines.filter((line) => line !== "" && !line.startsWith(HELP_LINE_PREFIX));
-  if (hasFlag(BY_EXTENSION)) return { all: [], hasFiles: true, extensions: candidates };
-  if (hasFlag(FOLDERS)) return { all: [], hasFolders: true };
+  if (hasFlag(BY_EXTENSION)) return { all: [], suggestsFiles: true, extensions: candidates };
+  if (hasFlag(FOLDERS)) return { all: [], suggestsFolders: true };
   const suggestions = candidates.map((line): Suggestion => {
     // The first tab separates a suggestion from its description.
     const [text, description] = line.split(/\t(.*)/s, 2);
-    return description ? { text, about: description } : { text };
+    return description ? { text, description } : { text };
   });
-  return { all: suggestions, isOpen: hasFlag(NO_SPACE), hasFiles: !hasFlag(NO_FILES) };
+  return { all: suggestions, noSpace: hasFlag(NO_SPACE), suggestsFiles: !hasFlag(NO_FILES) };
 }

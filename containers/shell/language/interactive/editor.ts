@@ -22,14 +22,14 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "^B": (line) => line.moveBy(-1),
   right: (line) => line.moveBy(1),
   "^F": (line) => line.moveBy(1),
-  "word left": (line) => line.moveBy(-line.wordLength(BACKWARD)),
-  "Alt+b": (line) => line.moveBy(-line.wordLength(BACKWARD)),
-  "word right": (line) => line.moveBy(line.wordLength(FORWARD)),
-  "Alt+f": (line) => line.moveBy(line.wordLength(FORWARD)),
+  "word left": (line) => line.moveBy(-line.distanceToWordBoundary(BACKWARD)),
+  "Alt+b": (line) => line.moveBy(-line.distanceToWordBoundary(BACKWARD)),
+  "word right": (line) => line.moveBy(line.distanceToWordBoundary(FORWARD)),
+  "Alt+f": (line) => line.moveBy(line.distanceToWordBoundary(FORWARD)),
   home: (line) => line.move(0),
   "^A": (line) => line.move(0),
-  end: (line) => line.toEnd(),
-  "^E": (line) => line.toEnd(),
+  end: (line) => line.moveToEnd(),
+  "^E": (line) => line.moveToEnd(),
   backspace: (line) => line.replace(-1),
   delete: (line) => line.replace(1),
   "^D": (line) => line.replace(1),
@@ -48,13 +48,13 @@ const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
   // For ^W, only whitespace separates words.
-  "^W": (line) => -line.wordLength(BACKWARD, true),
-  "Alt+backspace": (line) => -line.wordLength(BACKWARD),
-  "Alt+d": (line) => line.wordLength(FORWARD),
+  "^W": (line) => -line.distanceToWordBoundary(BACKWARD, true),
+  "Alt+backspace": (line) => -line.distanceToWordBoundary(BACKWARD),
+  "Alt+d": (line) => line.distanceToWordBoundary(FORWARD),
 };
 
 function changeWordCase(line: LineEditor, change: (word: string) => string): string {
-  const length = line.wordLength(FORWARD);
+  const length = line.distanceToWordBoundary(FORWARD);
   return line.replace(length, change(line.textNearCursor(length)));
 }
 
@@ -62,7 +62,7 @@ function changeWordCase(line: LineEditor, change: (word: string) => string): str
 export interface CompletionUi {
   readonly columns: number;
   /** Whether the previous key was also a TAB, and left the line unchanged. */
-  readonly isAgain: boolean;
+  readonly isRepeatedTab: boolean;
   /** Asks a yes/no question, and resolves to true for yes. */
   confirm(question: string): Promise<boolean>;
   /** Resolves to undefined if the user interrupts the wait. */
@@ -74,9 +74,9 @@ interface LineEditorOptions {
   /** Handles TAB by editing the line. Returns the terminal output. */
   complete?(line: LineEditor, ui: CompletionUi): Promise<string>;
   /** Handles ^X^E by opening the line in an editor. Returns the edited line. */
-  compose?(text: string): Promise<string>;
+  editExternally?(text: string): Promise<string>;
   /** Whether to enable bracketed paste, in which newlines do not end the line. */
-  marksPastes?(): boolean;
+  usesBracketedPaste?(): boolean;
 }
 
 /** The state of the line being edited. */
@@ -128,14 +128,14 @@ export class Editor {
     this.history = options.history ?? new CommandHistory();
   }
 
-  remember(text: string): void {
+  addToHistory(text: string): void {
     this.history.add(text);
   }
 
   /** Reads a line. Returns "interrupted" after ^C, and undefined at EOF. */
   async read(prompt: string): Promise<string | "interrupted" | undefined> {
     const { terminal } = this.stream;
-    const usesBracketedPaste = this.options.marksPastes?.() === true;
+    const usesBracketedPaste = this.options.usesBracketedPaste?.() === true;
     terminal.raw = true;
     try {
       if (usesBracketedPaste) await this.show(BRACKETED_PASTE.on);
@@ -182,7 +182,7 @@ export class Editor {
   private async endLine({ line, keys }: LineEditState, name: string): Promise<string | "interrupted" | undefined> {
     keys.unreadBuffered();
     if (name === "^D") return undefined;
-    await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
+    await this.show(`${line.isAtEnd ? "" : line.moveToEnd()}${name === "^C" ? "^C" : ""}\n`);
     return name === "^C" ? "interrupted" : line.text;
   }
 
@@ -264,7 +264,7 @@ export class Editor {
     const { text } = line;
     const ui: CompletionUi = {
       columns: this.stream.terminal.columns,
-      isAgain: lastKey === "tab",
+      isRepeatedTab: lastKey === "tab",
       confirm: async (question) => {
         await this.show(`\n${question}`);
         for (let key = await keys.next(); key; key = await keys.next()) {
@@ -286,11 +286,11 @@ export class Editor {
    */
   private async compose({ line, keys }: LineEditState): Promise<boolean> {
     const key = await keys.next();
-    if (key?.name !== "^E" || !this.options.compose) return false;
+    if (key?.name !== "^E" || !this.options.editExternally) return false;
     const { terminal } = this.stream;
     keys.unreadBuffered();
     terminal.raw = false;
-    const text = await this.options.compose(line.text);
+    const text = await this.options.editExternally(line.text);
     terminal.raw = true;
     await this.show(`${line.set(text)}\n`);
     return true;

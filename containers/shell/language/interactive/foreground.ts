@@ -56,7 +56,7 @@ export async function waitInForeground(
     const job =
       shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, commandText, gate);
     const currentJobMarker = "+";
-    await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), currentJobMarker)}`);
+    await shell.printStderr(`\n${formatJobLine(shell, job, describeJobState(job), currentJobMarker)}`);
     return STOPPED_STATUS;
   } finally {
     for (const { pid } of children) terminal.groups.delete(pid);

@@ -110,7 +110,11 @@ function expandReference(
  * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the oldest
  * history entry.
  */
-export function expandEvents(line: string, history: readonly string[], firstNumber = 1): ExpandedLine | undefined {
+export function expandHistoryEvents(
+  line: string,
+  history: readonly string[],
+  firstNumber = 1,
+): ExpandedLine | undefined {
   const substituted = expandQuickSubstitution(line, history);
   if (substituted) return substituted;
   if (!line.includes("!")) return undefined;

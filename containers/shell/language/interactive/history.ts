@@ -11,7 +11,7 @@ const MAX_EXCESS_LINES = 500;
 export class CommandHistory {
   readonly lines: string[] = [];
   /** The history number of `lines[0]`, as used in `!N`. It grows as old lines are dropped. */
-  first = 1;
+  firstNumber = 1;
 
   /** Adds a line to the history. Returns false if the line is ignored, for example because of HISTCONTROL. */
   add(text: string, histControl = "ignoredups", max = DEFAULT_HISTSIZE): boolean {
@@ -23,7 +23,7 @@ export class CommandHistory {
     this.lines.push(text);
     while (this.lines.length > max) {
       this.lines.shift();
-      this.first++;
+      this.firstNumber++;
     }
     return true;
   }

@@ -5,7 +5,7 @@ import { forDialect } from "../dialect.js";
 import { expandToString } from "../expansion.js";
 import { ShellParser } from "../parser.js";
 import type { Shell } from "../shell.js";
-import { drive } from "../steps.js";
+import { runCoroutine } from "../steps.js";
 
 /** Returns the working directory, with the home directory shortened to `~`. */
 function displayedFolder(shell: Shell): string {
@@ -21,7 +21,7 @@ function replaceEscapes(shell: Shell, text: string): string {
   const isRoot = files.user.uid === 0;
   const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
   const escapes: Readonly<Record<string, () => string>> = {
-    "!": () => String((shell.history?.first ?? 1) + (shell.history?.lines.length ?? 0)),
+    "!": () => String((shell.history?.firstNumber ?? 1) + (shell.history?.lines.length ?? 0)),
     $: () => (isRoot ? "#" : "$"),
     "[": () => "",
     "]": () => "",
@@ -58,5 +58,5 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
   // Dash does not support backslash escapes.
   const escaped = shell.isDash ? text : replaceEscapes(shell, text);
   // Expand variables and commands as in a here-document.
-  return drive(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
+  return runCoroutine(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
 }

@@ -6,13 +6,13 @@ import { describeJobState, formatJobLine } from "../jobs.js";
 import { ShellParser } from "../parser.js";
 import { runList, runTraps } from "../run.js";
 import type { Shell } from "../shell.js";
-import { runText } from "../source.js";
-import { drive } from "../steps.js";
+import { runScriptText } from "../source.js";
+import { runCoroutine } from "../steps.js";
 import { complete } from "./complete.js";
 import { Editor } from "./editor.js";
 import type { OpenedTerminal } from "./gate.js";
 import { CommandHistory, joinCommandLines, loadHistory, rememberLine } from "./history.js";
-import { expandEvents } from "./history-expansion.js";
+import { expandHistoryEvents } from "./history-expansion.js";
 import { expandPrompt } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
 
@@ -23,14 +23,14 @@ const INTERRUPTED_STATUS = 130;
 async function initializeSession(shell: Shell, options: StartupOptions): Promise<CommandHistory> {
   const history = new CommandHistory();
   shell.isInteractive = true;
-  shell.isTyped = true;
+  shell.isInInteractiveSession = true;
   shell.history = history;
   shell.traps.catchInterrupts();
   // An interactive shell ignores these signals.
   for (const signal of ["QUIT", "TERM", "TSTP"] as const) shell.process.on(signal, () => {});
   if (!shell.isBash) return history;
 
-  shell.extras.add("histexpand");
+  shell.shoptOptions.add("histexpand");
   for (const name of ["HISTSIZE", "HISTFILESIZE"]) {
     if (shell.get(name) === undefined) shell.variables.set(name, "500");
   }
@@ -50,7 +50,7 @@ async function editInEditor(shell: Shell, text: string): Promise<string> {
     return true;
   });
   if (!isWritten) return text;
-  const status = await runText(shell, `\${VISUAL:-\${EDITOR:-$(command -v nano || echo vi)}} ${path}`);
+  const status = await runScriptText(shell, `\${VISUAL:-\${EDITOR:-$(command -v nano || echo vi)}} ${path}`);
   const editedText = status === 0 ? tryCall(() => decode(files.read(path))) : "";
   tryCall(() => files.remove(path));
   return (editedText ?? text).trimEnd();
@@ -92,9 +92,9 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
   const editor = new Editor(shell.process, stream, {
     history,
     complete: (line, ui) => complete(shell, line, ui),
-    compose: (text) => editInEditor(shell, text),
+    editExternally: (text) => editInEditor(shell, text),
     // Bracketed paste is off on a dumb terminal. As in readline, an unset TERM counts as dumb.
-    marksPastes: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
+    usesBracketedPaste: () => shell.isBash && (shell.get("TERM") ?? "dumb") !== "dumb",
   });
 
   // The lines typed so far of a command that is not yet complete.
@@ -105,7 +105,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     if (text === "" && shell.isBash) await runPromptCommand(shell);
     const input = await editor.read(await expandPrompt(shell, text === "" ? "PS1" : "PS2"));
     if (input === undefined) {
-      await shell.print(shell.isBash ? "exit\n" : "\n");
+      await shell.printStderr(shell.isBash ? "exit\n" : "\n");
       return shell.status;
     }
     if (input === "interrupted") {
@@ -125,13 +125,15 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
 
 /** Applies history expansion, and echoes the result as bash does. Returns undefined if the line must not run. */
 async function expandHistory(shell: Shell, history: CommandHistory, line: string): Promise<string | undefined> {
-  const result = shell.extras.has("histexpand") ? expandEvents(line, history.lines, history.first) : undefined;
+  const result = shell.shoptOptions.has("histexpand")
+    ? expandHistoryEvents(line, history.lines, history.firstNumber)
+    : undefined;
   if (!result) return line;
   if ("error" in result) {
-    await shell.print(`${shell.name}: ${result.error}\n`);
+    await shell.printStderr(`${shell.name}: ${result.error}\n`);
     return undefined;
   }
-  await shell.print(`${result.text}\n`);
+  await shell.printStderr(`${result.text}\n`);
   if (!result.isPrintOnly) return result.text;
   rememberLine(shell, history, result.text);
   return undefined;
@@ -154,10 +156,10 @@ async function runIfComplete(shell: Shell, text: string, line: number, beforeRun
   };
   try {
     const parser = new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases }, line);
-    parser.mayGrow = true;
+    parser.mayHaveMoreInput = true;
     for (let list = parser.next(); list; list = parser.next()) {
       callBeforeRunOnce();
-      await drive(runList(shell, list));
+      await runCoroutine(runList(shell, list));
       shell.pendingJump = undefined;
     }
     await runTraps(shell);
@@ -165,7 +167,7 @@ async function runIfComplete(shell: Shell, text: string, line: number, beforeRun
     if (error instanceof ShellSyntaxError && error.isUnfinished) return false;
     callBeforeRunOnce();
     if (error instanceof Interrupted) {
-      await shell.print("\n");
+      await shell.printStderr("\n");
       shell.status = INTERRUPTED_STATUS;
     } else if (error instanceof ShellSyntaxError || error instanceof ShellError) {
       shell.status = await shell.reportError(error);
@@ -180,6 +182,6 @@ async function reportFinishedJobs(shell: Shell): Promise<void> {
   for (const job of shell.jobs.list()) {
     if (job.status === undefined) continue;
     shell.jobs.remove(job);
-    await shell.print(formatJobLine(shell, job, describeJobState(job), "+"));
+    await shell.printStderr(formatJobLine(shell, job, describeJobState(job), "+"));
   }
 }

@@ -33,7 +33,7 @@ export async function runStartupFiles(shell: Shell, options: StartupOptions): Pr
     } catch (error) {
       if (error instanceof ShellError || error instanceof ShellSyntaxError) await shell.reportError(error);
       // ^C aborts only this startup file, not the shell.
-      else if (error instanceof Interrupted) await shell.print("\n");
+      else if (error instanceof Interrupted) await shell.printStderr("\n");
       else throw error;
       shell.reset();
     }

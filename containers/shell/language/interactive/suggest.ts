@@ -28,7 +28,7 @@ function suggestCommands(shell: Shell, prefix: string): Suggestion[] {
 function suggestPaths(
   shell: Shell,
   prefix: string,
-  { hasFolders: onlyFolders = false, extensions }: Omit<Suggestions, "all"> = {},
+  { suggestsFolders: onlyFolders = false, extensions }: Omit<Suggestions, "all"> = {},
 ): Suggestion[] {
   const { files } = shell.process;
   const nameStart = prefix.lastIndexOf("/") + 1;
@@ -103,8 +103,9 @@ async function suggestFromRule(
   const [command] = typed;
   const rule = shell.completions.get(command) ?? shell.completions.get(command.slice(command.lastIndexOf("/") + 1));
   if (!rule) return undefined;
-  const { cobra, program, words, hasFiles, hasFolders, isOpen } = rule;
-  if (cobra !== undefined) return parseCompletions(await runCompleter(shell, completionArgs(cobra, typed), ui));
+  const { cobraProgram, program, words, suggestsFiles, suggestsFolders, noSpace } = rule;
+  if (cobraProgram !== undefined)
+    return parseCompletions(await runCompleter(shell, completionArgs(cobraProgram, typed), ui));
 
   let output = "";
   if (program !== undefined) {
@@ -116,9 +117,9 @@ async function suggestFromRule(
   }
   return {
     all: toSuggestions([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
-    hasFiles,
-    hasFolders,
-    isOpen,
+    suggestsFiles,
+    suggestsFolders,
+    noSpace,
   };
 }
 
@@ -133,7 +134,7 @@ export async function suggest(
   const { words, isRedirectionTarget } = typed;
   // After `$` or `${`, complete a variable name.
   const [, opener, name] = /^(\$\{?)(\w*)$/.exec(prefix) ?? [];
-  if (name !== undefined && typed.quote !== "'") {
+  if (name !== undefined && typed.openQuote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
     const closer = opener === "$" ? "" : "}";
     return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${closer}`)) };
@@ -148,8 +149,8 @@ export async function suggest(
   const suggestions = (ruleResult?.all ?? []).filter(({ text }) => text.startsWith(prefix));
   if (suggestions.length > 0) return { ...ruleResult, all: suggestions };
 
-  const fallsBackToPaths = !ruleResult || ruleResult.hasFiles || ruleResult.hasFolders;
+  const fallsBackToPaths = !ruleResult || ruleResult.suggestsFiles || ruleResult.suggestsFolders;
   if (!fallsBackToPaths) return { all: [] };
   const wantsFolder = !ruleResult && !isRedirectionTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
-  return { all: suggestPaths(shell, prefix, wantsFolder ? { hasFolders: true } : ruleResult) };
+  return { all: suggestPaths(shell, prefix, wantsFolder ? { suggestsFolders: true } : ruleResult) };
 }

@@ -4,7 +4,7 @@ export interface TypedWords {
   /** The unquoted words. The last word is at the cursor, and may be empty. */
   readonly words: readonly string[];
   /** The open quote at the cursor, if there is one. */
-  readonly quote: "'" | '"' | "";
+  readonly openQuote: "'" | '"' | "";
   /** The word at the cursor is the target of a redirection. */
   readonly isRedirectionTarget: boolean;
 }
@@ -16,7 +16,7 @@ class TypedWordScanner {
   private words: string[] = [];
   /** The word being read, or undefined between words. */
   private word: string | undefined;
-  private quote: TypedWords["quote"] = "";
+  private quote: TypedWords["openQuote"] = "";
   private isRedirectionTarget = false;
 
   scan(text: string): TypedWords {
@@ -34,7 +34,7 @@ class TypedWordScanner {
     const { words, word = "", quote, isRedirectionTarget } = this;
     const commandIndex = words.findIndex((candidate) => !ASSIGNMENT.test(candidate));
     const wordsAfterAssignments = commandIndex < 0 ? [] : words.slice(commandIndex);
-    return { words: [...wordsAfterAssignments, word], quote, isRedirectionTarget };
+    return { words: [...wordsAfterAssignments, word], openQuote: quote, isRedirectionTarget };
   }
 
   private scanUnquoted(char: string): void {
@@ -78,6 +78,6 @@ class TypedWordScanner {
 }
 
 /** Splits the text before the cursor into words. */
-export function typedWords(text: string): TypedWords {
+export function splitTypedWords(text: string): TypedWords {
   return new TypedWordScanner().scan(text);
 }

@@ -86,7 +86,7 @@ class Crond {
     const { process } = this;
     // Jobs without a schedule are `@reboot` jobs.
     for (const job of await this.readJobs()) {
-      if (!job.times) await this.startJob(job);
+      if (!job.schedule) await this.startJob(job);
     }
 
     let lastPassAt = process.now();
@@ -162,7 +162,7 @@ export const crontab: Program = async (process) => {
     if (files.kind(path) !== undefined) files.remove(path);
   } else if (options.has("e")) throw new CommandError(notSimulatedMessage("an editor for crontabs"));
   else {
-    const [source] = options.rest;
+    const [source] = options.operands;
     if (source === undefined) throw new CommandError("missing operand");
     const input = openInput(process, source);
     files.write(path, await readAll(process, input), { mode: 0o600 });
@@ -175,7 +175,7 @@ export const crontab: Program = async (process) => {
 export const runParts: Program = async (process) => {
   const options = readOptions(process.args, "a,arg: u,umask: --test --exit-on-error --reverse --list");
   const { files, stdout } = process;
-  const [folder] = options.rest;
+  const [folder] = options.operands;
   if (folder === undefined) throw new CommandError("missing operand");
   if (files.kind(folder) !== "directory") throw new CommandError(`can't open '${folder}': No such file or directory`);
   const paths = files

@@ -2,7 +2,7 @@
 
 export interface CrontabJob {
   /** The job's schedule. Undefined for `@reboot`. */
-  readonly times: CronTimes | undefined;
+  readonly schedule: CronTimes | undefined;
   readonly command: string;
   /** The values of the last `SHELL=` and `PATH=` lines before the job. */
   readonly shell?: string;
@@ -94,13 +94,13 @@ function parseTimes([minute, hour, day, month, weekday]: readonly string[], inva
 /** Parses a schedule and a command. Returns undefined if the line is incomplete, or has an unknown `@name`. */
 function parseJob(line: string, invalidFields: string[]): CrontabJob | undefined {
   const [, scheduleName, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
-  if (scheduleName === "reboot") return { times: undefined, command: rest };
+  if (scheduleName === "reboot") return { schedule: undefined, command: rest };
   if (scheduleName !== undefined && !Object.hasOwn(NAMED_SCHEDULES, scheduleName)) return undefined;
 
   const expanded = scheduleName === undefined ? line : `${NAMED_SCHEDULES[scheduleName]} ${rest}`;
   const [, ...fields] = /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
   const command = fields.pop();
-  return command === undefined ? undefined : { times: parseTimes(fields, invalidFields), command };
+  return command === undefined ? undefined : { schedule: parseTimes(fields, invalidFields), command };
 }
 
 export function readCrontab(text: string): Crontab {
@@ -121,14 +121,14 @@ export function readCrontab(text: string): Crontab {
 }
 
 /** Whether a job is due in the minute that begins at this time. */
-export function isDue({ times }: CrontabJob, ms: number): boolean {
-  if (!times) return false;
+export function isDue({ schedule }: CrontabJob, ms: number): boolean {
+  if (!schedule) return false;
   const date = new Date(ms);
-  const isDay = times.days.has(date.getUTCDate()) || times.weekdays.has(date.getUTCDay());
+  const isDay = schedule.days.has(date.getUTCDate()) || schedule.weekdays.has(date.getUTCDay());
   return (
     isDay &&
-    times.minutes.has(date.getUTCMinutes()) &&
-    times.hours.has(date.getUTCHours()) &&
-    times.months.has(date.getUTCMonth() + 1)
+    schedule.minutes.has(date.getUTCMinutes()) &&
+    schedule.hours.has(date.getUTCHours()) &&
+    schedule.months.has(date.getUTCMonth() + 1)
   );
 }

@@ -5,11 +5,11 @@ import type { Process, Program, ProgramOutput } from "../../../program.js";
 import { baseName } from "../../files/copying.js";
 import type { CommandOptions } from "../../options.js";
 import { openOutputFile } from "../../streams.js";
-import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../connection.js";
+import { HostUnreachableError, NameResolutionError, OperationTimeoutError, withTimeout } from "../connection.js";
 import { HttpProtocolError, type HttpRequest, type HttpResponse, portOf, sendRequest } from "../http.js";
 import { parseDuration } from "../sleep.js";
 import { buildRequest, CurlError, readCurlOptions } from "./options.js";
-import { type Transfer, writeOut } from "./write-out.js";
+import { formatWriteOut, type Transfer } from "./write-out.js";
 
 const MAX_REDIRECTS = 50;
 const EXIT_CODE = {
@@ -59,9 +59,9 @@ type CurlStage = "Resolving" | "Connection" | "Operation";
 
 function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, elapsedMs: number): CurlError | undefined {
   if (error instanceof CurlError) return error;
-  if (error instanceof NameError)
+  if (error instanceof NameResolutionError)
     return new CurlError(EXIT_CODE.unresolvedHost, `Could not resolve host: ${error.message}`);
-  if (error instanceof Unreachable) {
+  if (error instanceof HostUnreachableError) {
     const isTimeout = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
     return new CurlError(
       isTimeout ? EXIT_CODE.timedOut : EXIT_CODE.connectFailed,
@@ -212,8 +212,8 @@ function formatProgress(size: number): string {
   ].join("\n");
 }
 
-const printCurlError = (process: Process, { code, message }: CurlError): Promise<void> =>
-  process.stderr.write(`curl: (${code}) ${message}\n`);
+const printCurlError = (process: Process, { exitCode, message }: CurlError): Promise<void> =>
+  process.stderr.write(`curl: (${exitCode}) ${message}\n`);
 
 async function runTransfer(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const curl = new Curl(process, options, request);
@@ -234,9 +234,9 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
   if (!options.has("s") && showsProgress && !failure) await process.stderr.write(formatProgress(size));
   if (failure && (!options.has("s") || options.has("S"))) await printCurlError(process, failure);
 
-  const code = failure?.code ?? 0;
+  const exitCode = failure?.exitCode ?? 0;
   const format = options.value("w");
-  if (format === undefined) return code;
+  if (format === undefined) return exitCode;
   const { reply, redirects } = curl;
   const { url, method } = curl.request;
   const seconds = (process.now() - startTime) / 1000;
@@ -244,16 +244,16 @@ async function runTransfer(process: Process, options: CommandOptions, request: H
     url,
     method,
     reply,
-    size,
-    sent: request.body?.length ?? 0,
-    redirects,
+    downloadedBytes: size,
+    uploadedBytes: request.body?.length ?? 0,
+    redirectCount: redirects,
     seconds,
-    code,
+    exitCode,
     error: failure?.message ?? "",
     path,
   };
-  await process.stdout.write(writeOut(format, transfer));
-  return code;
+  await process.stdout.write(formatWriteOut(format, transfer));
+  return exitCode;
 }
 
 /**
@@ -276,7 +276,7 @@ async function transferWithRetries(process: Process, options: CommandOptions, re
 
 export const curl: Program = async (process) => {
   const options = readCurlOptions(process.args);
-  const urls = [...options.values("url"), ...options.rest];
+  const urls = [...options.values("url"), ...options.operands];
   if (urls.length === 0) {
     await process.stderr.write("curl: (2) no URL specified\n");
     return 2;
@@ -289,6 +289,6 @@ export const curl: Program = async (process) => {
   } catch (error) {
     if (!(error instanceof CurlError)) throw error;
     await printCurlError(process, error);
-    return error.code;
+    return error.exitCode;
   }
 };

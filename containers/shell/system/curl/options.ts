@@ -32,7 +32,7 @@ async function readDataOption(process: Process, option: string, text: string): P
 /** A failed transfer, with curl's exit code. */
 export class CurlError extends Error {
   constructor(
-    readonly code: number,
+    readonly exitCode: number,
     text: string,
   ) {
     super(text);
@@ -61,7 +61,7 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
   if (cert !== undefined && key !== undefined && !isReadable(key))
     throw new CurlError(58, `unable to set private key file: '${key}' type PEM`);
   return {
-    isOpen: skipsVerification,
+    skipsVerification,
     ...(!skipsVerification && isReadable(ca) ? { ca: files.read(ca) } : {}),
     ...(cert !== undefined && key !== undefined ? { cert: files.read(cert), key: files.read(key) } : {}),
   };
@@ -150,6 +150,6 @@ export async function buildRequest(process: Process, options: CommandOptions, te
 
   const method = options.value("X") ?? impliedMethod(options, body);
   const headers = buildHeaders(options, url, body);
-  const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
+  const trust = url.protocol === "https:" ? { tls: loadTlsTrust(process, options) } : {};
   return { method, url, headers, body, ...trust };
 }

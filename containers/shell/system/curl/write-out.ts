@@ -6,13 +6,13 @@ export interface Transfer {
   readonly method: string;
   readonly reply: HttpResponse | undefined;
   /** The size of the response body in bytes. */
-  readonly size: number;
+  readonly downloadedBytes: number;
   /** The size of the request body in bytes. */
-  readonly sent: number;
-  readonly redirects: number;
+  readonly uploadedBytes: number;
+  readonly redirectCount: number;
   readonly seconds: number;
   /** The exit code of curl. */
-  readonly code: number;
+  readonly exitCode: number;
   readonly error: string;
   /** The output file, if any. */
   readonly path: string | undefined;
@@ -36,25 +36,25 @@ const VALUES: Readonly<Record<string, (transfer: Transfer) => string | number>> 
   url: ({ url }) => url.href,
   url_effective: ({ url }) => url.href,
   method: ({ method }) => method,
-  size_download: ({ size }) => size,
-  size_upload: ({ sent }) => sent,
-  speed_download: ({ size, seconds }) => (seconds > 0 ? Math.floor(size / seconds) : 0),
-  num_redirects: ({ redirects }) => redirects,
-  num_connects: ({ redirects }) => redirects + 1,
+  size_download: ({ downloadedBytes }) => downloadedBytes,
+  size_upload: ({ uploadedBytes }) => uploadedBytes,
+  speed_download: ({ downloadedBytes, seconds }) => (seconds > 0 ? Math.floor(downloadedBytes / seconds) : 0),
+  num_redirects: ({ redirectCount }) => redirectCount,
+  num_connects: ({ redirectCount }) => redirectCount + 1,
   time_total: time,
   time_connect: () => "0.000000",
   time_namelookup: () => "0.000000",
   time_appconnect: () => "0.000000",
   time_pretransfer: () => "0.000000",
   time_starttransfer: time,
-  exitcode: ({ code }) => code,
+  exitcode: ({ exitCode }) => exitCode,
   errormsg: ({ error }) => error,
   filename_effective: ({ path }) => path ?? "",
 };
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\" };
 
 /** Replaces `%{variable}`, `%%` and backslash escapes in `format`. Unknown variables are left as they are. */
-export const writeOut = (format: string, transfer: Transfer): string =>
+export const formatWriteOut = (format: string, transfer: Transfer): string =>
   format.replace(/%\{(\w+)\}|%%|\\([nrt\\])/g, (match, name: string | undefined, letter: string | undefined) => {
     if (letter !== undefined) return ESCAPES[letter];
     if (name === undefined) return "%";

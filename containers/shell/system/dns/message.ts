@@ -1,6 +1,6 @@
 /** DNS queries and answers as bytes (RFC 1035). */
 
-export const TYPES = {
+export const RECORD_TYPES = {
   A: 1,
   NS: 2,
   CNAME: 5,
@@ -13,7 +13,7 @@ export const TYPES = {
   SRV: 33,
   ANY: 255,
 } as const;
-export type RecordType = keyof typeof TYPES;
+export type RecordType = keyof typeof RECORD_TYPES;
 
 export interface DnsRecord {
   readonly name: string;
@@ -68,7 +68,7 @@ export function encodeQuestion(id: number, name: string, type: RecordType): Uint
   header.writeUInt16BE(FLAGS.rd, 2);
   header.writeUInt16BE(1, 4);
   // The type and the class have 16 bits each.
-  return Buffer.concat([header, encodedName, Buffer.of(0, TYPES[type], 0, CLASS_IN)]);
+  return Buffer.concat([header, encodedName, Buffer.of(0, RECORD_TYPES[type], 0, CLASS_IN)]);
 }
 
 /** Formats an IPv6 address according to RFC 5952, which URL serialization also follows. */
@@ -136,7 +136,8 @@ class AnswerReader {
     const name = this.readName();
     const typeCode = this.readUint(2);
     const type =
-      (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === typeCode) ?? `TYPE${typeCode}`;
+      (Object.keys(RECORD_TYPES) as RecordType[]).find((typeName) => RECORD_TYPES[typeName] === typeCode) ??
+      `TYPE${typeCode}`;
     // Skip the class.
     this.offset += 2;
     const ttl = this.readUint(4);

@@ -2,7 +2,7 @@
 import { notSimulatedMessage, unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { UsageError } from "../../options.js";
-import { type DnsRecord, type RecordType, TYPES } from "./message.js";
+import { type DnsRecord, RECORD_TYPES, type RecordType } from "./message.js";
 import { resolveAddresses, resolverConfig } from "./resolver.js";
 
 const SOA_FIELD_NAMES = ["origin", "mail addr", "serial", "refresh", "retry", "expire", "minimum"];
@@ -35,13 +35,13 @@ const IGNORED_OPTIONS = /^-+(?:(?:timeout|retry|r|class)=.*|norecurse|search|p(?
 function parseQueryTypes(value: string): RecordType[] {
   const names = value.toUpperCase().split(",");
   return names.map((type) => {
-    if (!Object.hasOwn(TYPES, type)) throw new UsageError(`invalid query type "${value}"`);
+    if (!Object.hasOwn(RECORD_TYPES, type)) throw new UsageError(`invalid query type "${value}"`);
     return type as RecordType;
   });
 }
 
 /** Parses nslookup's arguments. Only the query type (`-type=srv`, `-q=a,aaaa`) has an effect. Throws UsageError. */
-export function readRequest(args: readonly string[]): LookupRequest {
+export function parseNslookupArgs(args: readonly string[]): LookupRequest {
   let types: readonly RecordType[] = [];
   const words: string[] = [];
   for (const word of args.slice(1)) {
@@ -60,7 +60,7 @@ export function readRequest(args: readonly string[]): LookupRequest {
  * The address of the server to query, or undefined if it is unreachable. A pod can reach only its configured name
  * servers and those that run in pods.
  */
-export async function serverFor(process: Process, server: string | undefined): Promise<string | undefined> {
+export async function resolveNameServer(process: Process, server: string | undefined): Promise<string | undefined> {
   const { servers } = resolverConfig(process.files);
   if (server === undefined) return servers[0];
   const addresses = await resolveAddresses(process, server);

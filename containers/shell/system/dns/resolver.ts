@@ -4,7 +4,7 @@
 import { randomInt } from "node:crypto";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
-import { unobserved } from "../../../files/observer.js";
+import { runUnobserved } from "../../../files/observer.js";
 import type { Process } from "../../../program.js";
 import {
   type DnsRecord,
@@ -24,7 +24,7 @@ interface ResolvConfSettings {
 
 /** Returns the words of each line of a file, without comments. An unreadable file has no lines. */
 function readConfigLines(files: ProcessFiles, path: string): readonly (readonly string[])[] {
-  const isReadable = unobserved(files, () => files.may(path, "read"));
+  const isReadable = runUnobserved(files, () => files.may(path, "read"));
   if (!isReadable) return [];
   const lines = Buffer.from(files.read(path)).toString().split("\n");
   return lines.map((line) => line.replace(/[#;].*/, "")).map((line) => line.trim().split(/\s+/));
@@ -84,7 +84,7 @@ async function queryPod(process: Process, server: string, question: Uint8Array):
  * Sends one query, by default to the pod's first name server. Resolves to undefined if there is no response. Throws
  * DnsError for an invalid name.
  */
-export async function query(
+export async function sendDnsQuery(
   process: Process,
   name: string,
   type: RecordType,
@@ -127,7 +127,7 @@ export async function searchRecords(
   type: RecordType,
 ): Promise<{ readonly name: string; readonly records: readonly DnsRecord[] } | undefined> {
   for (const candidate of searchCandidates(name, resolverConfig(process.files))) {
-    const answer = await query(process, candidate, type);
+    const answer = await sendDnsQuery(process, candidate, type);
     if (!answer) return { name, records: [] };
     const records = answer.answers.filter((record) => record.type === type);
     if (records.length > 0) return { name: candidate, records };
@@ -138,7 +138,7 @@ export async function searchRecords(
 export const isAddress = (text: string): boolean => isIPv4(text) || reverseName(text) !== undefined;
 
 /** Resolves a host name to its canonical name and addresses. */
-export async function lookUp(
+export async function lookUpHost(
   process: Process,
   name: string,
 ): Promise<{ readonly name: string; readonly addresses: readonly string[] }> {
@@ -157,11 +157,11 @@ export async function lookUp(
 
 /** Resolves a host name. Returns an empty list if it has no address. */
 export const resolveAddresses = async (process: Process, name: string): Promise<readonly string[]> =>
-  (await lookUp(process, name)).addresses;
+  (await lookUpHost(process, name)).addresses;
 
 export async function reverseLookUp(process: Process, address: string): Promise<string | undefined> {
   const hostsMatch = readHostsFile(process.files).find(([hostAddress]) => hostAddress === address);
   if (hostsMatch) return hostsMatch[1];
-  const answer = await query(process, reverseName(address) ?? address, "PTR");
+  const answer = await sendDnsQuery(process, reverseName(address) ?? address, "PTR");
   return answer?.answers.find(({ type }) => type === "PTR")?.fields[0];
 }

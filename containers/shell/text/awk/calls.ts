@@ -28,25 +28,25 @@ function parseReplacement(text: string): ReplacementPart[] {
 
 interface SpecialCall {
   /** The minimum number of arguments. */
-  readonly min: number;
+  readonly minArgs: number;
   /** The maximum number of arguments. */
-  readonly max: number;
+  readonly maxArgs: number;
   compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
 }
 const SPECIAL_CALLS: Readonly<Record<string, SpecialCall>> = {
-  length: { min: 0, max: 1, compile: compileLength },
-  split: { min: 2, max: 3, compile: compileSplit },
-  match: { min: 2, max: 2, compile: compileMatch },
-  sub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: false }) },
-  gsub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: true }) },
+  length: { minArgs: 0, maxArgs: 1, compile: compileLength },
+  split: { minArgs: 2, maxArgs: 3, compile: compileSplit },
+  match: { minArgs: 2, maxArgs: 2, compile: compileMatch },
+  sub: { minArgs: 2, maxArgs: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: false }) },
+  gsub: { minArgs: 2, maxArgs: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: true }) },
 };
 
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
   const special = Object.hasOwn(SPECIAL_CALLS, name) ? SPECIAL_CALLS[name] : undefined;
   const arity = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
   if (!arity) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
-  if (args.length < arity.min) throw new CommandError(`cmd. line:${line}: Too few arguments`);
-  if (args.length > arity.max) throw new CommandError(`cmd. line:${line}: Too many arguments`);
+  if (args.length < arity.minArgs) throw new CommandError(`cmd. line:${line}: Too few arguments`);
+  if (args.length > arity.maxArgs) throw new CommandError(`cmd. line:${line}: Too many arguments`);
   if (special) {
     special.compile(compiler, args);
     return;
@@ -67,7 +67,9 @@ function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonl
     const getVariable = compiler.resolveVariable(operand.name);
     compiler.emit((machine) => {
       const variable = getVariable(machine);
-      machine.push(variable.value instanceof Map ? variable.value.size : machine.text(requireScalar(variable)).length);
+      machine.push(
+        variable.value instanceof Map ? variable.value.size : machine.toText(requireScalar(variable)).length,
+      );
     });
     return;
   }
@@ -84,7 +86,7 @@ function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: r
     const fieldSeparator = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
     const parts = splitFields(
       machine.popText(),
-      fieldSeparator instanceof Regex ? fieldSeparator : machine.text(fieldSeparator as AwkValue),
+      fieldSeparator instanceof Regex ? fieldSeparator : machine.toText(fieldSeparator as AwkValue),
     );
     const array = requireArray(getVariable(machine));
     array.clear();
@@ -119,7 +121,7 @@ function compileSubstitute(
   compiler.emit((machine) => {
     const parts = parseReplacement(machine.popText());
     const regex = machine.regex(machine.stack.pop());
-    const before = machine.text(storage ? storage.load(machine) : machine.pop());
+    const before = machine.toText(storage ? storage.load(machine) : machine.pop());
     const result = replace(before, regex, { parts, isGlobal, nth: 1 });
     // The target's array key or field number is still on the stack. `store` pops it, so pop it here if nothing is
     // stored.

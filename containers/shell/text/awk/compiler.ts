@@ -2,7 +2,7 @@
 import { CommandError } from "../../options.js";
 import { compileCall } from "./calls.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
-import { binary, unary } from "./operators.js";
+import { binaryInstruction, unaryInstruction } from "./operators.js";
 import { toFieldIndex } from "./record.js";
 import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
 import {
@@ -13,16 +13,16 @@ import {
   requireArray,
   requireScalar,
   toNumber,
-  Untyped,
+  UntypedParameter,
 } from "./values.js";
 
 /** A jump target. A jump can be emitted before its target is known, so `bindLabel` fills in the address later. */
 export interface Label {
   /** The index of the target instruction. */
-  at: number;
+  address: number;
 }
 
-export const createLabel = (): Label => ({ at: 0 });
+export const createLabel = (): Label => ({ address: 0 });
 
 /**
  * The entry point of a user-defined function. A call may be compiled before the function, so calls read it only at run
@@ -47,7 +47,7 @@ interface AwkStorage {
 /** The storage of `$0`. It needs no field number on the stack. */
 const RECORD_STORAGE: AwkStorage = {
   load: (machine) => machine.record.recordText(),
-  store: (machine, value) => machine.record.set(machine.text(value)),
+  store: (machine, value) => machine.record.set(machine.toText(value)),
 };
 
 /** Compiles expressions into instructions. Each expression leaves its value on the stack. */
@@ -58,7 +58,7 @@ export class ExpressionCompiler {
   protected locals: string[] = [];
 
   constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
-    for (const name of functions.keys()) this.functionEntries.set(name, { at: 0, frameSize: 0 });
+    for (const name of functions.keys()) this.functionEntries.set(name, { address: 0, frameSize: 0 });
   }
 
   emit(step: AwkInstruction): void {
@@ -67,20 +67,20 @@ export class ExpressionCompiler {
 
   jump(to: Label): void {
     this.emit((machine) => {
-      machine.programCounter = to.at;
+      machine.programCounter = to.address;
     });
   }
 
   /** Emits a jump that is taken if the truth of the popped value equals `condition`. */
   jumpIf(condition: boolean, to: Label): void {
     this.emit((machine) => {
-      if (isTrue(machine.pop()) === condition) machine.programCounter = to.at;
+      if (isTrue(machine.pop()) === condition) machine.programCounter = to.address;
     });
   }
 
   /** Makes a label point to the next instruction that is emitted. */
   bindLabel(label: Label): void {
-    label.at = this.instructions.length;
+    label.address = this.instructions.length;
   }
 
   /** Returns an accessor for a variable, preferring a local over a global. */
@@ -140,12 +140,12 @@ export class ExpressionCompiler {
       case "binary": {
         this.compileExpression(node.left);
         this.compileExpression(node.right);
-        this.emit(binary(node.operator));
+        this.emit(binaryInstruction(node.operator));
         return;
       }
       case "unary":
         this.compileExpression(node.operand);
-        this.emit(unary(node.operator));
+        this.emit(unaryInstruction(node.operator));
         return;
       case "match":
         this.compileExpression(node.text);
@@ -176,7 +176,7 @@ export class ExpressionCompiler {
 
   /** Compiles `++` or `--`. */
   private compileIncrement(node: Extract<AwkExpression, { kind: "step" }>): void {
-    const storage = this.compileTarget(node.to);
+    const storage = this.compileTarget(node.target);
     this.emit((machine) => {
       const before = toNumber(storage.load(machine));
       storage.store(machine, before + node.delta);
@@ -259,13 +259,13 @@ export class ExpressionCompiler {
     };
   }
 
-  private compileAssignment({ operator, to, value }: Extract<AwkExpression, { kind: "assign" }>): void {
-    const storage = this.compileTarget(to);
+  private compileAssignment({ operator, target, value }: Extract<AwkExpression, { kind: "assign" }>): void {
+    const storage = this.compileTarget(target);
     // A compound assignment, such as `+=`, applies the operator before the `=` to the old value.
     const isCompound = operator !== "=";
     if (isCompound) this.emit((machine) => machine.push(storage.load(machine)));
     this.compileExpression(value);
-    if (isCompound) this.emit(binary(operator.slice(0, -1)));
+    if (isCompound) this.emit(binaryInstruction(operator.slice(0, -1)));
     this.emit((machine) => {
       const result = machine.pop();
       storage.store(machine, result);
@@ -273,9 +273,9 @@ export class ExpressionCompiler {
     });
   }
 
-  private compileGetline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
-    const storage = to ? this.compileTarget(to) : RECORD_STORAGE;
-    const hasKeyOnStack = to !== undefined && to.kind !== "name";
+  private compileGetline({ from, target }: Extract<AwkExpression, { kind: "getline" }>): void {
+    const storage = target ? this.compileTarget(target) : RECORD_STORAGE;
+    const hasKeyOnStack = target !== undefined && target.kind !== "name";
     if (from) this.compileExpression(from.source);
     this.emit(async (machine) => {
       // `readLine` returns the line, or else getline's numeric result for the end of input or an error.
@@ -309,7 +309,7 @@ export class ExpressionCompiler {
       const frame: AwkVariable[] =
         count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
       while (frame.length < entry.frameSize) frame.push({ value: undefined });
-      machine.call(entry.at, frame);
+      machine.call(entry.address, frame);
     });
   }
 
@@ -321,7 +321,7 @@ export class ExpressionCompiler {
     const getVariable = this.resolveVariable(name);
     this.emit((machine) => {
       const variable = getVariable(machine);
-      machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
+      machine.push(variable.value === undefined ? new UntypedParameter(variable) : variable.value);
     });
   }
 }

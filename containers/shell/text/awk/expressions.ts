@@ -107,7 +107,7 @@ export class ExpressionParser {
     if (this.token.kind === "mark" && ASSIGNMENTS.has(this.token.text)) {
       const operator = this.advance().text;
       this.skipNewlines();
-      result = { kind: "assign", operator, to: this.toAssignable(left), value: this.parseExpression() };
+      result = { kind: "assign", operator, target: this.toAssignable(left), value: this.parseExpression() };
     }
     this.depth--;
     return result;
@@ -186,7 +186,7 @@ export class ExpressionParser {
       // Consume `|` and `getline`.
       this.advance();
       this.advance();
-      result = { kind: "getline", from: { kind: "command", source: result }, to: this.parseOptionalTarget() };
+      result = { kind: "getline", from: { kind: "command", source: result }, target: this.parseOptionalTarget() };
     }
     return result;
   }
@@ -237,11 +237,11 @@ export class ExpressionParser {
   private parseIncrement(): AwkExpression {
     if (this.isAt("++", "--")) {
       const delta = this.advance().text === "++" ? 1 : -1;
-      return { kind: "step", delta, isPrefix: true, to: this.toAssignable(this.parsePrimary()) };
+      return { kind: "step", delta, isPrefix: true, target: this.toAssignable(this.parsePrimary()) };
     }
     const node = this.parsePrimary();
     if (!this.isAt("++", "--") || !isAssignable(node)) return node;
-    return { kind: "step", delta: this.advance().text === "++" ? 1 : -1, isPrefix: false, to: node };
+    return { kind: "step", delta: this.advance().text === "++" ? 1 : -1, isPrefix: false, target: node };
   }
 
   private parseOptionalTarget(): AwkTarget | undefined {
@@ -284,9 +284,9 @@ export class ExpressionParser {
 
   /** Parses the rest of `getline [VARIABLE] [< FILE]`. */
   private parseGetline(): AwkExpression {
-    const to = this.parseOptionalTarget();
-    if (!this.accept("<")) return { kind: "getline", to };
-    return { kind: "getline", to, from: { kind: "file", source: this.parsePrimary() } };
+    const target = this.parseOptionalTarget();
+    if (!this.accept("<")) return { kind: "getline", target };
+    return { kind: "getline", target, from: { kind: "file", source: this.parsePrimary() } };
   }
 
   /** Parses the inside of parentheses, where `>` is a comparison even in a `print` statement. */

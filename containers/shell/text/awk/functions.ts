@@ -6,12 +6,16 @@ import { type AwkValue, toNumber } from "./values.js";
 
 interface AwkBuiltin {
   /** The minimum and maximum number of arguments. */
-  readonly min: number;
-  readonly max: number;
+  readonly minArgs: number;
+  readonly maxArgs: number;
   run(machine: AwkMachine, values: readonly AwkValue[]): AwkValue | Promise<AwkValue>;
 }
 
-const defineBuiltin = (min: number, max: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ min, max, run });
+const defineBuiltin = (minArgs: number, maxArgs: number, run: AwkBuiltin["run"]): AwkBuiltin => ({
+  minArgs,
+  maxArgs,
+  run,
+});
 const mathBuiltin = (calculate: (...numbers: number[]) => number, argumentCount = 1): AwkBuiltin =>
   defineBuiltin(argumentCount, argumentCount, (_, values) => calculate(...values.map(toNumber)));
 
@@ -58,26 +62,26 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
     return before;
   }),
   index: defineBuiltin(2, 2, (machine, [text, part]) =>
-    machine.text(part) === "" ? 0 : machine.text(text).indexOf(machine.text(part)) + 1,
+    machine.toText(part) === "" ? 0 : machine.toText(text).indexOf(machine.toText(part)) + 1,
   ),
   substr: defineBuiltin(2, 3, (machine, values) =>
     substr(
-      machine.text(values[0]),
+      machine.toText(values[0]),
       toNumber(values[1]),
       values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY,
     ),
   ),
   tolower: defineBuiltin(1, 1, (machine, [text]) =>
-    machine.text(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
+    machine.toText(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
   ),
   toupper: defineBuiltin(1, 1, (machine, [text]) =>
-    machine.text(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
+    machine.toText(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
   ),
   sprintf: defineBuiltin(1, 1000, (machine, [format, ...values]) =>
-    formatValues(machine.text(format), values, (value) => machine.text(value)),
+    formatValues(machine.toText(format), values, (value) => machine.toText(value)),
   ),
-  system: defineBuiltin(1, 1, (machine, [command]) => machine.streams.run(machine.text(command))),
-  close: defineBuiltin(1, 2, (machine, [name]) => machine.streams.close(machine.text(name))),
+  system: defineBuiltin(1, 1, (machine, [command]) => machine.streams.run(machine.toText(command))),
+  close: defineBuiltin(1, 2, (machine, [name]) => machine.streams.close(machine.toText(name))),
   fflush: defineBuiltin(0, 1, async (machine) => {
     await machine.streams.flush();
     return 0;
@@ -85,12 +89,12 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   systime: defineBuiltin(0, 0, (machine) => Math.floor(machine.process.now() / 1000)),
   strftime: defineBuiltin(0, 3, (machine, [format, seconds]) =>
     strftime(
-      format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.text(format),
+      format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.toText(format),
       seconds === undefined ? machine.process.now() : toNumber(seconds) * 1000,
     ),
   ),
   mktime: defineBuiltin(1, 1, (machine, [text]) => {
-    const [year, month, day, hour = 0, minute = 0, second = 0] = machine.text(text).trim().split(/\s+/).map(Number);
+    const [year, month, day, hour = 0, minute = 0, second = 0] = machine.toText(text).trim().split(/\s+/).map(Number);
     const time = Date.UTC(year, month - 1, day, hour, minute, second) / 1000;
     return Number.isNaN(time) ? -1 : time;
   }),

@@ -57,13 +57,13 @@ class Operands implements MainInput {
   }
 
   private get separator(): string {
-    return this.machine.text(this.machine.globalVariable("RS").value as AwkValue);
+    return this.machine.toText(this.machine.globalVariable("RS").value as AwkValue);
   }
 
   private countRecord(record: string | undefined): string | undefined {
     if (record === undefined) return undefined;
-    this.machine.count("NR");
-    this.machine.count("FNR");
+    this.machine.incrementCounter("NR");
+    this.machine.incrementCounter("FNR");
     return record;
   }
 
@@ -71,7 +71,7 @@ class Operands implements MainInput {
     const { machine } = this;
     const words = machine.globalVariable("ARGV").value as Map<string, AwkValue>;
     while (this.argIndex < toNumber(machine.globalVariable("ARGC").value as AwkValue)) {
-      const word = machine.text(words.get(String(this.argIndex++)));
+      const word = machine.toText(words.get(String(this.argIndex++)));
       if (word === "") continue;
       if (tryAssign(machine, word)) continue;
       this.hasTriedInput = true;
@@ -131,10 +131,10 @@ async function execute(machine: AwkMachine, entryPoints: AwkEntryPoints, input: 
 
 export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const options = readOptions(process.args, "+ F,field-separator: v,assign: f,file: e,source:");
-  const { lines, words } = await readProgram(process, options, "no program");
+  const { lines, operands } = await readProgram(process, options, "no program");
   const program = new AwkParser(lines.join("\n")).parse();
   const compiler = new Compiler(program.functions);
-  const entryPoints = compiler.program(program);
+  const entryPoints = compiler.compileProgram(program);
   const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
 
   const separator = options.value("F");
@@ -144,12 +144,12 @@ export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   for (const word of options.values("v")) {
     if (!tryAssign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
   }
-  machine.globalVariable("ARGC").value = words.length + 1;
+  machine.globalVariable("ARGC").value = operands.length + 1;
   machine.globalVariable("ARGV").value = new Map(
-    ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),
+    ["awk", ...operands].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),
   );
 
   const input = new Operands(machine);
-  machine.main = input;
+  machine.mainInput = input;
   return execute(machine, entryPoints, input);
 });

@@ -67,7 +67,7 @@ export class AwkMachine {
   /** Why the program stopped before its end. */
   stopReason: AwkJump | undefined;
   exitCode = 0;
-  main: MainInput | undefined;
+  mainInput: MainInput | undefined;
   /** The seed that `srand()` last set. */
   seed = 0;
   /** The state of the generator behind `rand()`. */
@@ -160,7 +160,7 @@ export class AwkMachine {
   }
 
   /** The format for converting numbers to strings (CONVFMT). */
-  get format(): string {
+  get conversionFormat(): string {
     return toText(this.convfmt.value as AwkValue, "%.6g");
   }
 
@@ -173,11 +173,11 @@ export class AwkMachine {
   }
 
   popText(): string {
-    return this.text(this.pop());
+    return this.toText(this.pop());
   }
 
-  text(value: AwkValue): string {
-    return typeof value === "string" ? value : toText(value, this.format);
+  toText(value: AwkValue): string {
+    return typeof value === "string" ? value : toText(value, this.conversionFormat);
   }
 
   /** Pops `count` subscripts and joins them with SUBSEP. */
@@ -185,25 +185,25 @@ export class AwkMachine {
     if (count === 1) return this.popText();
     return this.stack
       .splice(-count)
-      .map((value) => this.text(value as AwkValue))
-      .join(this.text(this.subsep.value as AwkValue));
+      .map((value) => this.toText(value as AwkValue))
+      .join(this.toText(this.subsep.value as AwkValue));
   }
 
   regex(value: unknown): Regex {
-    return value instanceof Regex ? value : toRegex(this.text(value as AwkValue));
+    return value instanceof Regex ? value : toRegex(this.toText(value as AwkValue));
   }
 
   /** Reads a line for `getline`. Returns 0 at EOF, or -1 if the source cannot be read. */
   async readLine(from: "main" | "file" | "command", name: string): Promise<InputText | 0 | -1> {
     let line: string | undefined;
     try {
-      if (from === "main") line = await this.main?.next();
+      if (from === "main") line = await this.mainInput?.next();
       else {
         await this.streams.flush();
-        const reader = this.streams.input(from, name);
+        const reader = this.streams.openInput(from, name);
         if (!reader) return -1;
-        line = await reader.next(this.text(this.globalVariable("RS").value as AwkValue));
-        if (line !== undefined && from === "command") this.count("NR");
+        line = await reader.next(this.toText(this.globalVariable("RS").value as AwkValue));
+        if (line !== undefined && from === "command") this.incrementCounter("NR");
       }
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
@@ -213,7 +213,7 @@ export class AwkMachine {
   }
 
   /** Increments a record counter. */
-  count(name: "NR" | "FNR"): void {
+  incrementCounter(name: "NR" | "FNR"): void {
     const globalVariable = this.globalVariable(name);
     globalVariable.value = toNumber(globalVariable.value as AwkValue) + 1;
   }

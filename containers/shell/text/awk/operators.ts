@@ -2,7 +2,7 @@ import { OutOfMemory } from "../../../errors.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { MAX_VALUE_LENGTH } from "../bytes.js";
-import { RELATIONS } from "../order.js";
+import { COMPARISON_OPERATORS } from "../order.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { type AwkValue, compare, isTrue, toNumber } from "./values.js";
 
@@ -21,7 +21,7 @@ function requireNonZero(number: number): number {
 }
 
 /** Returns the instruction for a binary operator. The operator " " means concatenation. */
-export function binary(operator: string): AwkInstruction {
+export function binaryInstruction(operator: string): AwkInstruction {
   const calculate = CALCULATIONS[operator];
   if (calculate)
     return (machine) => {
@@ -29,11 +29,11 @@ export function binary(operator: string): AwkInstruction {
       machine.push(calculate(toNumber(machine.pop()), right));
     };
   if (operator === " ") return concatenate;
-  const relation = RELATIONS[operator];
+  const relation = COMPARISON_OPERATORS[operator];
   return (machine) => {
     const right = machine.pop();
     const left: AwkValue = machine.pop();
-    machine.push(relation(compare(left, right, machine.format)) ? 1 : 0);
+    machine.push(relation(compare(left, right, machine.conversionFormat)) ? 1 : 0);
   };
 }
 
@@ -46,7 +46,7 @@ function concatenate(machine: AwkMachine): void {
   machine.push(text);
 }
 
-export function unary(operator: string): AwkInstruction {
+export function unaryInstruction(operator: string): AwkInstruction {
   if (operator === "!") return (machine) => machine.push(isTrue(machine.pop()) ? 0 : 1);
   return (machine) => machine.push(operator === "-" ? -toNumber(machine.pop()) : toNumber(machine.pop()));
 }

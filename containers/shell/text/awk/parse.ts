@@ -143,7 +143,7 @@ export class AwkParser extends ExpressionParser {
       const items = this.parsePrintItems();
       if (!this.isAt(">", ">>", "|")) return { kind, items };
       const operator = this.advance().text as ">" | ">>" | "|";
-      return { kind, items, to: { operator, target: this.parseRedirectTarget() } };
+      return { kind, items, redirect: { operator, target: this.parseRedirectTarget() } };
     }
     if (this.isAt("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
     if (this.isAt("exit", "return")) {

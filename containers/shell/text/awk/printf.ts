@@ -1,4 +1,4 @@
-import { formatNumber, MAX_WIDTH, padded } from "../format.js";
+import { formatNumber, MAX_WIDTH, padNumber } from "../format.js";
 import { type AwkValue, toNumber } from "./values.js";
 
 /** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
@@ -17,10 +17,10 @@ function formatValue(
   value: AwkValue,
   toText: (value: AwkValue) => string,
 ): string {
-  if (type === "s") return padded(toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
+  if (type === "s") return padNumber(toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
   if (type === "c") {
     const char = typeof value === "number" ? String.fromCharCode(value & 255) : toText(value).slice(0, 1);
-    return padded(char, width, flags.replaceAll("0", ""));
+    return padNumber(char, width, flags.replaceAll("0", ""));
   }
   const precisionText = precision === undefined ? "" : `.${precision}`;
   return formatNumber(`%${flags}${width || ""}${precisionText}${type}`, toNumber(value));

@@ -24,7 +24,7 @@ export class Compiler extends ExpressionCompiler {
   private currentFunction: AwkFunctionEntry | undefined;
   private hiddenVariableCount = 0;
 
-  program(program: AwkProgram): AwkEntryPoints {
+  compileProgram(program: AwkProgram): AwkEntryPoints {
     for (const [name, definition] of program.functions) this.compileFunction(name, definition);
     return {
       begin: this.compileSection(program.begin, (statement) => this.compileStatement(statement)),
@@ -73,7 +73,7 @@ export class Compiler extends ExpressionCompiler {
     const rangeState = this.createHiddenGlobal("range");
     if (to)
       this.emit((machine) => {
-        if (rangeState(machine).value) machine.programCounter = inRangeLabel.at;
+        if (rangeState(machine).value) machine.programCounter = inRangeLabel.address;
       });
     if (from) {
       this.compileExpression(from);
@@ -200,7 +200,7 @@ export class Compiler extends ExpressionCompiler {
     this.emit((machine) => {
       const remainingKeys = remainingKeysVariable(machine).value as unknown as string[];
       const key = remainingKeys.pop();
-      if (key === undefined) machine.programCounter = breakLabel.at;
+      if (key === undefined) machine.programCounter = breakLabel.address;
       else keyVariable(machine).value = key;
     });
     this.compileLoopBody({ continueLabel, breakLabel }, body);
@@ -221,18 +221,20 @@ export class Compiler extends ExpressionCompiler {
     this.loops.pop();
   }
 
-  private compilePrint({ kind, items, to }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
+  private compilePrint({ kind, items, redirect }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
     this.compileExpressions(items);
-    if (to) this.compileExpression(to.target);
+    if (redirect) this.compileExpression(redirect.target);
     const count = items.length;
     this.emit((machine) => {
-      const output = to ? machine.streams.output(to.operator, machine.popText()) : machine.streams.stdout;
+      const output = redirect
+        ? machine.streams.openOutput(redirect.operator, machine.popText())
+        : machine.streams.stdout;
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
-        return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
+        return output.add(formatValues(machine.toText(values[0]), values.slice(1), (value) => machine.toText(value)));
 
       const [format, fieldSeparator, recordSeparator] = ["OFMT", "OFS", "ORS"].map((name) =>
-        machine.text(machine.globalVariable(name).value as AwkValue),
+        machine.toText(machine.globalVariable(name).value as AwkValue),
       );
       const text =
         count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(fieldSeparator);

@@ -24,7 +24,7 @@ export class AwkStreams {
   }
 
   /** Returns the writer for a redirection of `print`, and opens the file or command on first use. */
-  output(operator: ">" | ">>" | "|", name: string): BufferedOutput {
+  openOutput(operator: ">" | ">>" | "|", name: string): BufferedOutput {
     if (operator !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
     let stream = this.outputs.get(name);
     if (!stream) {
@@ -35,7 +35,7 @@ export class AwkStreams {
   }
 
   /** Opens a file or command for reading. Returns undefined if the file cannot be read. */
-  input(kind: "file" | "command", name: string): RecordReader | undefined {
+  openInput(kind: "file" | "command", name: string): RecordReader | undefined {
     const stream =
       this.inputs.get(name) ??
       tryCall(() => (kind === "file" ? this.openFileForReading(name) : this.openPipeFromCommand(name)));

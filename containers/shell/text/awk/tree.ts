@@ -11,9 +11,9 @@ export type AwkExpression =
   | { readonly kind: "constant"; readonly value: number | string }
   | { readonly kind: "regex"; readonly regex: Regex }
   /** An assignment, such as `a = b` or `a += b`. */
-  | { readonly kind: "assign"; readonly operator: string; readonly to: AwkTarget; readonly value: AwkExpression }
+  | { readonly kind: "assign"; readonly operator: string; readonly target: AwkTarget; readonly value: AwkExpression }
   /** An increment or decrement, such as `i++` or `--i`. */
-  | { readonly kind: "step"; readonly delta: 1 | -1; readonly isPrefix: boolean; readonly to: AwkTarget }
+  | { readonly kind: "step"; readonly delta: 1 | -1; readonly isPrefix: boolean; readonly target: AwkTarget }
   /** The conditional operator: `a ? b : c`. */
   | {
       readonly kind: "choice";
@@ -30,7 +30,7 @@ export type AwkExpression =
   | {
       readonly kind: "getline";
       readonly from?: { readonly kind: "file" | "command"; readonly source: AwkExpression };
-      readonly to?: AwkTarget;
+      readonly target?: AwkTarget;
     }
   /** `(a, b)`, as used with `in` or `print`. */
   | { readonly kind: "list"; readonly items: readonly AwkExpression[] };
@@ -41,7 +41,7 @@ export type AwkStatement =
   | {
       readonly kind: "print" | "printf";
       readonly items: readonly AwkExpression[];
-      readonly to?: { readonly operator: ">" | ">>" | "|"; readonly target: AwkExpression };
+      readonly redirect?: { readonly operator: ">" | ">>" | "|"; readonly target: AwkExpression };
     }
   | {
       readonly kind: "if";

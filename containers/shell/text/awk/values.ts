@@ -16,11 +16,11 @@ export type AwkArray = Map<string, AwkValue>;
  * The value of a function parameter whose argument was an unset variable. `cell` is that variable. If the function uses
  * the parameter as an array, the caller's variable becomes the same array.
  */
-export class Untyped {
+export class UntypedParameter {
   constructor(readonly cell: AwkVariable) {}
 }
 export interface AwkVariable {
-  value: AwkValue | AwkArray | Untyped;
+  value: AwkValue | AwkArray | UntypedParameter;
 }
 
 const NUMERIC_PREFIX = /^[ \t\n\r\f\v]*([-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)/;
@@ -57,14 +57,15 @@ export function compare(a: AwkValue, b: AwkValue, format: string): number {
 
 export function requireScalar({ value }: AwkVariable): AwkValue {
   if (value instanceof Map) throw new CommandError("array used in scalar context");
-  return value instanceof Untyped ? undefined : value;
+  return value instanceof UntypedParameter ? undefined : value;
 }
 
 /** Returns a variable's array, and creates the array if the variable is still unset. */
 export function requireArray(cell: AwkVariable): AwkArray {
   const { value } = cell;
   if (value instanceof Map) return value;
-  if (value !== undefined && !(value instanceof Untyped)) throw new CommandError("scalar used in array context");
+  if (value !== undefined && !(value instanceof UntypedParameter))
+    throw new CommandError("scalar used in array context");
   const array: AwkArray = value ? requireArray(value.cell) : new Map();
   cell.value = array;
   return array;

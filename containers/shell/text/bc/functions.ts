@@ -86,7 +86,7 @@ const withGuardDigits =
     return rescale({ digits, scale: workingScale }, scale);
   };
 
-export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
+export const MATH_LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
   e: withGuardDigits(exponential),
   // For an argument that is not positive, the result is 1 - 10^scale.
   l: (value, scale) =>

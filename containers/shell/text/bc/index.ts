@@ -3,8 +3,8 @@ import { withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
 import { readAll } from "../../streams.js";
 import { requireInput, toBytes } from "../bytes.js";
-import { RELATIONS } from "../order.js";
-import { LIBRARY } from "./functions.js";
+import { COMPARISON_OPERATORS } from "../order.js";
+import { MATH_LIBRARY } from "./functions.js";
 import {
   calculate,
   compare,
@@ -130,7 +130,7 @@ class Bc {
         // Unset variables are 0, except that `ibase` and `obase` are 10.
         return this.variables.get(await this.variableKey(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
       case "assign": {
-        const key = await this.variableKey(node.to);
+        const key = await this.variableKey(node.target);
         const right = await this.evaluate(node.value);
         const value =
           node.operator === "=" ? right : calculate(node.operator[0], this.variables.get(key) ?? ZERO, right, scale);
@@ -138,7 +138,7 @@ class Bc {
         return value;
       }
       case "step": {
-        const key = await this.variableKey(node.to);
+        const key = await this.variableKey(node.target);
         const before = this.variables.get(key) ?? ZERO;
         const after = calculate("+", before, fromInteger(node.delta), scale);
         this.variables.set(key, after);
@@ -170,14 +170,14 @@ class Bc {
     if (/^[-+*/%^]$/.test(operator)) return calculate(operator, left, right, scale);
     if (operator === "&&") return fromInteger(isTrue(left) && isTrue(right) ? 1 : 0);
     if (operator === "||") return fromInteger(isTrue(left) || isTrue(right) ? 1 : 0);
-    return fromInteger(RELATIONS[operator](compare(left, right)) ? 1 : 0);
+    return fromInteger(COMPARISON_OPERATORS[operator](compare(left, right)) ? 1 : 0);
   }
 
   private callBuiltin(name: string, [first = ZERO]: readonly Decimal[], scale: number): Decimal {
     if (name === "sqrt") return squareRoot(first, scale);
     if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
     if (name === "scale") return fromInteger(first.scale);
-    if (this.hasLibrary && Object.hasOwn(LIBRARY, name)) return LIBRARY[name](first, scale);
+    if (this.hasLibrary && Object.hasOwn(MATH_LIBRARY, name)) return MATH_LIBRARY[name](first, scale);
     throw new CommandError("undefined function");
   }
 
@@ -202,7 +202,7 @@ class Bc {
 export const bc: Program = withErrorExitCode(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const interpreter = new Bc(process, options.has("l"));
-  for (const path of options.rest) {
+  for (const path of options.operands) {
     const source = await readAll(process, requireInput(process, path));
     const hasQuit = await interpreter.run(source.toString("latin1"));
     if (hasQuit) return 0;

@@ -8,14 +8,14 @@ export type BcExpression =
   | {
       readonly kind: "assign";
       readonly operator: string;
-      readonly to: Extract<BcExpression, { kind: "name" }>;
+      readonly target: Extract<BcExpression, { kind: "name" }>;
       readonly value: BcExpression;
     }
   | {
       readonly kind: "step";
       readonly delta: number;
       readonly isPrefix: boolean;
-      readonly to: Extract<BcExpression, { kind: "name" }>;
+      readonly target: Extract<BcExpression, { kind: "name" }>;
     }
   | { readonly kind: "binary"; readonly operator: string; readonly left: BcExpression; readonly right: BcExpression }
   | { readonly kind: "unary"; readonly operator: string; readonly operand: BcExpression }
@@ -193,7 +193,7 @@ export class BcParser extends TokenScanner {
     const operator = this.accept("=", "+=", "-=", "*=", "/=", "%=", "^=");
     if (!operator) return left;
     if (left.kind !== "name") throw new CommandError("bad assignment");
-    return { kind: "assign", operator, to: left, value: this.parseExpression() };
+    return { kind: "assign", operator, target: left, value: this.parseExpression() };
   }
 
   private parseBinary(): BcExpression {
@@ -215,10 +215,11 @@ export class BcParser extends TokenScanner {
     const prefixOperator = this.accept("++", "--");
     const operand = this.parsePrimary();
     if (operand.kind !== "name") return operand;
-    if (prefixOperator) return { kind: "step", delta: prefixOperator === "++" ? 1 : -1, isPrefix: true, to: operand };
+    if (prefixOperator)
+      return { kind: "step", delta: prefixOperator === "++" ? 1 : -1, isPrefix: true, target: operand };
     const postfixOperator = this.accept("++", "--");
     return postfixOperator
-      ? { kind: "step", delta: postfixOperator === "++" ? 1 : -1, isPrefix: false, to: operand }
+      ? { kind: "step", delta: postfixOperator === "++" ? 1 : -1, isPrefix: false, target: operand }
       : operand;
   }
 

@@ -192,9 +192,9 @@ const OPTIONS = `
 
 export const diff: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const [leftPath, rightPath] = options.rest;
+  const [leftPath, rightPath] = options.operands;
   if (rightPath === undefined) throw new UsageError("missing operand");
-  if (options.rest.length > 2) throw new UsageError(`extra operand '${options.rest[2]}'`);
+  if (options.operands.length > 2) throw new UsageError(`extra operand '${options.operands[2]}'`);
 
   const differ = new Diff(process, options);
   for (const path of [leftPath, rightPath]) {

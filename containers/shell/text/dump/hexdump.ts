@@ -5,13 +5,13 @@ import { formatNumber } from "../format.js";
 import { parseCount } from "../numbers.js";
 import { decodeSedEscapes } from "../sed/replace.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
+import { CHARACTER_UNIT, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
 
 const BYTES_PER_LINE = 16;
 /** The display formats by option letter: octal bytes, characters, and two-byte decimal, octal and hex numbers. */
 const UNITS: Readonly<Record<string, DumpUnit>> = {
   b: integerUnit("o", 1),
-  c: CHARACTERS,
+  c: CHARACTER_UNIT,
   d: integerUnit("u", 2, 3),
   o: integerUnit("o", 2, 2),
   x: integerUnit("x", 2, 4),
@@ -68,19 +68,19 @@ function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): s
 export const hexdump: Program = async (process) => {
   const options = readOptions(process.args, "C,canonical v,no-squeezing n,length: s,skip: bcdoxe:");
   const limits = {
-    skip: Number(options.value("s") ?? 0) || parseCount(options.value("s") ?? "0"),
-    max: options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY,
+    skipBytes: Number(options.value("s") ?? 0) || parseCount(options.value("s") ?? "0"),
+    maxBytes: options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY,
   };
   const isVerbose = options.has("v");
   if (options.has("e")) {
     const pieces = options.values("e").flatMap(readFormat);
-    const width = pieces.reduce((sum, { repeatCount, size }) => sum + repeatCount * size, 0) || 1;
-    return dump(process, options.rest, {
+    const bytesPerLine = pieces.reduce((sum, { repeatCount, size }) => sum + repeatCount * size, 0) || 1;
+    return dump(process, options.operands, {
       ...limits,
-      width,
+      bytesPerLine,
       isVerbose,
-      after: "",
-      line: (bytes) => applyFormat(pieces, bytes),
+      lineTerminator: "",
+      formatLine: (bytes) => applyFormat(pieces, bytes),
     });
   }
 
@@ -91,11 +91,11 @@ export const hexdump: Program = async (process) => {
   const dataWidth = (BYTES_PER_LINE / unit.size) * unit.width;
   const formatLine = (bytes: Uint8Array, offset: number): string =>
     hex(offset, digits) + formatUnits(bytes, unit).padEnd(dataWidth);
-  return dump(process, options.rest, {
+  return dump(process, options.operands, {
     ...limits,
-    width: BYTES_PER_LINE,
+    bytesPerLine: BYTES_PER_LINE,
     isVerbose,
-    line: isCanonical ? formatCanonicalLine : formatLine,
-    end: (offset) => hex(offset, digits),
+    formatLine: isCanonical ? formatCanonicalLine : formatLine,
+    formatEndOffset: (offset) => hex(offset, digits),
   });
 };

@@ -4,42 +4,42 @@ import { BufferedOutput, eachFile } from "../bytes.js";
 
 interface DumpOptions {
   /** The number of bytes per line. */
-  readonly width: number;
+  readonly bytesPerLine: number;
   /** The number of bytes to skip at the start of the input. */
-  readonly skip: number;
+  readonly skipBytes: number;
   /** The maximum number of bytes to show. */
-  readonly max: number;
+  readonly maxBytes: number;
   /** Also shows lines that are the same as the one before. */
   readonly isVerbose: boolean;
   /** Formats the bytes of one line. */
-  line(bytes: Uint8Array, offset: number): string;
+  formatLine(bytes: Uint8Array, offset: number): string;
   /** The text after each line; a newline when absent. */
-  readonly after?: string;
+  readonly lineTerminator?: string;
   /** Formats the final line, which shows the offset of the end of the input. */
-  end?(offset: number): string;
+  formatEndOffset?(offset: number): string;
 }
 
 /** Dumps the concatenated inputs, with a fixed number of bytes per line. */
 export async function dump(
   process: Process,
   paths: readonly string[],
-  { width, skip, max, isVerbose, line, after = "\n", end }: DumpOptions,
+  { bytesPerLine, skipBytes, maxBytes, isVerbose, formatLine, lineTerminator = "\n", formatEndOffset }: DumpOptions,
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let pending = Buffer.alloc(0);
   let offset = 0;
-  let bytesLeftToSkip = skip;
-  let bytesLeftToShow = max;
+  let bytesLeftToSkip = skipBytes;
+  let bytesLeftToShow = maxBytes;
   let previousLine: Buffer | undefined;
   let isFolded = false;
 
   const printLine = (bytes: Buffer): Promise<void> | undefined => {
     // A run of repeated lines is folded into a single `*`.
     const repeatsPrevious =
-      !isVerbose && previousLine !== undefined && bytes.length === width && previousLine.equals(bytes);
+      !isVerbose && previousLine !== undefined && bytes.length === bytesPerLine && previousLine.equals(bytes);
     let wait: Promise<void> | undefined;
-    if (!repeatsPrevious) wait = output.add(line(bytes, offset) + after);
+    if (!repeatsPrevious) wait = output.add(formatLine(bytes, offset) + lineTerminator);
     else if (!isFolded) wait = output.add("*\n");
     isFolded = repeatsPrevious;
     previousLine = bytes;
@@ -59,10 +59,10 @@ export async function dump(
       pending = Buffer.concat([pending, wanted]);
 
       // Formatting a line creates one short string per byte, so charge the process for that memory.
-      memory.resize(Math.min(pending.length, width) * STRING_OVERHEAD);
+      memory.resize(Math.min(pending.length, bytesPerLine) * STRING_OVERHEAD);
       let index = 0;
-      for (; index + width <= pending.length; index += width) {
-        const wait = printLine(pending.subarray(index, index + width));
+      for (; index + bytesPerLine <= pending.length; index += bytesPerLine) {
+        const wait = printLine(pending.subarray(index, index + bytesPerLine));
         if (wait) await wait;
       }
       pending = pending.subarray(index);
@@ -71,7 +71,7 @@ export async function dump(
   });
 
   if (pending.length > 0) await printLine(pending);
-  if (end && (code === 0 || offset > 0)) await output.add(`${end(offset)}\n`);
+  if (formatEndOffset && (code === 0 || offset > 0)) await output.add(`${formatEndOffset(offset)}\n`);
   await output.flush();
   return code;
 }

@@ -2,7 +2,15 @@ import type { Program } from "../../../program.js";
 import { readOptions, UsageError } from "../../options.js";
 import { parseCount } from "../numbers.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, floatUnit, formatUnits, integerUnit, NAMED, toPrintable } from "./units.js";
+import {
+  CHARACTER_UNIT,
+  type DumpUnit,
+  floatUnit,
+  formatUnits,
+  integerUnit,
+  NAMED_CHARACTER_UNIT,
+  toPrintable,
+} from "./units.js";
 
 interface OdFormat {
   readonly unit: DumpUnit;
@@ -34,8 +42,8 @@ const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
 const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, D: 8 };
 
 function unitOfType(type: string, size: number): DumpUnit {
-  if (type === "a") return NAMED;
-  if (type === "c") return CHARACTERS;
+  if (type === "a") return NAMED_CHARACTER_UNIT;
+  if (type === "c") return CHARACTER_UNIT;
   return type === "f" ? floatUnit(size) : integerUnit(type, size);
 }
 
@@ -81,21 +89,23 @@ export const od: Program = async (process) => {
   const radix = options.value("A") ?? "o";
   if (!"odxn".includes(radix)) throw new UsageError(`invalid argument '${radix}' to 'A'`);
   const address = (offset: number): string => formatAddress(offset, radix);
-  const width = parseCount(options.value("w") ?? "16") || 16;
-  const line = (bytes: Uint8Array, offset: number): string =>
+  const bytesPerLine = parseCount(options.value("w") ?? "16") || 16;
+  const formatLine = (bytes: Uint8Array, offset: number): string =>
     formats
       .map(({ unit, hasText }, i) => {
         const text = formatUnits(bytes, unit);
         const start = i === 0 ? address(offset) : " ".repeat(address(offset).length);
-        return start + (hasText ? `${text.padEnd((width / unit.size) * unit.width)}  >${toPrintable(bytes)}<` : text);
+        return (
+          start + (hasText ? `${text.padEnd((bytesPerLine / unit.size) * unit.width)}  >${toPrintable(bytes)}<` : text)
+        );
       })
       .join("\n");
-  return dump(process, options.rest, {
-    width,
-    skip: parseOffset(options.value("j") ?? "0"),
-    max: options.has("N") ? parseOffset(options.value("N") as string) : Number.POSITIVE_INFINITY,
+  return dump(process, options.operands, {
+    bytesPerLine,
+    skipBytes: parseOffset(options.value("j") ?? "0"),
+    maxBytes: options.has("N") ? parseOffset(options.value("N") as string) : Number.POSITIVE_INFINITY,
     isVerbose: options.has("v"),
-    line,
-    ...(radix !== "n" && { end: address }),
+    formatLine,
+    ...(radix !== "n" && { formatEndOffset: address }),
   });
 };

@@ -33,13 +33,13 @@ export function toPrintable(bytes: Uint8Array): string {
 }
 
 /** The character format of `-c`. */
-export const CHARACTERS: DumpUnit = {
+export const CHARACTER_UNIT: DumpUnit = {
   size: 1,
   width: 4,
   text: ([byte]) => ESCAPES[byte] ?? (isVisible(byte) ? String.fromCharCode(byte) : byte.toString(8).padStart(3, "0")),
 };
 /** The format of `-a`, which shows control characters by name and ignores each byte's highest bit. */
-export const NAMED: DumpUnit = {
+export const NAMED_CHARACTER_UNIT: DumpUnit = {
   size: 1,
   width: 4,
   text: ([byte]) => NAMES[byte & 127] ?? ((byte & 127) === 127 ? "del" : String.fromCharCode(byte & 127)),

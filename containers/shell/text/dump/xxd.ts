@@ -28,17 +28,17 @@ function outputStyle(options: CommandOptions): keyof typeof DEFAULT_WIDTHS {
 export const xxd: Program = async (process) => {
   const options = readOptions(process.args, "pruig:c:n:l:s:o:");
   const style = outputStyle(options);
-  if (options.has("r")) return reverseDump(process, options.rest, style === "plain");
+  if (options.has("r")) return reverseDump(process, options.operands, style === "plain");
 
-  const width = parseCount(options.value("c") ?? DEFAULT_WIDTHS[style]) || 16;
-  const groupBytes = parseCount(options.value("g") ?? "2") || width;
+  const bytesPerLine = parseCount(options.value("c") ?? DEFAULT_WIDTHS[style]) || 16;
+  const groupBytes = parseCount(options.value("g") ?? "2") || bytesPerLine;
   const max = options.value("l") ?? options.value("n");
   const toHex = (bytes: Uint8Array): string => {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
     return options.has("u") ? text.toUpperCase() : text;
   };
   const addedOffset = Number(options.value("o") ?? 0);
-  const hexColumnWidth = 2 * width + Math.ceil(width / groupBytes);
+  const hexColumnWidth = 2 * bytesPerLine + Math.ceil(bytesPerLine / groupBytes);
   const formatFullLine = (bytes: Uint8Array, offset: number): string => {
     const digits = toHex(bytes);
     let groups = "";
@@ -50,11 +50,11 @@ export const xxd: Program = async (process) => {
     `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
   const lineFormatters = { plain: toHex, include: formatIncludeLine, full: formatFullLine };
 
-  return dump(process, options.rest.slice(0, 1), {
-    width,
-    skip: Number(options.value("s") ?? 0),
-    max: max === undefined ? Number.POSITIVE_INFINITY : Number(max),
+  return dump(process, options.operands.slice(0, 1), {
+    bytesPerLine,
+    skipBytes: Number(options.value("s") ?? 0),
+    maxBytes: max === undefined ? Number.POSITIVE_INFINITY : Number(max),
     isVerbose: true,
-    line: lineFormatters[style],
+    formatLine: lineFormatters[style],
   });
 };

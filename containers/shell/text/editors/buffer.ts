@@ -91,7 +91,7 @@ export class EditBuffer {
   }
 
   /** The position at the end of the text. */
-  get last(): TextPosition {
+  get endPosition(): TextPosition {
     const line = this.lines.length - 1;
     return { line, column: this.lines[line].length };
   }

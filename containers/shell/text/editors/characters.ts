@@ -58,11 +58,11 @@ export function toLineIndex(line: string, columns: number, tab: number): number 
 
 interface RowOptions {
   /** The first screen column that the row shows. */
-  readonly from: number;
+  readonly firstColumn: number;
   readonly width: number;
-  readonly tab: number;
+  readonly tabWidth: number;
   /** A known index and screen column before the row, to avoid scanning from the start of the line. */
-  readonly start?: { readonly column: number; readonly index: number };
+  readonly scanStart?: { readonly column: number; readonly index: number };
   /** Whether the character at this index is highlighted. The index at the end of the line stands for the newline. */
   isMarked?(column: number): boolean;
 }
@@ -76,22 +76,22 @@ function switchHighlight(isOn: boolean, shouldBeOn: boolean): string {
 /** Renders part of a line as a terminal row. A partly visible character becomes spaces. */
 export function renderRow(
   line: string,
-  { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions,
+  { firstColumn, width, tabWidth, scanStart = { column: 0, index: 0 }, isMarked }: RowOptions,
 ): string {
   // For speed, scan only part of the line. Eight UTF-16 units per column is enough for a surrogate pair and a few
   // combining marks.
-  const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
-  if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
+  const nearbyText = line.slice(scanStart.index, scanStart.index + (firstColumn - scanStart.column + width) * 8);
+  if (firstColumn === scanStart.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
 
   let row = "";
-  let { column, index } = start;
+  let { column, index } = scanStart;
   let isHighlighted = false;
   for (const char of nearbyText) {
-    const size = widthAt(char, column, tab);
-    if (column >= from + width && size > 0) break;
-    const isInside = column >= from && column + size <= from + width;
-    const visibleColumns = Math.max(0, Math.min(column + size, from + width) - Math.max(column, from));
-    const text = isInside ? renderChar(char, column, tab) : " ".repeat(visibleColumns);
+    const size = widthAt(char, column, tabWidth);
+    if (column >= firstColumn + width && size > 0) break;
+    const isInside = column >= firstColumn && column + size <= firstColumn + width;
+    const visibleColumns = Math.max(0, Math.min(column + size, firstColumn + width) - Math.max(column, firstColumn));
+    const text = isInside ? renderChar(char, column, tabWidth) : " ".repeat(visibleColumns);
     const shouldHighlight = text !== "" && isMarked?.(index) === true;
     row += switchHighlight(isHighlighted, shouldHighlight) + text;
     isHighlighted = shouldHighlight;
@@ -100,7 +100,7 @@ export function renderRow(
   }
 
   // A highlighted newline is shown as a space.
-  if (isMarked?.(index) && column >= from && column < from + width) {
+  if (isMarked?.(index) && column >= firstColumn && column < firstColumn + width) {
     row += `${switchHighlight(isHighlighted, true)} `;
     isHighlighted = true;
   }

@@ -26,4 +26,4 @@ export const editorFiles = (files: ProcessFiles): EditorFiles => ({
 
 /** Whether all line endings are CRLF. The editors convert these to LF while the file is open. */
 export const isDos = (text: string): boolean => text.includes("\r\n") && !/(?:^|[^\r])\n/.test(text);
-export const withoutReturns = (text: string): string => (isDos(text) ? text.replaceAll("\r\n", "\n") : text);
+export const toUnixLineEndings = (text: string): string => (isDos(text) ? text.replaceAll("\r\n", "\n") : text);

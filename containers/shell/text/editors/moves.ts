@@ -20,7 +20,7 @@ export class VerticalMoves {
   ) {}
 
   /** Returns the position `delta` lines below the cursor, as close to the goal column as possible, and remembers it. */
-  to(delta: number): TextPosition {
+  moveBy(delta: number): TextPosition {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + delta));
     const { goal } = this;
@@ -35,7 +35,7 @@ export class VerticalMoves {
   }
 
   /** Records an adjusted cursor position, keeping the goal column. */
-  correct(position: TextPosition): void {
+  recordAdjustedPosition(position: TextPosition): void {
     if (this.goal) this.goal = { at: position, columns: this.goal.columns };
   }
 

@@ -52,7 +52,7 @@ export class TextRows {
   ) {}
 
   /** Where the rows of a line begin. */
-  starts(line: number): readonly RowStart[] {
+  rowStarts(line: number): readonly RowStart[] {
     const cached = this.startsByLine.get(line);
     if (cached) return cached;
     const starts = computeRowStarts(this.lines[line], this.width, this.tabWidth);
@@ -63,7 +63,7 @@ export class TextRows {
   /** The last row of the last line. */
   get end(): TextRow {
     const line = this.lines.length - 1;
-    return { line, row: this.starts(line).length - 1 };
+    return { line, row: this.rowStarts(line).length - 1 };
   }
 
   /** The row `count` rows up, clamped to the first. */
@@ -73,7 +73,7 @@ export class TextRows {
     while (remainingRows > row && line > 0) {
       remainingRows -= row + 1;
       line--;
-      row = this.starts(line).length - 1;
+      row = this.rowStarts(line).length - 1;
     }
     return { line, row: Math.max(0, row - remainingRows) };
   }
@@ -83,7 +83,7 @@ export class TextRows {
     let { line, row } = from;
     let remainingRows = count;
     for (;;) {
-      const last = this.starts(line).length - 1;
+      const last = this.rowStarts(line).length - 1;
       if (row + remainingRows <= last) return { line, row: row + remainingRows };
       if (line + 1 === this.lines.length) return { line, row: last };
       remainingRows -= last - row + 1;

@@ -9,14 +9,19 @@ const plain: Paint = (text) => text;
 
 export interface GrepColours {
   readonly match: Paint;
-  readonly name: Paint;
-  readonly number: Paint;
+  readonly fileName: Paint;
+  readonly lineNumber: Paint;
   /** Colours the separators: `:` or `-` after a file name or line number, and `--` between groups of lines. */
-  readonly mark: Paint;
+  readonly separator: Paint;
 }
 
-const COLOURED: GrepColours = { match: colour("01;31"), name: colour("35"), number: colour("32"), mark: colour("36") };
-const PLAIN: GrepColours = { match: plain, name: plain, number: plain, mark: plain };
+const COLOURED: GrepColours = {
+  match: colour("01;31"),
+  fileName: colour("35"),
+  lineNumber: colour("32"),
+  separator: colour("36"),
+};
+const PLAIN: GrepColours = { match: plain, fileName: plain, lineNumber: plain, separator: plain };
 
 /** Chooses the colours from the value of `--color`, which is undefined if the option is absent. */
 export const coloursFor = (when: string | undefined, isTerminal: boolean): GrepColours =>

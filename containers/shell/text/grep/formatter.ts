@@ -58,10 +58,10 @@ export class GrepFormatter {
     path: string,
     private readonly showsFileName: boolean,
   ) {
-    this.terminator = search.has("z") ? "\0" : "\n";
-    this.colouredName = search.colours.name(toBinaryString(path));
-    this.showsLineNumbers = search.has("n");
-    this.isInverted = search.has("v");
+    this.terminator = search.hasOption("z") ? "\0" : "\n";
+    this.colouredName = search.colours.fileName(toBinaryString(path));
+    this.showsLineNumbers = search.hasOption("n");
+    this.isInverted = search.hasOption("v");
   }
 
   selectedLine(lineNumber: number, line: string): string {
@@ -81,10 +81,10 @@ export class GrepFormatter {
   }
 
   groupSeparator(): string {
-    return `${this.search.colours.mark("--")}\n`;
+    return `${this.search.colours.separator("--")}\n`;
   }
 
-  count(matchCount: number): string {
+  formatCount(matchCount: number): string {
     return `${this.namePrefix(":")}${matchCount}\n`;
   }
 
@@ -93,12 +93,14 @@ export class GrepFormatter {
   }
 
   private namePrefix(separator: string): string {
-    return this.showsFileName ? this.colouredName + this.search.colours.mark(separator) : "";
+    return this.showsFileName ? this.colouredName + this.search.colours.separator(separator) : "";
   }
 
   private linePrefix(lineNumber: number, separator: string): string {
     const { colours } = this.search;
-    const numberPrefix = this.showsLineNumbers ? colours.number(String(lineNumber)) + colours.mark(separator) : "";
+    const numberPrefix = this.showsLineNumbers
+      ? colours.lineNumber(String(lineNumber)) + colours.separator(separator)
+      : "";
     return this.namePrefix(separator) + numberPrefix;
   }
 }

@@ -6,16 +6,16 @@ import { isGnu } from "../../users.js";
 import { BufferedOutput, lineBatches } from "../bytes.js";
 import { BeforeContext } from "./before-context.js";
 import { GrepFormatter } from "./formatter.js";
-import { type GrepSearch, readSearch } from "./options.js";
+import { type GrepSearch, parseGrepArgs } from "./options.js";
 
 const STDIN = "(standard input)";
 /** The maximum recursion depth. */
 const MAX_DEPTH = 200;
 
 /** Returns a test for whether grep selects a line: one that matches a pattern, or with `-v` one that matches none. */
-function createLineSelector({ patterns, has }: GrepSearch): (line: string) => boolean {
+function createLineSelector({ patterns, hasOption }: GrepSearch): (line: string) => boolean {
   const matches = (line: string): boolean => patterns.some((pattern) => pattern.test(line));
-  return has("v") ? (line) => !matches(line) : matches;
+  return hasOption("v") ? (line) => !matches(line) : matches;
 }
 
 /** The state that the scans of all files share. */
@@ -41,7 +41,7 @@ class GrepFileScan {
     private readonly out: BufferedOutput,
     private readonly progress: GrepProgress,
   ) {
-    this.beforeContext = new BeforeContext(process, search.before);
+    this.beforeContext = new BeforeContext(process, search.beforeContext);
   }
 
   /** Scans the file, and returns the number of selected lines. */
@@ -57,16 +57,16 @@ class GrepFileScan {
 
   /** Returns true if the rest of the file is not needed. */
   private async scanBatch(lines: readonly string[]): Promise<boolean> {
-    const { has, max } = this.search;
+    const { hasOption, maxCount } = this.search;
     const isSelected = createLineSelector(this.search);
-    const stopsAtFirstMatch = has("q") || has("l") || has("L");
-    const showsOnlyCount = has("c");
-    const showsOnlyMatches = has("o");
+    const stopsAtFirstMatch = hasOption("q") || hasOption("l") || hasOption("L");
+    const showsOnlyCount = hasOption("c");
+    const showsOnlyMatches = hasOption("o");
 
     for (const line of lines) {
       await this.process.turn();
       this.lineNumber++;
-      if (this.matchCount < max && isSelected(line)) {
+      if (this.matchCount < maxCount && isSelected(line)) {
         this.recordMatch();
         if (stopsAtFirstMatch) return true;
         if (showsOnlyCount) continue;
@@ -89,19 +89,19 @@ class GrepFileScan {
 
   /** Whether the lines that `-m` allows, and their trailing context, have all been read. */
   private hasReachedLimit(): boolean {
-    return this.matchCount >= this.search.max && this.afterContextLeft === 0;
+    return this.matchCount >= this.search.maxCount && this.afterContextLeft === 0;
   }
 
   /** Keeps a line if a later match may need it as leading context. */
   private keepAsContext(line: string): void {
-    const { before, max } = this.search;
-    if (this.matchCount < max && before > 0) this.beforeContext.add(line);
+    const { beforeContext, maxCount } = this.search;
+    if (this.matchCount < maxCount && beforeContext > 0) this.beforeContext.add(line);
   }
 
   private recordMatch(): void {
     this.matchCount++;
     // With `-L`, success means a file without a match, which `printSummary` checks.
-    if (!this.search.has("L")) this.progress.isFound = true;
+    if (!this.search.hasOption("L")) this.progress.isFound = true;
   }
 
   private async printMatchingParts(line: string): Promise<void> {
@@ -111,8 +111,8 @@ class GrepFileScan {
   /** Prints a selected line, preceded by a group separator and context lines where they apply. */
   private async printSelectedLine(line: string): Promise<void> {
     const { formatter, beforeContext, lineNumber, progress } = this;
-    const { before, after } = this.search;
-    const showsContext = before > 0 || after > 0;
+    const { beforeContext: before, afterContext } = this.search;
+    const showsContext = before > 0 || afterContext > 0;
     const groupStart = lineNumber - beforeContext.lines.length;
     const hasSkippedLines = groupStart > this.lastPrintedLine + 1;
     if (showsContext && progress.hasPrinted && hasSkippedLines) await this.out.add(formatter.groupSeparator());
@@ -122,7 +122,7 @@ class GrepFileScan {
 
     await this.out.add(formatter.selectedLine(lineNumber, line));
     progress.hasPrinted = true;
-    this.afterContextLeft = after;
+    this.afterContextLeft = afterContext;
     this.lastPrintedLine = lineNumber;
   }
 }
@@ -142,7 +142,7 @@ class Grep {
 
   /** Whether the result is known, so that the search can stop. */
   get canStop(): boolean {
-    return this.progress.isFound && this.search.has("q");
+    return this.progress.isFound && this.search.hasOption("q");
   }
 
   get exitCode(): number {
@@ -154,7 +154,7 @@ class Grep {
 
   /** Searches a file, or a folder recursively. The path "" is the working directory, whose files get no `./` prefix. */
   async searchPath(path: string, depth = 0): Promise<void> {
-    const { has } = this.search;
+    const { hasOption } = this.search;
     const { files } = this.process;
     let input: ReturnType<typeof openInput> | undefined;
     try {
@@ -162,17 +162,17 @@ class Grep {
       if (!isFolder) {
         input = openInput(this.process, path);
         await this.searchFile(input, path === "-" ? STDIN : path);
-      } else if (has("r") || has("R")) {
+      } else if (hasOption("r") || hasOption("R")) {
         await this.searchFolder(path, depth);
       } else if (isGnu(files)) {
         // Only GNU reports the folder. Busybox ignores it without a message.
         this.hasFailed = true;
-        if (!has("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
+        if (!hasOption("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
       }
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       this.hasFailed = true;
-      if (!has("s")) await printError(this.process, `${path}: ${error.message}`);
+      if (!hasOption("s")) await printError(this.process, `${path}: ${error.message}`);
     } finally {
       input?.close();
     }
@@ -189,12 +189,12 @@ class Grep {
 
   /** Whether a recursive search includes an entry of a folder. */
   private shouldSearch(path: string, name: string): boolean {
-    const { has, includesFile, entersFolder } = this.search;
+    const { hasOption, includesFile, entersFolder } = this.search;
     const { files } = this.process;
     const { kind } = files.lstat(path);
     const isFolder = (kind === "link" ? files.kind(path) : kind) === "directory";
     // Without -R, GNU follows no symlinks, and busybox only those to files.
-    if (kind === "link" && !has("R") && (isFolder || isGnu(files))) return false;
+    if (kind === "link" && !hasOption("R") && (isFolder || isGnu(files))) return false;
     return isFolder ? entersFolder(name) : includesFile(name) && files.kind(path) === "file";
   }
 
@@ -208,24 +208,24 @@ class Grep {
 
   /** Prints the file's name (`-l`, `-L`) or its match count (`-c`), if requested. */
   private async printSummary(matchCount: number, formatter: GrepFormatter): Promise<void> {
-    const { has } = this.search;
-    if (has("q")) return;
-    if (has("l") || has("L")) {
-      const isListed = has("l") ? matchCount > 0 : matchCount === 0;
+    const { hasOption } = this.search;
+    if (hasOption("q")) return;
+    if (hasOption("l") || hasOption("L")) {
+      const isListed = hasOption("l") ? matchCount > 0 : matchCount === 0;
       if (!isListed) return;
       await this.out.add(formatter.fileName());
       this.progress.isFound = true;
-    } else if (has("c")) {
-      await this.out.add(formatter.count(matchCount));
+    } else if (hasOption("c")) {
+      await this.out.add(formatter.formatCount(matchCount));
     }
   }
 }
 
 export const grep: Program = withErrorExitCode(2, async (process) => {
-  const search = await readSearch(process, commandName(process));
-  const isRecursive = search.has("r") || search.has("R");
+  const search = await parseGrepArgs(process, commandName(process));
+  const isRecursive = search.hasOption("r") || search.hasOption("R");
   const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
-  const showsFileNames = search.has("H") || ((paths.length > 1 || isRecursive) && !search.has("h"));
+  const showsFileNames = search.hasOption("H") || ((paths.length > 1 || isRecursive) && !search.hasOption("h"));
   const searcher = new Grep(process, search, showsFileNames);
   for (const path of paths) {
     if (searcher.canStop) break;

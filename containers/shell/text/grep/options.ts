@@ -10,12 +10,12 @@ export interface GrepSearch {
   readonly patterns: readonly Regex[];
   readonly paths: readonly string[];
   /** Whether an option is given. */
-  has(letter: string): boolean;
+  hasOption(letter: string): boolean;
   /** The numbers of context lines before and after a match. */
-  readonly before: number;
-  readonly after: number;
+  readonly beforeContext: number;
+  readonly afterContext: number;
   /** The number of matching lines after which to stop reading a file (`-m`). */
-  readonly max: number;
+  readonly maxCount: number;
   readonly colours: GrepColours;
   /** Whether a file found by a recursive search passes `--include` and `--exclude`. */
   includesFile(name: string): boolean;
@@ -67,17 +67,17 @@ function requiredExtent(options: CommandOptions): "text" | "word" | undefined {
 }
 
 /** Parses the command line. Throws UsageError or RegexError, or SystemError if a pattern file (`-f`) cannot be read. */
-export async function readSearch(process: Process, name: string): Promise<GrepSearch> {
+export async function parseGrepArgs(process: Process, name: string): Promise<GrepSearch> {
   // `-2` means `-C 2`
   const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));
   const options = readOptions(args, `${OPTIONS} ${isGnu(process.files) ? "P,perl-regexp" : ""}`);
-  const { lines: sources, words: paths } = await readProgram(process, options, "no pattern");
+  const { lines: sources, operands: paths } = await readProgram(process, options, "no pattern");
 
   const isFixedString = options.has("F") || name === "fgrep";
   const syntax = {
     extended: isFixedString || options.has("P") || options.has("E") || name === "egrep",
     ignoreCase: options.has("i") || options.has("y"),
-    whole: requiredExtent(options),
+    matchWhole: requiredExtent(options),
   };
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
   const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");
@@ -89,14 +89,14 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
       (line) => new Regex(isFixedString ? line.replace(/[\\.[\](){}*+?^$|]/g, "\\$&") : line, syntax),
     ),
     paths,
-    has: options.has,
-    before: context("B"),
-    after: context("A"),
+    hasOption: options.has,
+    beforeContext: context("B"),
+    afterContext: context("A"),
     colours: coloursFor(
       isGnu(process.files) ? options.value("color") : undefined,
       process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
     ),
-    max: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
+    maxCount: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
     includesFile: (file) =>
       (included.length === 0 || included.some((matches) => matches(file))) &&
       !excluded.some((matches) => matches(file)),

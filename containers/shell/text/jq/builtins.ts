@@ -14,7 +14,7 @@ import {
 } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
-import { matches } from "./regex.js";
+import { matchRegex } from "./regex.js";
 
 /** Thrown by `halt` and `halt_error` to end the program. */
 export class Halt extends Error {
@@ -252,7 +252,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "explode/0": (value) => [...requireString(value, "cannot be exploded")].map((char) => char.codePointAt(0) as number),
   "implode/0": (value) => String.fromCodePoint(...(requireArray(value, "implode input must be an array") as number[])),
   "indices/1": indices,
-  "matched/3": (value, pattern, flags, isTest) => matches(value, pattern, flags, isTest === true),
+  "matched/3": (value, pattern, flags, isTest) => matchRegex(value, pattern, flags, isTest === true),
 
   // Paths
   "setpath/2": (value, path, next) =>

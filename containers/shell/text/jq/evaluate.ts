@@ -4,14 +4,14 @@
  * in the input.
  */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
-import { RELATIONS } from "../order.js";
+import { COMPARISON_OPERATORS } from "../order.js";
 import { BUILTINS } from "./builtins.js";
 import { format } from "./formats.js";
 import { compare, isArray, isObject, type JqJson } from "./json.js";
 import { calculate, describeValue, isTrue, JqError } from "./operators.js";
 import { FilterError } from "./parse.js";
 import { deletePaths, getKey, getPath, type JqPath, setPath, sliceKey } from "./paths.js";
-import { prelude } from "./prelude.js";
+import { findPreludeDefinition } from "./prelude.js";
 import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 
 /** A value, with its path from the root when a path expression is evaluated. */
@@ -188,7 +188,9 @@ export class JqEvaluator {
   private *applyBinary(node: JqNodeOf<"binary">, scope: JqScope | undefined, input: LocatedValue): JqResults {
     for (const { value: right } of this.run(node.right, scope, withoutPath(input))) {
       for (const { value: left } of this.run(node.left, scope, withoutPath(input)))
-        yield { value: RELATIONS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right) };
+        yield {
+          value: COMPARISON_OPERATORS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right),
+        };
     }
   }
 
@@ -212,7 +214,7 @@ export class JqEvaluator {
       yield* this.run(node.body, scope, input);
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
-      if (node.caught) yield* this.run(node.caught, scope, { value: error.value });
+      if (node.catchBody) yield* this.run(node.catchBody, scope, { value: error.value });
     }
   }
 
@@ -433,7 +435,7 @@ export class JqEvaluator {
     const key = `${name}/${args.length}`;
     const found = lookUp(scope, key);
     if (found && isClosure(found.value)) return yield* this.apply(found.value, found, args, scope, input);
-    const definition: JqDefinition | undefined = prelude(key);
+    const definition: JqDefinition | undefined = findPreludeDefinition(key);
     if (definition) return yield* this.apply({ ...definition, scope: undefined }, undefined, args, scope, input);
 
     if (key === "empty/0") return;

@@ -35,8 +35,12 @@ class Jq {
     private readonly process: Process,
     private readonly options: JqOptions,
   ) {
-    const { has, filter, indent, variables } = options;
-    this.layout = { indent: has("c") ? undefined : indent, sorted: has("S"), ascii: has("a") };
+    const { hasOption, filter, indent, variables } = options;
+    this.layout = {
+      indent: hasOption("c") ? undefined : indent,
+      sortsKeys: hasOption("S"),
+      escapesNonAscii: hasOption("a"),
+    };
     this.evaluator = new JqEvaluator(new FilterParser(filter).parse(), variables, {
       next: () => this.next(),
       now: () => process.now(),
@@ -52,15 +56,15 @@ class Jq {
       return 2;
     }
     // With `-e`, the last result sets the exit code: 1 if it is false or null, and 4 if there was none.
-    if (this.exitCode !== 0 || !this.options.has("e")) return this.exitCode;
+    if (this.exitCode !== 0 || !this.options.hasOption("e")) return this.exitCode;
     if (this.lastResult === undefined) return 4;
     return isTrue(this.lastResult) ? 0 : 1;
   }
 
   private async processInput(): Promise<void> {
-    const { has, filter } = this.options;
+    const { hasOption, filter } = this.options;
     // The evaluator is synchronous, so read all input first if the filter may call `input`.
-    const needsAllInput = has("s") || has("n") || CALLS_INPUT.test(filter);
+    const needsAllInput = hasOption("s") || hasOption("n") || CALLS_INPUT.test(filter);
     if (!needsAllInput) {
       for await (const piece of this.readChunks()) await this.processChunk(piece);
       return;
@@ -72,15 +76,15 @@ class Jq {
       text += piece;
     }
     this.loadChunk(text);
-    if (has("n")) await this.runFilter(null);
-    else if (has("s")) await this.runFilter(has("R") ? text : this.readAllValues());
+    if (hasOption("n")) await this.runFilter(null);
+    else if (hasOption("s")) await this.runFilter(hasOption("R") ? text : this.readAllValues());
     else await this.processChunk(text);
   }
 
   private async *readChunks(): AsyncGenerator<string> {
-    const { has, filter, paths } = this.options;
+    const { hasOption, filter, paths } = this.options;
     // With `-n` (null input), the input is read only if the filter asks for it.
-    if (has("n") && !CALLS_INPUT.test(filter)) return;
+    if (hasOption("n") && !CALLS_INPUT.test(filter)) return;
     for (const path of paths.length > 0 ? paths : ["-"]) {
       try {
         const input = openInput(this.process, path);
@@ -101,7 +105,7 @@ class Jq {
   }
 
   private next(): JqJson | undefined {
-    return this.options.has("R") ? this.lines.shift() : this.reader.next();
+    return this.options.hasOption("R") ? this.lines.shift() : this.reader.next();
   }
 
   private readAllValues(): JqJson[] {
@@ -117,18 +121,18 @@ class Jq {
   }
 
   private async runFilter(value: JqJson): Promise<void> {
-    const { has } = this.options;
+    const { hasOption } = this.options;
     try {
       for (const result of this.evaluator.results(value)) {
         this.lastResult = result;
-        const isRaw = (has("r") || has("j")) && typeof result === "string";
+        const isRaw = (hasOption("r") || hasOption("j")) && typeof result === "string";
         const text = isRaw ? result : stringifyJson(result, this.layout);
-        await this.process.stdout.write(has("j") ? text : `${text}\n`);
+        await this.process.stdout.write(hasOption("j") ? text : `${text}\n`);
       }
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
       this.exitCode = 5;
-      const where = has("n") ? "<unknown>" : `${this.path}:${this.linesBefore + this.reader.line}`;
+      const where = hasOption("n") ? "<unknown>" : `${this.path}:${this.linesBefore + this.reader.line}`;
       await this.process.stderr.write(
         `jq: error (at ${where})${typeof error.value === "string" ? "" : " (not a string)"}: ${error.message}\n`,
       );

@@ -112,9 +112,9 @@ export interface JsonLayout {
   /** The indentation of each level; undefined for a single line. */
   readonly indent?: string;
   /** Whether object keys are sorted. The default is true. */
-  readonly sorted?: boolean;
+  readonly sortsKeys?: boolean;
   /** Whether non-ASCII characters are escaped. */
-  readonly ascii?: boolean;
+  readonly escapesNonAscii?: boolean;
 }
 
 function formatJsonNumber(value: number): string {
@@ -138,16 +138,16 @@ function formatJsonString(value: string, ascii: boolean | undefined): string {
 export function stringifyJson(value: JqJson, layout: JsonLayout = {}, outerLineBreak = ""): string {
   if (value === null || typeof value === "boolean") return String(value);
   if (typeof value === "number") return formatJsonNumber(value);
-  if (typeof value === "string") return formatJsonString(value, layout.ascii);
+  if (typeof value === "string") return formatJsonString(value, layout.escapesNonAscii);
 
   const itemLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}${layout.indent}`;
   const closingLineBreak = layout.indent === undefined ? "" : `\n${outerLineBreak.slice(1)}`;
   const afterColon = layout.indent === undefined ? "" : " ";
   const items = isArray(value)
     ? value.map((element) => stringifyJson(element, layout, itemLineBreak))
-    : keysOf(value, layout.sorted).map((key) => {
+    : keysOf(value, layout.sortsKeys).map((key) => {
         const member = stringifyJson(value.get(key) as JqJson, layout, itemLineBreak);
-        return `${formatJsonString(key, layout.ascii)}:${afterColon}${member}`;
+        return `${formatJsonString(key, layout.escapesNonAscii)}:${afterColon}${member}`;
       });
 
   const [open, close] = isArray(value) ? "[]" : "{}";

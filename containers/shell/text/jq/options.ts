@@ -6,7 +6,7 @@ import { type JqJson, JsonError, JsonReader, objectOf } from "./json.js";
 
 export interface JqOptions {
   /** Whether a flag is set, by its first name in `OPTIONS`. */
-  has(letter: string): boolean;
+  hasOption(letter: string): boolean;
   readonly filter: string;
   /** The input files. */
   readonly paths: readonly string[];
@@ -78,7 +78,7 @@ class JqOptionReader {
     variables.set("ARGS", objectOf({ positional, named: namedArgs }));
     const filter = operands.shift() ?? ".";
     return {
-      has: (letter) => flags.has(letter),
+      hasOption: (letter) => flags.has(letter),
       filter: flags.has("f") ? await readFile(process, filter) : filter,
       paths: operands,
       indent,

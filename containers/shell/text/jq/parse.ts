@@ -292,7 +292,7 @@ export class FilterParser extends TokenScanner {
 
   private parseTry(): JqFilter {
     const body = this.parsePostfix();
-    return this.accept("catch") ? { kind: "try", body, caught: this.parsePostfix() } : { kind: "try", body };
+    return this.accept("catch") ? { kind: "try", body, catchBody: this.parsePostfix() } : { kind: "try", body };
   }
 
   private parseCall(): JqFilter {

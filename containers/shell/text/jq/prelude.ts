@@ -104,7 +104,7 @@ def input_filename: null;
 let definitions: ReadonlyMap<string, JqDefinition> | undefined;
 
 /** Finds a function by name and arity, such as `map/1`. The prelude is parsed on first use. */
-export function prelude(key: string): JqDefinition | undefined {
+export function findPreludeDefinition(key: string): JqDefinition | undefined {
   definitions ??= new Map(
     new FilterParser(SOURCE)
       .parseDefinitions()

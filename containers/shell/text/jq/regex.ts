@@ -68,7 +68,7 @@ function describeMatch(text: string, match: RegExpExecArray): JsonObject {
  * Returns the matches in the format of jq's `match`, with offsets in code points. If `isTest` is set, only returns
  * whether there is a match.
  */
-export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
+export function matchRegex(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
   if (typeof text !== "string") throw new JqError(`${describeValue(text)} cannot be matched, as it is not a string`);
   if (typeof pattern !== "string")
     throw new JqError(`${describeValue(pattern)} cannot be matched, as it is not a string`);

@@ -34,7 +34,7 @@ export type JqFilter =
   | { readonly kind: "update"; readonly operator: string; readonly left: JqFilter; readonly right: JqFilter }
   | { readonly kind: "minus"; readonly operand: JqFilter }
   | { readonly kind: "if"; readonly condition: JqFilter; readonly whenTrue: JqFilter; readonly whenFalse?: JqFilter }
-  | { readonly kind: "try"; readonly body: JqFilter; readonly caught?: JqFilter }
+  | { readonly kind: "try"; readonly body: JqFilter; readonly catchBody?: JqFilter }
   | { readonly kind: "bind"; readonly source: JqFilter; readonly pattern: JqPattern; readonly body: JqFilter }
   | {
       readonly kind: "reduce";

@@ -54,7 +54,7 @@ async function openInputs(process: Process, paths: readonly string[]): Promise<R
 }
 
 /** `more` prints everything at once, because the user's terminal can scroll. */
-export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).rest);
+export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).operands);
 
 export const less: Program = async (process: Process) => {
   // An argument such as `+G` lists keys to press at the start.
@@ -63,7 +63,7 @@ export const less: Program = async (process: Process) => {
     process.args.filter((arg) => !startCommands.includes(arg)),
     OPTIONS,
   );
-  const paths = options.rest;
+  const paths = options.operands;
   const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
   // With -F, input that fits on one screen is printed without paging. The input's length is not known yet, so treat any
   // input as short enough.

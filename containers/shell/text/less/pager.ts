@@ -113,20 +113,20 @@ export class LessPager implements FullScreen {
   /** Renders the screen rows of one input line, with its search matches highlighted. */
   private renderLine(line: number, firstRow: number, maxRows: number): string[] {
     const { rows } = this;
-    const rowStarts = rows.starts(line).slice(0, this.options.truncatesLines ? 1 : undefined);
+    const rowStarts = rows.rowStarts(line).slice(0, this.options.truncatesLines ? 1 : undefined);
     const hits = this.search?.find(this.lines[line]) ?? [];
     const isMarked = (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
     const highlighting = hits.length > 0 ? { isMarked } : {};
 
     const text: string[] = [];
     for (let i = firstRow; i < rowStarts.length && text.length < maxRows; i++) {
-      const from = rowStarts[i].column;
-      const width = (rowStarts[i + 1]?.column ?? from + rows.width) - from;
+      const firstColumn = rowStarts[i].column;
+      const width = (rowStarts[i + 1]?.column ?? firstColumn + rows.width) - firstColumn;
       const content = renderRow(this.lines[line], {
-        from,
+        firstColumn,
         width,
-        tab: TAB_WIDTH,
-        start: rowStarts[i],
+        tabWidth: TAB_WIDTH,
+        scanStart: rowStarts[i],
         ...highlighting,
       });
       text.push(this.margin(line, i) + content);

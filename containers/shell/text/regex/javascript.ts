@@ -42,7 +42,7 @@ export function toJavaScriptSource(node: RegexNode): string {
     case "set":
       return formatByteSet(node.set);
     case "place":
-      return ANCHOR_SOURCES[node.place];
+      return ANCHOR_SOURCES[node.anchor];
     case "back":
       return `(?:\\${node.group})`;
     case "group":

@@ -3,7 +3,7 @@ import { type ByteSet, isWord } from "./sets.js";
 
 type RegexInstruction =
   | { readonly kind: "set"; readonly set: ByteSet }
-  | { readonly kind: "place"; readonly place: RegexAnchor }
+  | { readonly kind: "place"; readonly anchor: RegexAnchor }
   | { readonly kind: "save"; readonly slot: number }
   /** Continues at both instruction indexes, preferring the first. With equal targets, it is a plain jump. */
   | { readonly kind: "fork"; first: number; second: number }
@@ -95,7 +95,7 @@ class PikeSearch {
         stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, previous: captures } });
         break;
       case "place":
-        if (matchesAnchor(instruction.place, text, position)) stack.push({ step: step + 1, start, captures });
+        if (matchesAnchor(instruction.anchor, text, position)) stack.push({ step: step + 1, start, captures });
         break;
       case "found":
         if (!best || start < best.start || position > best.end) this.best = { start, end: position, captures };

@@ -2,10 +2,10 @@ import { CommandError } from "../../options.js";
 import {
   ANY,
   type ByteSet,
-  CLASSES,
   createByteSet,
   foldCase,
   inverse,
+  POSIX_CLASSES,
   SPACE,
   singleByteSet,
   union,
@@ -33,14 +33,14 @@ export type RegexAnchor =
  */
 export type RegexNode =
   | { readonly kind: "set"; readonly set: ByteSet }
-  | { readonly kind: "place"; readonly place: RegexAnchor }
+  | { readonly kind: "place"; readonly anchor: RegexAnchor }
   | { readonly kind: "back"; readonly group: number }
   | { readonly kind: "group"; readonly group: number; readonly node: RegexNode }
   | { readonly kind: "repeat"; readonly node: RegexNode; readonly min: number; readonly max: number }
   | { readonly kind: "all"; readonly nodes: readonly RegexNode[] }
   | { readonly kind: "either"; readonly nodes: readonly RegexNode[] };
 
-export interface Syntax {
+export interface RegexSyntax {
   /** Extended syntax: `+ ? | ( ) { }` are special without a backslash. */
   readonly extended?: boolean;
   readonly ignoreCase?: boolean;
@@ -50,9 +50,9 @@ export interface Syntax {
    */
   readonly escapes?: "sed" | "awk";
   /** `^` and `$` match at every line of the text. */
-  readonly lines?: boolean;
+  readonly multiline?: boolean;
   /** Requires a match to span the whole text, or a whole word. */
-  readonly whole?: "text" | "word";
+  readonly matchWhole?: "text" | "word";
 }
 
 interface RepeatBounds {
@@ -77,24 +77,24 @@ const SETS: Readonly<Record<string, ByteSet>> = { w: WORD, W: inverse(WORD), s: 
 /** Parses a basic or extended regular expression, with GNU's additions. */
 export class RegexParser {
   /** The number of capture groups so far. */
-  groups = 0;
+  groupCount = 0;
   private position = 0;
   private depth = 0;
   private readonly closedGroups = new Set<number>();
 
   constructor(
     private readonly source: string,
-    private readonly syntax: Syntax,
+    private readonly syntax: RegexSyntax,
   ) {}
 
   parse(): RegexNode {
     const node = this.parseAlternation();
     if (this.position < this.source.length) throw new RegexError("Unmatched ) or \\)");
-    const { whole } = this.syntax;
-    if (!whole) return node;
+    const { matchWhole } = this.syntax;
+    if (!matchWhole) return node;
     const [before, after]: readonly [RegexAnchor, RegexAnchor] =
-      whole === "text" ? ["start", "end"] : ["no word before", "no word after"];
-    return { kind: "all", nodes: [{ kind: "place", place: before }, node, { kind: "place", place: after }] };
+      matchWhole === "text" ? ["start", "end"] : ["no word before", "no word after"];
+    return { kind: "all", nodes: [{ kind: "place", anchor: before }, node, { kind: "place", anchor: after }] };
   }
 
   /** Whether `operator` comes next. In basic syntax, operators are written with a leading backslash. */
@@ -175,7 +175,7 @@ export class RegexParser {
 
   private parseAtom(isFirst: boolean): RegexNode | undefined {
     if (this.accept("(")) {
-      const group = ++this.groups;
+      const group = ++this.groupCount;
       const node = this.parseAlternation();
       if (!this.accept(")")) throw new RegexError("Unmatched ( or \\(");
       this.closedGroups.add(group);
@@ -187,7 +187,7 @@ export class RegexParser {
     if (char === "[") return this.setNode(this.parseBracketExpression());
     if (char === "\\") return this.parseEscape();
     const anchor = this.anchorOf(char, isFirst);
-    if (anchor) return { kind: "place", place: anchor };
+    if (anchor) return { kind: "place", anchor };
     // A leading quantifier has nothing to repeat. Extended syntax ignores it, and basic syntax reads it as a literal
     // character.
     if (isFirst && this.syntax.extended && /[*+?]/.test(char)) return undefined;
@@ -199,9 +199,9 @@ export class RegexParser {
    * start of an alternative, and `$` only at its end.
    */
   private anchorOf(char: string, isFirst: boolean): RegexAnchor | undefined {
-    const { extended, lines } = this.syntax;
-    if (char === "^" && (extended || isFirst)) return lines ? "line start" : "start";
-    if (char === "$" && (extended || this.isAtEndOfAlternative())) return lines ? "line end" : "end";
+    const { extended, multiline } = this.syntax;
+    if (char === "^" && (extended || isFirst)) return multiline ? "line start" : "start";
+    if (char === "$" && (extended || this.isAtEndOfAlternative())) return multiline ? "line end" : "end";
     return undefined;
   }
 
@@ -216,7 +216,7 @@ export class RegexParser {
     }
     if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.charNode(ESCAPES[escaped]);
     if (Object.hasOwn(SETS, escaped)) return { kind: "set", set: SETS[escaped] };
-    if (Object.hasOwn(ANCHORS, escaped)) return { kind: "place", place: ANCHORS[escaped] };
+    if (Object.hasOwn(ANCHORS, escaped)) return { kind: "place", anchor: ANCHORS[escaped] };
     return this.charNode(escaped);
   }
 
@@ -248,9 +248,9 @@ export class RegexParser {
     posixClass.lastIndex = this.position;
     const name = posixClass.exec(this.source)?.[1];
     if (name === undefined) return undefined;
-    if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
+    if (!Object.hasOwn(POSIX_CLASSES, name)) throw new RegexError("Invalid character class name");
     this.position = posixClass.lastIndex;
-    return createByteSet(CLASSES[name]);
+    return createByteSet(POSIX_CLASSES[name]);
   }
 
   private parseCharOrRange(): ByteSet {

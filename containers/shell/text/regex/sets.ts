@@ -29,7 +29,7 @@ const controlSpace = inRange("\t", "\r");
 const space = (code: number): boolean => code === SPACE_CODE || controlSpace(code);
 
 /** `[:alpha:]` and the other classes, as in the C locale. */
-export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
+export const POSIX_CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   upper,
   lower,
   digit,

@@ -102,7 +102,7 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     return 0;
   }
 
-  const { lines, words: paths } = await readProgram(process, options, "no script");
+  const { lines, operands: paths } = await readProgram(process, options, "no script");
   const script = lines.join("\n");
   const commands: readonly SedCommand[] = new ScriptParser(script, {
     extended: options.has("E") || options.has("r"),

@@ -16,12 +16,12 @@ export class SedOutput {
   }
 
   async writeLine(text: string, lacksNewline: boolean): Promise<void> {
-    await this.text(text);
+    await this.writeText(text);
     if (lacksNewline) this.hasPendingNewline = true;
     else await this.out.add(this.terminator);
   }
 
-  async text(text: string): Promise<void> {
+  async writeText(text: string): Promise<void> {
     if (this.hasPendingNewline) await this.out.add(this.terminator);
     this.hasPendingNewline = false;
     await this.out.add(text);

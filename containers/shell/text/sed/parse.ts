@@ -1,6 +1,6 @@
 import { CommandError } from "../../options.js";
 import { fromBinaryString } from "../bytes.js";
-import { Regex, type Syntax } from "../regex.js";
+import { Regex, type RegexSyntax } from "../regex.js";
 import { TextScanner } from "../scanner.js";
 import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
@@ -21,7 +21,7 @@ export class ScriptParser extends TextScanner {
 
   constructor(
     source: string,
-    private readonly syntax: Syntax,
+    private readonly syntax: RegexSyntax,
   ) {
     super(source);
   }
@@ -37,7 +37,7 @@ export class ScriptParser extends TextScanner {
     for (const { label, action } of this.branches) {
       const target = label === "" ? this.commands.length : this.labels.get(label);
       if (target === undefined) throw new CommandError(`can't find label for jump to '${fromBinaryString(label)}'`);
-      action.to = target;
+      action.targetIndex = target;
     }
     return this.commands;
   }
@@ -55,7 +55,7 @@ export class ScriptParser extends TextScanner {
       if (!to) throw new CommandError("unexpected ','");
     }
     this.match(/[ \t]*/y);
-    const isInverse = this.match(/(?:![ \t]*)+/y) !== "";
+    const isNegated = this.match(/(?:![ \t]*)+/y) !== "";
 
     const name = this.source[this.position++];
     if (name === undefined) throw new CommandError("missing command");
@@ -64,7 +64,7 @@ export class ScriptParser extends TextScanner {
     else {
       const action = this.parseAction(name);
       this.trackControlFlow(action);
-      this.commands.push({ from, to, isInverse, action, index: this.commands.length });
+      this.commands.push({ from, to, isNegated, action, index: this.commands.length });
       // Braces need no terminator, and a, i, c, r and w consume the rest of the line.
       if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
     }
@@ -76,7 +76,7 @@ export class ScriptParser extends TextScanner {
     else if (action.name === "}") {
       const block = this.openBlocks.pop();
       if (!block) throw new CommandError("unexpected '}'");
-      block.to = this.commands.length;
+      block.targetIndex = this.commands.length;
     } else if (action.name === "b" || action.name === "t" || action.name === "T")
       this.branches.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
   }
@@ -95,7 +95,7 @@ export class ScriptParser extends TextScanner {
 
   private parseAddress(isRangeEnd = false): SedAddress | undefined {
     if (isRangeEnd && this.match(/\+/y)) return { kind: "more", lines: this.parseNumber() ?? 0 };
-    if (isRangeEnd && this.match(/~/y)) return { kind: "multiple", of: this.parseNumber() ?? 0 };
+    if (isRangeEnd && this.match(/~/y)) return { kind: "multiple", divisor: this.parseNumber() ?? 0 };
     if (this.match(/\$/y)) return { kind: "last" };
     const line = this.parseNumber();
     if (line !== undefined)
@@ -111,7 +111,7 @@ export class ScriptParser extends TextScanner {
   private compileRegex(source: string, flags: string): Regex | undefined {
     return source === ""
       ? undefined
-      : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
+      : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), multiline: /m/i.test(flags) });
   }
 
   /** Reads up to the next unescaped `delimiter`. In a regular expression, a delimiter inside `[…]` does not count. */
@@ -142,7 +142,7 @@ export class ScriptParser extends TextScanner {
       case "b":
       case "t":
       case "T":
-        return { name, to: 0 };
+        return { name, targetIndex: 0 };
       case "a":
       case "i":
       case "c":
@@ -193,7 +193,7 @@ export class ScriptParser extends TextScanner {
       0,
       ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)),
     );
-    if (regex && highestGroup > regex.groups)
+    if (regex && highestGroup > regex.groupCount)
       throw new CommandError(`invalid reference \\${highestGroup} on s command's right hand side`);
     const nth = Number(/\d+/.exec(flags)?.[0] ?? 1);
     return {

@@ -40,7 +40,7 @@ const allowsAutoPrint = (outcome: SedCycleOutcome): boolean =>
 function lastLineOfRange(to: SedAddress, firstLine: number): number | undefined {
   if (to.kind === "line") return to.line;
   if (to.kind === "more") return firstLine + to.lines;
-  if (to.kind === "multiple") return to.of > 0 ? Math.ceil(firstLine / to.of) * to.of : firstLine;
+  if (to.kind === "multiple") return to.divisor > 0 ? Math.ceil(firstLine / to.divisor) * to.divisor : firstLine;
   return undefined;
 }
 
@@ -113,9 +113,9 @@ export class Sed {
       const command = commands[index];
       const { action } = command;
       const isAddressed = !command.from || (await this.appliesToLine(command));
-      const shouldRun = command.isInverse ? !isAddressed : isAddressed;
+      const shouldRun = command.isNegated ? !isAddressed : isAddressed;
       if (!shouldRun) {
-        if (action.name === "{") index = action.to;
+        if (action.name === "{") index = action.targetIndex;
         continue;
       }
 
@@ -124,7 +124,7 @@ export class Sed {
         case "t":
         case "T":
           // Subtract one, because the loop increments the index.
-          if (this.evaluateBranch(action.name)) index = action.to - 1;
+          if (this.evaluateBranch(action.name)) index = action.targetIndex - 1;
           await this.process.turn();
           break;
         case "c":
@@ -163,7 +163,7 @@ export class Sed {
 
   private async changeLines(command: SedCommand, text: string): Promise<SedCycleOutcome> {
     // For a range, the text is printed only at its last line.
-    if (command.isInverse || !this.ranges.has(command.index)) await this.output.text(text);
+    if (command.isNegated || !this.ranges.has(command.index)) await this.output.writeText(text);
     return "deleted";
   }
 
@@ -187,17 +187,17 @@ export class Sed {
     const { source, output, pattern } = this;
     switch (action.name) {
       case "=":
-        return output.text(`${source.lineNumber}\n`);
+        return output.writeText(`${source.lineNumber}\n`);
       case "F":
-        return output.text(`${toBinaryString(source.path)}\n`);
+        return output.writeText(`${toBinaryString(source.path)}\n`);
       case "i":
-        return output.text(action.text);
+        return output.writeText(action.text);
       case "l":
-        return output.text(formatUnambiguous(pattern));
+        return output.writeText(formatUnambiguous(pattern));
       case "p":
         return this.print(pattern);
       case "P":
-        return pattern.includes("\n") ? output.text(`${pattern.split("\n", 1)[0]}\n`) : this.print(pattern);
+        return pattern.includes("\n") ? output.writeText(`${pattern.split("\n", 1)[0]}\n`) : this.print(pattern);
       case "w":
         return this.writeTo(action.file);
       case "s":
@@ -281,11 +281,11 @@ export class Sed {
 
   private async printQueue(): Promise<void> {
     for (const action of this.appendQueue.splice(0)) {
-      if ("text" in action) await this.output.text(action.text);
+      if ("text" in action) await this.output.writeText(action.text);
       else
         try {
           for await (const line of eachLine(this.process, openInput(this.process, action.file)))
-            await this.output.text(`${line}\n`);
+            await this.output.writeText(`${line}\n`);
         } catch (error) {
           // A missing file counts as empty.
           if (!(error instanceof SystemError)) throw error;

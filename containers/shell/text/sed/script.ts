@@ -14,7 +14,7 @@ export type SedAddress =
   /** Ends a range after N more lines, written `,+N`. */
   | { readonly kind: "more"; readonly lines: number }
   /** Ends a range at a multiple of N, written `,~N`. */
-  | { readonly kind: "multiple"; readonly of: number };
+  | { readonly kind: "multiple"; readonly divisor: number };
 
 /** The letter of a case conversion in a replacement, such as `\U`. */
 export type CaseChange = "U" | "L" | "u" | "l" | "E";
@@ -35,7 +35,7 @@ export interface Substitution {
 /** A command that can jump. `to` is the index of the target command. */
 export interface Jump {
   readonly name: "{" | "b" | "t" | "T";
-  to: number;
+  targetIndex: number;
 }
 export interface TextAction {
   readonly name: "a" | "i" | "c";
@@ -59,7 +59,7 @@ export interface SedCommand {
   readonly from?: SedAddress;
   readonly to?: SedAddress;
   /** Whether the address is followed by `!`, which selects the lines that do not match. */
-  readonly isInverse: boolean;
+  readonly isNegated: boolean;
   readonly action: Action;
   /** The command's position in the script. It is the key under which `Sed` tracks the command's address range. */
   readonly index: number;

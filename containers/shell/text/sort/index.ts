@@ -135,7 +135,7 @@ async function checkOrder(
   const firstUnsorted = lines.findIndex((_, i) => i > 0 && isOutOfOrder(compare(i - 1, i)));
   if (firstUnsorted < 0) return 0;
 
-  const [path = "-"] = options.rest;
+  const [path = "-"] = options.operands;
   await printError(
     process,
     isGnu(process.files)
@@ -168,7 +168,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const sortable = new SortableLines(options);
   const terminator = options.has("z") ? "\0" : "\n";
-  const code = await eachFile(process, options.rest, async (input) => {
+  const code = await eachFile(process, options.operands, async (input) => {
     const added = await allLines(process, input, terminator);
     process.allocate(added.length * sortable.computedColumns.length * STRING_OVERHEAD);
     for (const line of added) {

@@ -145,7 +145,7 @@ const OPTIONS =
 
 export const xargs: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const command = options.rest.length > 0 ? options.rest : ["echo"];
+  const command = options.operands.length > 0 ? options.operands : ["echo"];
   const input = requireInput(process, options.value("a") ?? "-");
   let delimiter: string | undefined;
   if (options.has("0")) delimiter = "\0";

@@ -85,7 +85,7 @@ function writeField(messages: Messages, writer: OpenApiWriter, field: number, ty
   else if (type === "bool") writer.bool(field, value === true);
   else if (type === "int") writer.int(field, Number(value));
   else if (type === "double") writer.double(field, Number(value));
-  else if (type === "any") writer.nested(field, () => writer.string(ANY_YAML_FIELD, yaml(value)));
+  else if (type === "any") writer.nested(field, () => writer.string(ANY_YAML_FIELD, formatYaml(value)));
   else if ("message" in type) writer.nested(field, () => writeMessage(messages, writer, type.message, value));
   else if ("list" in type) for (const item of value as unknown[]) writeField(messages, writer, field, type.list, item);
   else {
@@ -98,11 +98,11 @@ function writeField(messages: Messages, writer: OpenApiWriter, field: number, ty
 const AMBIGUOUS = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
 /** Formats a value as block-style YAML with a trailing newline. This is how gnostic stores untyped values. */
-export function yaml(value: unknown, indent = ""): string {
+export function formatYaml(value: unknown, indent = ""): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return `${indent}[]\n`;
     // Render each item one level deeper, then replace the extra indentation of its first line with "- ".
-    return value.map((item) => `${indent}- ${yaml(item, `${indent}  `).slice(indent.length + 2)}`).join("");
+    return value.map((item) => `${indent}- ${formatYaml(item, `${indent}  `).slice(indent.length + 2)}`).join("");
   }
   if (typeof value === "object" && value !== null) {
     const entries = Object.entries(value).filter(([, value]) => value !== undefined);
@@ -111,7 +111,7 @@ export function yaml(value: unknown, indent = ""): string {
       .map(([key, value]) => {
         const isNonEmptyCollection = typeof value === "object" && value !== null && Object.keys(value).length > 0;
         const label = `${indent}${formatYamlScalar(key)}:`;
-        return label + (isNonEmptyCollection ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value)}`);
+        return label + (isNonEmptyCollection ? `\n${formatYaml(value, `${indent}  `)}` : ` ${formatYaml(value)}`);
       })
       .join("");
   }

@@ -26,14 +26,14 @@ const numbered = (firstNumber: number, fields: readonly (readonly [key: string, 
   Object.fromEntries(fields.map(([key, type], i) => [key, [firstNumber + i, type]]));
 
 /** Defines a path item's fields for its operations, one per HTTP method. */
-export const operations = (firstNumber: number): Fields =>
+export const operationFields = (firstNumber: number): Fields =>
   numbered(
     firstNumber,
     METHODS.map((method) => [method, messageType("Operation")]),
   );
 
 /** Defines a schema's fields for its validation keywords, such as `maximum` and `pattern`. */
-export const restrictions = (firstNumber: number): Fields =>
+export const validationFields = (firstNumber: number): Fields =>
   numbered(firstNumber, [
     ["multipleOf", "double"],
     ["maximum", "double"],

@@ -4,7 +4,7 @@
  * `pick` chooses the field of a oneof. Source: gnostic-models openapiv2/OpenAPIv2.proto.
  */
 import type { FieldType, Messages, MessageType } from "./encode.js";
-import { messageType, operations, orBool, orReference, repeated, restrictions } from "./fields.js";
+import { messageType, operationFields, orBool, orReference, repeated, validationFields } from "./fields.js";
 
 const schema = messageType("Schema");
 
@@ -62,7 +62,7 @@ export const V2_MESSAGES: Messages = {
   Paths: { fields: {}, extensions: 1, rest: [2, messageType("PathItem")] },
   PathItem: {
     fields: {
-      ...operations(2),
+      ...operationFields(2),
       parameters: [9, parameters],
     },
     extensions: 10,
@@ -105,7 +105,7 @@ export const V2_MESSAGES: Messages = {
       title: [3, "string"],
       description: [4, "string"],
       default: [5, "any"],
-      ...restrictions(6),
+      ...validationFields(6),
       additionalProperties: [21, orBool(schema)],
       type: [22, oneOrMore("string")],
       items: [23, oneOrMore(schema)],

@@ -1,5 +1,5 @@
 import type { FieldType, Messages } from "./encode.js";
-import { messageType, operations, orBool, orReference, repeated, restrictions } from "./fields.js";
+import { messageType, operationFields, orBool, orReference, repeated, validationFields } from "./fields.js";
 
 /** The messages of openapi.v3 that mockube's documents contain. Source: gnostic-models openapiv3/OpenAPIv3.proto. */
 
@@ -32,7 +32,7 @@ export const V3_MESSAGES: Messages = {
   Paths: { fields: {}, extensions: 2, rest: [1, messageType("PathItem")] },
   PathItem: {
     fields: {
-      ...operations(4),
+      ...operationFields(4),
       parameters: [13, repeated(orRef("Parameter"))],
     },
     extensions: 14,
@@ -83,7 +83,7 @@ export const V3_MESSAGES: Messages = {
       nullable: [1, "bool"],
       example: [7, "any"],
       title: [9, "string"],
-      ...restrictions(10),
+      ...validationFields(10),
       type: [25, "string"],
       allOf: [26, repeated(schema)],
       oneOf: [27, repeated(schema)],

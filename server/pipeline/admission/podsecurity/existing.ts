@@ -1,7 +1,7 @@
 import { pod as pods } from "../../../../api/kinds/core/pod/index.js";
 import { storagePrefix } from "../../../../api/kinds/kind.js";
-import { evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
-import { nameOf, type Standard } from "../../../../api/kinds/podsecurity/standards.js";
+import { evaluatePodSecurity, formatViolationReasons } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { formatStandard, type PodSecurityStandard } from "../../../../api/kinds/podsecurity/standards.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 import { decodeEntry } from "../../objects.js";
@@ -19,12 +19,12 @@ class ExistingPodsCheck {
   private checkedCount = 0;
 
   constructor(
-    private readonly standard: Standard,
+    private readonly standard: PodSecurityStandard,
     private readonly release: Release,
     deadline: RequestContext["deadline"],
   ) {
     // Use at most half of the request's remaining time.
-    this.timeLimitMs = deadline ? Math.min(MAX_MS, (deadline.until - this.startTime) / 2) : MAX_MS;
+    this.timeLimitMs = deadline ? Math.min(MAX_MS, (deadline.expiresAt - this.startTime) / 2) : MAX_MS;
   }
 
   /** Whether another pod may be checked within the given fraction of the time limit. */
@@ -34,7 +34,7 @@ class ExistingPodsCheck {
 
   evaluate({ metadata, spec }: Pod): void {
     this.checkedCount++;
-    const reasons = reasonsOf(evaluatePodSecurity(this.standard, metadata, spec, this.release));
+    const reasons = formatViolationReasons(evaluatePodSecurity(this.standard, metadata, spec, this.release));
     if (!reasons) return;
     const names = this.podNamesByReasons.get(reasons) ?? [];
     names.push(metadata.name ?? "");
@@ -51,7 +51,7 @@ class ExistingPodsCheck {
       );
     if (podNamesByReasons.size > 0)
       headings.push(
-        `existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`,
+        `existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${formatStandard(standard)}"`,
       );
     const violations = [...podNamesByReasons].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`);
     return [...headings, ...violations.sort()];
@@ -62,7 +62,7 @@ class ExistingPodsCheck {
 export function evaluatePodsInNamespace(
   rules: PodSecurityRules,
   namespace: string,
-  standard: Standard,
+  standard: PodSecurityStandard,
   { deadline }: RequestContext,
   services: DecisionServices,
 ): string[] {

@@ -1,17 +1,17 @@
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import {
+  formatStandard,
   isEquivalent,
   isFullyPrivileged,
   isStricter,
-  LABELS,
+  MODE_LABEL_KEYS,
   MODES,
   type ModeStandards,
   type NamespacePolicy,
-  nameOf,
   parsePolicy,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
-import { invalidKind } from "../../objects.js";
+import { groupKindForInvalid } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import type { AdmissionAttributes } from "../types.js";
 import { evaluatePodsInNamespace } from "./existing.js";
@@ -27,10 +27,10 @@ export function validateNamespace(
   const { metadata } = attributes.object as ApiObject;
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = parsePolicy(labels, rules.defaults);
-  const before = attributes.old && parsePolicy(attributes.old.metadata.labels, rules.defaults);
+  const before = attributes.oldObject && parsePolicy(attributes.oldObject.metadata.labels, rules.defaults);
   // Invalid labels are rejected, unless this is an update and the namespace already had the same errors.
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
-    throw invalid(invalidKind(attributes.kind), name, errors);
+    throw invalid(groupKindForInvalid(attributes.kind), name, errors);
   if (before && !isEnforcementStricter(policy, before.policy)) return;
   if (rules.exemptNamespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);
@@ -46,7 +46,7 @@ const hasSameErrors = (errors: NamespacePolicy["errors"], old: NamespacePolicy["
 
 /** Whether the new policy may forbid pods that were allowed before. */
 function isEnforcementStricter({ enforce: updated }: ModeStandards, { enforce: old }: ModeStandards): boolean {
-  if (updated.level === "privileged" || nameOf(updated) === nameOf(old)) return false;
+  if (updated.level === "privileged" || formatStandard(updated) === formatStandard(old)) return false;
   return updated.version !== old.version || isStricter(updated.level, old.level);
 }
 
@@ -61,7 +61,9 @@ function ignoredPolicy(
 ): string | undefined {
   if (isFullyPrivileged(policy) || isEquivalent(policy, defaults)) return undefined;
   const labeledModes = MODES.filter(
-    (mode) => policy[mode].level !== "privileged" && (LABELS[mode].level in labels || LABELS[mode].version in labels),
+    (mode) =>
+      policy[mode].level !== "privileged" &&
+      (MODE_LABEL_KEYS[mode].level in labels || MODE_LABEL_KEYS[mode].version in labels),
   );
-  return labeledModes.map((mode) => `${mode}=${nameOf(policy[mode])}`).join(", ");
+  return labeledModes.map((mode) => `${mode}=${formatStandard(policy[mode])}`).join(", ");
 }

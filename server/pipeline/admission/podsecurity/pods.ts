@@ -1,21 +1,21 @@
 import type { TemplateOwner } from "../../../../api/kinds/core/podtemplate/workload.js";
 import type { Kind, KindHook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
-import { detailsOf, evaluatePodSecurity } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { evaluatePodSecurity, formatViolationDetails } from "../../../../api/kinds/podsecurity/evaluate.js";
 import {
+  formatStandard,
   isFullyPrivileged,
   type NamespacePolicy,
-  nameOf,
-  PREFIX,
+  POD_SECURITY_LABEL_PREFIX,
+  type PodSecurityStandard,
   parsePolicy,
-  type Standard,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import { NAMESPACES, PODS } from "../../../../api/kinds/resources.js";
 import type { CronJob } from "../../../../api/kinds/schema/api/batch.v1.js";
 import type { Container, PodSpec, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
-import { aggregate } from "../../../auth/authorizer.js";
+import { aggregateMessages } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
@@ -55,7 +55,7 @@ const IGNORED_SUBRESOURCES = new Set([
 ]);
 
 const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void =>
-  ctx.annotate?.(PREFIX + key, value);
+  ctx.annotate?.(POD_SECURITY_LABEL_PREFIX + key, value);
 
 /** Rejects a pod that its namespace does not allow. */
 export function validatePod(
@@ -73,7 +73,7 @@ export function validatePod(
   const pod = attributes.object;
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
-  else if (!attributes.old || isSignificantPodUpdate(pod.spec, attributes.old.spec))
+  else if (!attributes.oldObject || isSignificantPodUpdate(pod.spec, attributes.oldObject.spec))
     evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
 }
 
@@ -160,16 +160,16 @@ function evaluatePod(
     addAuditAnnotation(
       ctx,
       "error",
-      `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`,
+      `Failed to parse policy: ${aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`))}`,
     );
 
   const descriptionByStandard = new Map<string, string>();
   /** Describes how the pod violates a standard. Empty if it complies. */
-  const describeViolations = (standard: Standard): string => {
-    const name = nameOf(standard);
+  const describeViolations = (standard: PodSecurityStandard): string => {
+    const name = formatStandard(standard);
     let description = descriptionByStandard.get(name);
     if (description === undefined) {
-      const details = detailsOf(evaluatePodSecurity(standard, metadata, spec, release));
+      const details = formatViolationDetails(evaluatePodSecurity(standard, metadata, spec, release));
       description = details && `PodSecurity "${name}": ${details}`;
       descriptionByStandard.set(name, description);
     }
@@ -177,7 +177,7 @@ function evaluatePod(
   };
 
   const { enforce, audit, warn } = policy;
-  if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
+  if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", formatStandard(enforce));
   if (ctx.annotate && describeViolations(audit))
     addAuditAnnotation(ctx, "audit-violations", `would violate ${describeViolations(audit)}`);
   if (isEnforced && describeViolations(enforce))

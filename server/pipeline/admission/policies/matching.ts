@@ -46,7 +46,7 @@ export function getRequestNamespace(
   { attributes, subject }: WebhookRequest,
   services: DecisionServices,
 ): ApiObject | undefined {
-  const { kind, type = kind } = attributes;
-  if (subject.namespace === "" || (type.kind === "Namespace" && type.group === "")) return undefined;
+  const { kind, objectType = kind } = attributes;
+  if (subject.namespace === "" || (objectType.kind === "Namespace" && objectType.group === "")) return undefined;
   return lookupObject(services, NAMESPACES, subject.namespace);
 }

@@ -14,7 +14,7 @@ import { ApiError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
 import { ReinvocationState } from "../reinvocation.js";
-import { createExpressionScope, createMatchConditionScope, RequestValues } from "../scope.js";
+import { createExpressionScope, createMatchConditionScope, RequestCelValues } from "../scope.js";
 import type { AdmissionAttributes, AdmissionPlugin, ReinvocationContext } from "../types.js";
 import { isSameType } from "../webhooks/call.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
@@ -41,7 +41,7 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
     hasWebhooks: () => getPolicies().length > 0,
     admit(attributes, ctx, services, reinvocation) {
       const activePolicies = getPolicies();
-      if (activePolicies.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
+      if (activePolicies.length === 0 || ctx.isBootstrap || attributes.operation === "DELETE") return;
       const request = toPolicyRequest(attributes);
       if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(activePolicies);
     },
@@ -176,7 +176,7 @@ class PolicyDispatch {
   /** Applies each of the policy's mutations, and returns how many succeeded. */
   #applyMutations(invocation: Invocation): number {
     let appliedCount = 0;
-    for (let index = 0; index < invocation.policy.definition.evaluator.count; index++) {
+    for (let index = 0; index < invocation.policy.definition.evaluator.mutationCount; index++) {
       const wasApplied = this.#patch(invocation, index);
       if (wasApplied) appliedCount++;
     }
@@ -184,8 +184,8 @@ class PolicyDispatch {
   }
 
   /** Builds the request's CEL values from the current object, which includes the changes of earlier policies. */
-  #requestValues({ matchedKind }: Invocation): RequestValues {
-    return new RequestValues(
+  #requestValues({ matchedKind }: Invocation): RequestCelValues {
+    return new RequestCelValues(
       this.request,
       this.ctx,
       this.services,
@@ -198,19 +198,19 @@ class PolicyDispatch {
     const { policy, binding, matchedKind, param } = invocation;
     const { attributes } = this.request;
     const values = this.#requestValues(invocation);
-    const { type, object } = values.versioned;
+    const { objectType, object } = values.versioned;
     if (!object) return false;
     try {
-      const patch = policy.definition.evaluator.patch(
+      const patch = policy.definition.evaluator.evaluatePatch(
         index,
         createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
       );
-      const patched = applyPolicyPatch(patch, type, object, this.services);
-      const { type: requestType = attributes.kind } = attributes;
+      const patched = applyPolicyPatch(patch, objectType, object, this.services);
+      const { objectType: requestType = attributes.kind } = attributes;
       // Upstream cannot convert a patched built-in object back to the request's API version, so report the same error.
-      if (type.schema.builtIn && !isSameType(requestType, type))
+      if (objectType.schema.builtIn && !isSameType(requestType, objectType))
         throw new MutationError(
-          `converting (${type.version}.${type.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,
+          `converting (${objectType.version}.${objectType.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,
         );
       this.#versioned.setPatchedObject(patched);
       return true;

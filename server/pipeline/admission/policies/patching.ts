@@ -17,7 +17,7 @@ import { mergeConfiguration, Unfit } from "../../patch/apply/index.js";
 import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/json-patch.js";
 import type { DecisionServices } from "../../types.js";
 import type { ObjectType } from "../types.js";
-import { checkType } from "../webhooks/patching.js";
+import { checkGvkUnchanged } from "../webhooks/patching.js";
 
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 
@@ -73,7 +73,7 @@ function applyPatchOperations(operations: Operations, type: ObjectType, object: 
     throw error instanceof JsonPatchError ? new MutationError(`JSON Patch: ${error.message}`) : error;
   }
   try {
-    checkType(type, patched);
+    checkGvkUnchanged(type, patched);
     if (!type.schema.builtIn) return patched;
     const { object: decoded, strictErrors } = decodeValue(type.schema, patched);
     if (strictErrors.length > 0) throw internalError(`strict decoding error: ${strictErrors.toSorted().join(", ")}`);

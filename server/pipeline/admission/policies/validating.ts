@@ -17,7 +17,7 @@ import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
-import { createExpressionScope, createMatchConditionScope, RequestValues } from "../scope.js";
+import { createExpressionScope, createMatchConditionScope, RequestCelValues } from "../scope.js";
 import type { AdmissionAttributes, AdmissionPlugin, ObjectType } from "../types.js";
 import { addAuditAnnotation } from "../webhooks/audit-annotations.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
@@ -45,7 +45,7 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
     hasWebhooks: () => getPolicies().length > 0,
     validate(attributes, ctx, services) {
       const activePolicies = getPolicies();
-      if (activePolicies.length === 0 || ctx.starting) return;
+      if (activePolicies.length === 0 || ctx.isBootstrap) return;
       const request = toPolicyRequest(attributes);
       if (!request) return;
 
@@ -81,7 +81,7 @@ function policyDeniedError(
 class ValidatingPolicyDispatch {
   denial: ApiError | undefined;
   readonly auditedFailures: object[] = [];
-  readonly #valuesByVersion = new Map<string, RequestValues>();
+  readonly #valuesByVersion = new Map<string, RequestCelValues>();
 
   constructor(
     private readonly request: WebhookRequest,
@@ -138,18 +138,18 @@ class ValidatingPolicyDispatch {
   }
 
   /** Returns the request's CEL values in an API version, caching the conversion. */
-  #valuesFor(type: ObjectType): RequestValues {
-    const key = `${type.group}/${type.version}`;
+  #valuesFor(objectType: ObjectType): RequestCelValues {
+    const key = `${objectType.group}/${objectType.version}`;
     let values = this.#valuesByVersion.get(key);
     if (values) return values;
     try {
       const { attributes } = this.request;
       // An object that already has the request's own type is canonical, and needs no conversion.
       const versioned =
-        type === attributes.kind
-          ? { type, object: attributes.object, old: attributes.old }
-          : toVersionedAttributes(this.services, attributes, type);
-      values = new RequestValues(this.request, this.ctx, this.services, versioned);
+        objectType === attributes.kind
+          ? { objectType, object: attributes.object, oldObject: attributes.oldObject }
+          : toVersionedAttributes(this.services, attributes, objectType);
+      values = new RequestCelValues(this.request, this.ctx, this.services, versioned);
     } catch (error) {
       throw error instanceof ApiError
         ? new PolicyConfigError(`failed to convert object version: ${error.message}`)
@@ -202,7 +202,7 @@ class ValidatingPolicyDispatch {
 
 /** Adds the audit annotations of one evaluation to `annotations`, which holds the distinct values of each key. */
 function collectAnnotations(result: PolicyResult, annotations: Map<string, Set<string>>): void {
-  for (const [key, value] of result.annotations) {
+  for (const [key, value] of result.auditAnnotations) {
     const values = annotations.get(key) ?? new Set<string>();
     values.add(shortenValue(value));
     annotations.set(key, values);

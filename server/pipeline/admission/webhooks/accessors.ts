@@ -16,7 +16,7 @@ export class WebhookAccessor extends WebhookSelectors {
   #conditions: MatchConditions | undefined;
 
   constructor(
-    readonly configuration: string,
+    readonly configurationName: string,
     /** Distinguishes webhooks with the same name. */
     readonly uid: string,
     readonly webhook: Webhook,

@@ -9,12 +9,12 @@ import {
   admissionRequestText,
   type DecodedAdmissionReview,
   readAdmissionResponse,
-  reviewText,
+  serializeAdmissionReview,
 } from "../../../../api/kinds/admissionregistration/review.js";
 import { apiVersionOf, type Kind } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../api/kinds/reviews.js";
-import { builtIn } from "../../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../../api/kinds/schema/schema.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
@@ -49,13 +49,13 @@ export type WebhookOutcome =
   | { readonly failure: string; readonly warning?: string };
 
 const DEFAULT_TIMEOUT_SECONDS = 10;
-const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
+const REVIEW = builtInSchema("io.k8s.api.admission.v1.AdmissionReview");
 
 /** The objects of a request, converted to `type`. */
 export interface VersionedAttributes {
-  readonly type: ObjectType;
+  readonly objectType: ObjectType;
   readonly object: ApiObject | undefined;
-  readonly old: ApiObject | undefined;
+  readonly oldObject: ApiObject | undefined;
 }
 
 const serializeObject = ({ schema }: ObjectType, object: ApiObject | undefined): string | undefined =>
@@ -78,21 +78,21 @@ export function createAdmissionRequest(
   request: WebhookRequest,
   ctx: RequestContext,
   matchedKind: Kind,
-  { type, object, old }: VersionedAttributes,
+  { objectType, object, oldObject }: VersionedAttributes,
 ): AdmissionRequestAttributes {
   const { attributes, name, subject } = request;
   return {
-    kind: type,
+    kind: objectType,
     resource: matchedKind,
-    requestKind: attributes.type ?? attributes.kind,
+    requestKind: attributes.objectType ?? attributes.kind,
     requestResource: attributes.kind,
     subresource: subject.subresource,
     name,
     namespace: subject.namespace,
     operation: subject.operation,
     user: ctx.user,
-    object: serializeObject(type, object),
-    old: serializeObject(type, old),
+    object: serializeObject(objectType, object),
+    oldObject: serializeObject(objectType, oldObject),
     dryRun: ctx.dryRun,
     options: serializeOptions(request, ctx),
   };
@@ -137,7 +137,7 @@ export function prepareWebhookCall(
     const reviewUid = uid();
     try {
       const responseText = await withDeadline(ctx, timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS, (seconds) =>
-        client.post(clientConfig, reviewText(version, reviewUid, requestText), seconds),
+        client.post(clientConfig, serializeAdmissionReview(version, reviewUid, requestText), seconds),
       );
       const review = await decodeReview(responseText, version);
       const verdict = readAdmissionResponse(review, version, reviewUid, mutating);
@@ -149,7 +149,7 @@ export function prepareWebhookCall(
   };
 
   return {
-    text: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${requestText}`,
+    cacheKey: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${requestText}`,
     async run() {
       const startTime = performance.now();
       const outcome = await send();
@@ -165,7 +165,7 @@ async function withDeadline<T>(
   seconds: number,
   send: (seconds: number) => Promise<T>,
 ): Promise<T> {
-  const remainingMs = deadline ? deadline.until - performance.now() : Number.POSITIVE_INFINITY;
+  const remainingMs = deadline ? deadline.expiresAt - performance.now() : Number.POSITIVE_INFINITY;
   if (!deadline || remainingMs >= seconds * 1000) return send(seconds);
   let timer: NodeJS.Timeout | undefined;
   const expiry = new Promise<never>((_, reject) => {

@@ -1,7 +1,7 @@
 import { forbidden } from "../../../errors.js";
-import { resourceName } from "../../objects.js";
+import { groupResourceOf } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
-import { createMatchConditionScope, RequestValues } from "../scope.js";
+import { createMatchConditionScope, RequestCelValues } from "../scope.js";
 import type { WebhookAccessor } from "./accessors.js";
 import type { VersionedAttributes } from "./call.js";
 import type { WebhookRequest } from "./matching.js";
@@ -16,8 +16,9 @@ export function matchesConditions(
 ): boolean {
   const { kind } = request.attributes;
   const result =
-    conditions?.evaluate(createMatchConditionScope(new RequestValues(request, ctx, services, versioned), kind)) ?? true;
+    conditions?.evaluate(createMatchConditionScope(new RequestCelValues(request, ctx, services, versioned), kind)) ??
+    true;
   if (typeof result === "boolean") return result;
   if (isOptional) return false;
-  throw forbidden(resourceName(kind), request.name, result);
+  throw forbidden(groupResourceOf(kind), request.name, result);
 }

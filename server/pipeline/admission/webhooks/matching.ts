@@ -2,7 +2,11 @@
  * Matches requests against the rules and selectors of webhooks and policies. Source: apiserver
  * pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook.
  */
-import { type AdmissionSubject, isExempt, matchesRule } from "../../../../api/kinds/admissionregistration/matching.js";
+import {
+  type AdmissionSubject,
+  isExemptFromAdmission,
+  matchesRule,
+} from "../../../../api/kinds/admissionregistration/matching.js";
 import { isVirtualResource } from "../../../../api/kinds/admissionregistration/virtual-resources.js";
 import { apiVersionOf, type Kind, storedKind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../api/kinds/labels.js";
@@ -50,7 +54,7 @@ const isNamespaceRequest = ({ kind }: AdmissionAttributes): boolean =>
 
 /** Prepares a request for webhook matching, or returns undefined if its resource is exempt. */
 export function toNonExemptRequest(attributes: AdmissionAttributes, { features }: Release): WebhookRequest | undefined {
-  if (isExempt(attributes.type ?? attributes.kind)) return undefined;
+  if (isExemptFromAdmission(attributes.objectType ?? attributes.kind)) return undefined;
   if (features.ExcludeAdmissionWebhookVirtualResources && isVirtualResource(attributes.kind)) return undefined;
   return toWebhookRequest(attributes);
 }
@@ -106,7 +110,7 @@ function matchSelector(
 ): boolean | ApiError {
   try {
     const selector = selectorOf();
-    return selector.empty || matches(selector);
+    return selector.isEmpty || matches(selector);
   } catch (error) {
     if (error instanceof SelectorError) return internalError(error.message);
     throw error;
@@ -131,8 +135,8 @@ function matchesNamespaceSelector(
       if (resource === "namespaces" && subresource === "" && operation !== "DELETE")
         return selector.matches(object?.metadata.labels ?? {});
       const namespaceObject =
-        isNamespaceRequest(attributes) && attributes.old
-          ? attributes.old
+        isNamespaceRequest(attributes) && attributes.oldObject
+          ? attributes.oldObject
           : lookupObject(services, NAMESPACES, namespace);
       return namespaceObject
         ? selector.matches(namespaceObject.metadata.labels ?? {})
@@ -168,7 +172,7 @@ export function matchesSelectors(
 ): boolean {
   const results = [
     matchesNamespaceSelector(selectors, webhookRequest, object, services),
-    matchesObjectSelector(selectors, object, webhookRequest.attributes.old),
+    matchesObjectSelector(selectors, object, webhookRequest.attributes.oldObject),
   ];
   if (results.includes(false)) return false;
   for (const result of results) if (result instanceof ApiError) throw result;

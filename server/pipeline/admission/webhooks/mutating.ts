@@ -37,7 +37,7 @@ export function mutatingWebhooks(store: Store, caller: WebhookCaller): Admission
     hasWebhooks: () => hooks().length > 0,
     admit(attributes, ctx, services, reinvocation) {
       const activeHooks = hooks();
-      if (activeHooks.length === 0 || ctx.starting) return;
+      if (activeHooks.length === 0 || ctx.isBootstrap) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
       if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(activeHooks);
     },
@@ -101,7 +101,7 @@ class WebhookDispatch {
       addAuditAnnotation(
         ctx,
         MUTATION_ANNOTATION_PREFIX + keySuffix,
-        goJson({ configuration: hook.configuration, webhook: hook.name, mutated }),
+        goJson({ configuration: hook.configurationName, webhook: hook.name, mutated }),
       );
     try {
       const isChanged = this.call(hook, matchedKind, versioned, keySuffix);
@@ -146,7 +146,7 @@ class WebhookDispatch {
     if (!change) return false;
 
     const patch = {
-      configuration: hook.configuration,
+      configuration: hook.configurationName,
       webhook: hook.name,
       patch: change.operations.map(sortKeys),
       patchType: "JSONPatch",

@@ -8,7 +8,7 @@ import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import { schemaOfKind } from "../../../../api/kinds/schema/index.js";
-import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
 import { withSortedKeys } from "../../../codec/custom.js";
@@ -16,7 +16,7 @@ import { decodeLoosely } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { parsePatch } from "../../../codec/json.js";
 import { decodeForRelease } from "../../../codec/run.js";
-import { bareError, internalError } from "../../../errors.js";
+import { bareInternalError, internalError } from "../../../errors.js";
 import { canonicalize, equalIgnoringEmpty } from "../../objects.js";
 import { applyOperations, JsonPatchError } from "../../patch/json-patch.js";
 import type { ObjectType } from "../types.js";
@@ -41,7 +41,7 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
   try {
     value = parsePatch(text);
   } catch (error) {
-    throw undecodable(expectedMessage(error));
+    throw undecodable(messageOrRethrow(error));
   }
   if (value === null) return [];
   if (!Array.isArray(value))
@@ -56,7 +56,7 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
  * Throws if a patch has changed the object's apiVersion or kind. A built-in object may omit these fields, in which case
  * they count as unchanged.
  */
-export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiObject): void {
+export function checkGvkUnchanged(type: ObjectType, { kind, apiVersion, ...rest }: ApiObject): void {
   if (!type.schema.builtIn) {
     if (!kind || !apiVersion)
       throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);
@@ -75,7 +75,7 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
   // Decode only for its errors, which take precedence over the conversion error.
   decodeLoosely(schema, rest);
   const goPackage = type.group.split(".")[0] || "core";
-  throw bareError(`converting (${version}.${kind}) to (${goPackage}.${type.kind}): unknown conversion`);
+  throw bareInternalError(`converting (${version}.${kind}) to (${goPackage}.${type.kind}): unknown conversion`);
 }
 
 /**
@@ -85,7 +85,7 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
  */
 export function applyWebhookPatch(
   webhook: string,
-  { type, object }: VersionedAttributes,
+  { objectType, object }: VersionedAttributes,
   { patch, patchType }: AdmissionWebhookResult,
   countsNoOpAsChange: boolean,
   release: Release,
@@ -100,15 +100,15 @@ export function applyWebhookPatch(
 
   try {
     const next = applyOperations(object, operations);
-    checkType(type, next);
+    checkGvkUnchanged(objectType, next);
     // Unknown fields are dropped here only for built-in kinds. Upstream drops those of a custom object when it reads
     // the object from storage.
     const decoded = canonicalize(
-      type,
-      type.schema.builtIn ? decodeForRelease(release, () => decodeLoosely(type.schema, next)) : next,
+      objectType,
+      objectType.schema.builtIn ? decodeForRelease(release, () => decodeLoosely(objectType.schema, next)) : next,
     );
     const isChanged = countsNoOpAsChange || !equalIgnoringEmpty(object, decoded);
-    type.defaults?.(decoded, release);
+    objectType.defaults?.(decoded, release);
     return { object: decoded, operations, isChanged };
   } catch (error) {
     throw error instanceof JsonPatchError || error instanceof DecodeError ? internalError(error.message) : error;

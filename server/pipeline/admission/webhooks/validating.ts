@@ -30,7 +30,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
     hasWebhooks: () => hooks().length > 0,
     validate(attributes, ctx, services) {
       const activeHooks = hooks();
-      if (activeHooks.length === 0 || ctx.starting) return;
+      if (activeHooks.length === 0 || ctx.isBootstrap) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
       if (!request) return;
       const versions = new Map<string, VersionedAttributes>();

@@ -1,7 +1,7 @@
 /**
  * Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go.
  */
-import { apiVersionOf, convert, type Kind, usesConversionWebhook } from "../../../../api/kinds/kind.js";
+import { apiVersionOf, convertVersion, type Kind, usesConversionWebhook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { overwriteObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
@@ -14,7 +14,7 @@ import { isSameType, type VersionedAttributes } from "./call.js";
 
 /** Converts an object to another version of its kind. A failure is an internal error. */
 function convertForWebhook(services: DecisionServices, object: ApiObject, from: Kind, to: Kind): ApiObject {
-  if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
+  if (from.schema.builtIn) return canonicalize(to, convertVersion(object, from, to));
   if (!usesConversionWebhook(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
     // Copy the result, because conversions are cached and the request may go on to modify the object.
@@ -28,10 +28,11 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
  * Returns the type of the object that is sent to a webhook. This is the matched version of the resource, unless the
  * subresource has its own type, such as Scale.
  */
-export const webhookObjectType = ({ type }: AdmissionAttributes, matchedKind: Kind): ObjectType => type ?? matchedKind;
+export const webhookObjectType = ({ objectType }: AdmissionAttributes, matchedKind: Kind): ObjectType =>
+  objectType ?? matchedKind;
 
 /** Returns the type of the object that the client sent: that of the subresource if it has one, else the resource's. */
-const requestObjectType = ({ type, kind }: AdmissionAttributes): ObjectType => type ?? kind;
+const requestObjectType = ({ objectType, kind }: AdmissionAttributes): ObjectType => objectType ?? kind;
 
 /** Converts a request's new and old objects to the type that a webhook expects. */
 export function toVersionedAttributes(
@@ -45,7 +46,11 @@ export function toVersionedAttributes(
     // The types differ only if the webhook matched another version of the resource, so `webhookType` is a Kind.
     return convertForWebhook(services, object, attributes.kind, webhookType as Kind);
   };
-  return { type: webhookType, object: toWebhookType(attributes.object), old: toWebhookType(attributes.old) };
+  return {
+    objectType: webhookType,
+    object: toWebhookType(attributes.object),
+    oldObject: toWebhookType(attributes.oldObject),
+  };
 }
 
 const invalidManagedFieldsWarning = (error: string): string =>
@@ -72,9 +77,9 @@ export class VersionedAccessor {
     isSecondRound: boolean,
     private readonly warn: (text: string) => void,
   ) {
-    const { object, old } = attributes;
+    const { object, oldObject } = attributes;
     // Unchanged managedFields entries are shared with the old object, so any other entry comes from this write.
-    const oldEntries = old?.metadata?.managedFields ?? [];
+    const oldEntries = oldObject?.metadata?.managedFields ?? [];
     this.countsNoOpAsChange =
       !isSecondRound &&
       requestObjectType(attributes).schema.builtIn &&
@@ -87,7 +92,7 @@ export class VersionedAccessor {
   }
 
   convertTo(type: ObjectType): VersionedAttributes {
-    if (!this.#versioned || !isSameType(this.#versioned.type, type)) {
+    if (!this.#versioned || !isSameType(this.#versioned.objectType, type)) {
       this.writeBack();
       this.#versioned = toVersionedAttributes(this.services, this.attributes, type);
     }
@@ -108,7 +113,7 @@ export class VersionedAccessor {
   writeBack(): void {
     const { kind, object } = this.attributes;
     if (!this.#isChanged || !object || !this.#versioned?.object) return;
-    const { type: webhookType, object: patched } = this.#versioned;
+    const { objectType: webhookType, object: patched } = this.#versioned;
     const { managedFields } = object.metadata;
     const needsConversion = !isSameType(requestObjectType(this.attributes), webhookType);
     const result = needsConversion ? convertForWebhook(this.services, patched, webhookType as Kind, kind) : patched;

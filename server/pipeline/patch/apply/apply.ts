@@ -5,16 +5,16 @@
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
-import type { FieldSteps } from "../../../../api/kinds/releases/fields.js";
+import type { FieldPathSegments } from "../../../../api/kinds/releases/fields.js";
 import { findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
 import { DEFAULT_RELEASE, type Release } from "../../../../api/kinds/releases/index.js";
-import { bareName } from "../../../../api/kinds/schema/index.js";
-import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
+import { unqualifiedTypeName } from "../../../../api/kinds/schema/index.js";
+import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { stringify } from "../../../codec/encode.js";
 import { parseJson } from "../../../codec/json.js";
-import { sortedDeep } from "../../../codec/specials.js";
-import { type ApiError, badRequest, bareError, customError } from "../../../errors.js";
+import { sortKeysDeep } from "../../../codec/specials.js";
+import { type ApiError, badRequest, bareInternalError, customError } from "../../../errors.js";
 import { compare } from "./compare.js";
 import { difference, type FieldSet, has } from "./field-set.js";
 import { printPath } from "./fieldsv1.js";
@@ -36,9 +36,9 @@ import {
 } from "./managers.js";
 import { MergeError } from "./merge.js";
 import { findTypeMismatches } from "./type-check.js";
-import { type MergeType, withoutViews } from "./types.js";
+import { type MergeType, withoutGoNormalization } from "./types.js";
 import { applyConfiguration, type Conflict, FieldConflictsError } from "./updater.js";
-import { goView } from "./values.js";
+import { normalizeAsGo } from "./values.js";
 import { pruneAcrossVersions, VersionConversionError } from "./versions.js";
 import { formatTypeErrors, toFieldSet, validate } from "./walks.js";
 
@@ -58,7 +58,7 @@ export interface ServerSideApplyResult {
    */
   readonly changed: boolean;
   /** Whether the configuration changed the value of a field. */
-  readonly merged: boolean;
+  readonly isChanged: boolean;
 }
 
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
@@ -85,7 +85,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
   const type = getMergeType(context.schema, context.release);
   // The last part of a schema's name is its kind.
-  const kind = bareName(context.schema.name);
+  const kind = unqualifiedTypeName(context.schema.name);
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))
     throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
 
@@ -95,7 +95,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     result = tryApply(context, type, state, context.force === true);
   } catch (error) {
     if (!(error instanceof FieldConflictsError)) throw error;
-    const remainingConflicts = withoutClientSideConflicts(context, type, state.live, error.list);
+    const remainingConflicts = withoutClientSideConflicts(context, type, state.live, error.conflicts);
     if (remainingConflicts.length) throw conflictError(remainingConflicts);
     const force = true;
     result = tryApply(context, type, state, force);
@@ -126,19 +126,19 @@ interface ApplyState {
 /** Normalizes the live object and decodes its managers. If it has none, one manager is created to own all fields. */
 function initialApplyState(context: ApplyContext, type: MergeType, kind: string): ApplyState {
   // The Go view of a built-in object has the fields that its Go struct would serialize.
-  const toGoView = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
+  const toGoView = (object: ApiObject): ApiObject => (type.go ? (normalizeAsGo(type, object) as ApiObject) : object);
   const live = toGoView(context.live ?? createEmptyObject(context.apiVersion, kind));
   let managed: ManagedFields;
   try {
     managed = decodeManaged(context.live?.metadata?.managedFields);
   } catch (error) {
-    throw bareError(`failed to decode managed fields: ${expectedMessage(error)}`);
+    throw bareInternalError(`failed to decode managed fields: ${messageOrRethrow(error)}`);
   }
 
   if (managed.size === 0 && context.live) {
     const mismatches = findTypeMismatches(type, live);
     if (mismatches.length) {
-      throw bareError(
+      throw bareInternalError(
         `failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(mismatches)}`,
       );
     }
@@ -173,7 +173,7 @@ function unknownFieldPredicate({
 }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
   const paths = findFields(release.unknownFields, schema, patchObject);
   if (paths.length === 0) return undefined;
-  const namesByParent = new Map<unknown, FieldSteps>();
+  const namesByParent = new Map<unknown, FieldPathSegments>();
   for (const path of paths) {
     const parent = valueAt(patchObject, path.slice(0, -1));
     namesByParent.set(parent, path.slice(-1).concat(namesByParent.get(parent) ?? []));
@@ -194,8 +194,9 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
     reconcileManaged(context, type, state.live, managed);
     next = mergeConfiguration(context, type, { live: state.live, managed }, force);
   } catch (error) {
-    if (error instanceof VersionConversionError) throw bareError(error.message);
-    if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
+    if (error instanceof VersionConversionError) throw bareInternalError(error.message);
+    if (error instanceof MergeError)
+      throw bareInternalError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
     throw error;
   }
 
@@ -209,15 +210,17 @@ function assertWellTyped(context: ApplyContext, type: MergeType, live: ApiObject
   const { patchObject } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
 
-  const errors = validate(withoutViews(type), patchObject, false, unknownFieldPredicate(context));
+  const errors = validate(withoutGoNormalization(type), patchObject, false, unknownFieldPredicate(context));
   if (errors.length)
-    throw bareError(
+    throw bareInternalError(
       `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(errors)}`,
     );
 
   const mismatches = findTypeMismatches(type, live);
   if (mismatches.length)
-    throw bareError(`failed to create typed live object (${describeObject(live)}): ${formatTypeErrors(mismatches)}`);
+    throw bareInternalError(
+      `failed to create typed live object (${describeObject(live)}): ${formatTypeErrors(mismatches)}`,
+    );
 }
 
 const applierName = ({ manager }: ApplyContext): string => manager || "unknown";
@@ -230,7 +233,7 @@ function mergeConfiguration(
   force: boolean,
 ): ApiObject | undefined {
   const { patchObject, apiVersion, subresource = "" } = context;
-  const baseType = withoutViews(type);
+  const baseType = withoutGoNormalization(type);
   // If some managers use another API version, a custom object must be converted to prune its fields. Built-in kinds
   // (which have `type.go`) skip the conversion, because their versions have nearly the same fields.
   const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
@@ -245,13 +248,13 @@ function mergeConfiguration(
     apiVersion,
     subresource,
     filter: createFieldFilter(context),
-    other: (version, from, to) => {
+    compareInVersion: (version, from, to) => {
       const comparison = compare(baseType, from, to, isManagedFields);
       const diffInVersion = createVersionDiffer(context, from as ApiObject, to as ApiObject, comparison);
       return diffInVersion(version);
     },
     force,
-    pruneAcross:
+    pruneAcrossVersions:
       converter &&
       ((merged, managers, lastApplied) =>
         pruneAcrossVersions(merged as ApiObject, managers, lastApplied, apiVersion, converter)),
@@ -267,9 +270,14 @@ function finishApplierEntry(context: ApplyContext, managed: ManagedFields, hasCh
   const applier = managed.get(id);
   if (!applier) return;
 
-  const set = stripMeta(applier.set);
-  if (set.members.size === 0 && set.children.size === 0) managed.delete(id);
-  else managed.set(id, { ...applier, set, time: hasChangedObject ? truncateToSeconds(context.nowIso) : applier.time });
+  const fieldSet = stripMeta(applier.fieldSet);
+  if (fieldSet.members.size === 0 && fieldSet.children.size === 0) managed.delete(id);
+  else
+    managed.set(id, {
+      ...applier,
+      fieldSet,
+      time: hasChangedObject ? truncateToSeconds(context.nowIso) : applier.time,
+    });
 }
 
 function buildApplyResult(
@@ -285,13 +293,13 @@ function buildApplyResult(
   if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED])
     object = withLastApplied(object, context.patchObject);
   const changed = result !== undefined || !equalIgnoringTimestamps(liveEntries, entries) || !context.live;
-  return { object, changed, merged: result !== undefined };
+  return { object, changed, isChanged: result !== undefined };
 }
 
 function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
   if (a === b) return true;
   const textWithoutTimes = (list: readonly object[] | undefined) =>
-    stringify(sortedDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
+    stringify(sortKeysDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
   return textWithoutTimes(a) === textWithoutTimes(b);
 }
 
@@ -309,7 +317,7 @@ function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string
     return undefined;
   }
   if (!lastApplied || typeof lastApplied.kind !== "string" || lastApplied.apiVersion !== apiVersion) return undefined;
-  const baseType = withoutViews(type);
+  const baseType = withoutGoNormalization(type);
   if (validate(baseType, live, false).length || validate(baseType, lastApplied, false).length) return undefined;
 
   const { modified, added, removed } = compare(baseType, lastApplied, live);
@@ -336,7 +344,7 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
 }
 
 /** Serializes a value as encoding/json does, with sorted keys and `<`, `>` and `&` escaped. */
-const goJson = (value: unknown): string => stringify(sortedDeep(value));
+const goJson = (value: unknown): string => stringify(sortKeysDeep(value));
 
 function printManager(conflict: Conflict): string {
   const { manager, subresource, operation, apiVersion } = conflict.manager;
@@ -365,8 +373,8 @@ function conflictMessage(list: readonly Conflict[]): string {
   const lines: string[] = [];
   let previousManagerId: string | undefined;
   for (const conflict of list) {
-    if (conflict.id !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
-    previousManagerId = conflict.id;
+    if (conflict.managerId !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
+    previousManagerId = conflict.managerId;
     lines.push(`- ${printPath(conflict.path)}`);
   }
   return `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;

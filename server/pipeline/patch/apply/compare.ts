@@ -1,7 +1,7 @@
 /** The differences between two values of a type, as sets of paths. Source: structured-merge-diff typed/compare.go. */
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import { getOwnValue } from "../../../codec/specials.js";
-import { EMPTY, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
+import { EMPTY_FIELD_SET, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
 import {
@@ -20,7 +20,7 @@ export interface Comparison {
   readonly added: FieldSet;
 }
 
-const NO_CHANGE: Comparison = { removed: EMPTY, modified: EMPTY, added: EMPTY };
+const NO_CHANGE: Comparison = { removed: EMPTY_FIELD_SET, modified: EMPTY_FIELD_SET, added: EMPTY_FIELD_SET };
 export const isSame = (comparison: Comparison): boolean =>
   isEmpty(comparison.removed) && isEmpty(comparison.modified) && isEmpty(comparison.added);
 
@@ -54,7 +54,11 @@ class FieldComparison {
   constructor(private readonly skip?: (path: readonly string[]) => boolean) {}
 
   result(): Comparison {
-    return { removed: this.removed ?? EMPTY, modified: this.modified ?? EMPTY, added: this.added ?? EMPTY };
+    return {
+      removed: this.removed ?? EMPTY_FIELD_SET,
+      modified: this.modified ?? EMPTY_FIELD_SET,
+      added: this.added ?? EMPTY_FIELD_SET,
+    };
   }
 
   private insertRemoved(): void {
@@ -131,8 +135,8 @@ class FieldComparison {
 
     // If a whole struct is added or removed, also record the unset fields that Go always serializes.
     const isAddedOrRemoved = lhs === undefined || rhs === undefined;
-    if (!isAddedOrRemoved || !map.always) return;
-    for (const { name } of map.always) {
+    if (!isAddedOrRemoved || !map.alwaysPresentFields) return;
+    for (const { name } of map.alwaysPresentFields) {
       if (lhs?.[name] === undefined && rhs?.[name] === undefined) this.compareField(map, name, lhs, rhs);
     }
   }
@@ -149,13 +153,13 @@ class FieldComparison {
 
     // A field's view gives the value as Go would serialize it.
     const field = map.fields.get(name);
-    if (field?.view) {
-      if (lhs) leftValue = field.view(leftValue);
-      if (rhs) rightValue = field.view(rightValue);
+    if (field?.normalize) {
+      if (lhs) leftValue = field.normalize(leftValue);
+      if (rhs) rightValue = field.normalize(rightValue);
     }
     if (leftValue === rightValue) return;
 
-    const type = field?.type ?? map.of;
+    const type = field?.type ?? map.elementType;
     if (!type) return;
     this.path.push(fieldElement(name));
     if (!this.skip?.(this.path)) this.compareValues(type, leftValue, rightValue);
@@ -164,7 +168,7 @@ class FieldComparison {
 
   private compareList(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[]): void {
     // Most lists are unchanged, and comparing them is faster than computing item keys.
-    if (lhs.length === rhs.length && sameItems(list.of, lhs, rhs)) return;
+    if (lhs.length === rhs.length && sameItems(list.elementType, lhs, rhs)) return;
     const left = groupItemsByKey(list, lhs);
     const right = groupItemsByKey(list, rhs);
     for (const [element, leftItems] of left) this.compareItem(list, element, leftItems, right.get(element) ?? NO_ITEMS);
@@ -177,16 +181,16 @@ class FieldComparison {
   private compareItem(list: ListType, element: string, left: readonly unknown[], right: readonly unknown[]): void {
     this.path.push(element);
     if (left.length <= 1 && right.length <= 1) {
-      this.compareValues(list.of, left[0], right[0]);
+      this.compareValues(list.elementType, left[0], right[0]);
     } else if (left.length >= 2 && right.length >= 2) {
-      if (left.length !== right.length || !sameItems(list.of, left, right)) this.insertModified();
+      if (left.length !== right.length || !sameItems(list.elementType, left, right)) this.insertModified();
     } else if (left.length >= 2) {
       // The duplicates were removed, or replaced by a single item.
-      if (right.length) this.compareValues(list.of, undefined, right[0]);
+      if (right.length) this.compareValues(list.elementType, undefined, right[0]);
       this.insertRemoved();
     } else {
       // Duplicates were added, possibly replacing a single item.
-      if (left.length) this.compareValues(list.of, left[0], undefined);
+      if (left.length) this.compareValues(list.elementType, left[0], undefined);
       this.insertAdded();
     }
     this.path.pop();
@@ -199,8 +203,13 @@ const asMap = (value: unknown): PatchDocument | undefined => (isObject(value) ? 
 const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : NO_ITEMS);
 
 /** Whether a map has arbitrary keys and scalar values. */
-const isScalarMap = ({ atomic, fields, of, always }: MapType): boolean =>
-  !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
+const isScalarMap = ({ atomic, fields, elementType, alwaysPresentFields }: MapType): boolean =>
+  !atomic &&
+  fields.size === 0 &&
+  !alwaysPresentFields?.length &&
+  elementType !== undefined &&
+  !elementType.map &&
+  !elementType.list;
 
 function sameItems(itemType: MergeType, a: readonly unknown[], b: readonly unknown[]): boolean {
   for (let i = 0; i < a.length; i++) {
@@ -212,9 +221,9 @@ function sameItems(itemType: MergeType, a: readonly unknown[], b: readonly unkno
 /** Whether a map would be empty when serialized by Go. A struct with always-serialized fields is never empty. */
 function isEmptyMap(map: MapType, document: PatchDocument | undefined): boolean {
   if (!document) return true;
-  if (map.always?.length) return false;
+  if (map.alwaysPresentFields?.length) return false;
   for (const name in document) {
-    const view = map.fields.get(name)?.view;
+    const view = map.fields.get(name)?.normalize;
     if ((view ? view(document[name]) : document[name]) !== undefined) return false;
   }
   return true;

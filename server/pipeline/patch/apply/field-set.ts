@@ -15,7 +15,7 @@ export interface FieldSet {
 }
 export type FieldSetPath = readonly string[];
 
-export const EMPTY: FieldSet = { members: new Set(), children: new Map() };
+export const EMPTY_FIELD_SET: FieldSet = { members: new Set(), children: new Map() };
 
 /**
  * A node under construction. `members` and `children` start as shared empty constants and are allocated on first write,
@@ -28,14 +28,14 @@ interface MutableFieldSet {
 const NO_CHILDREN: ReadonlyMap<string, MutableFieldSet> = new Map();
 
 function addMember(node: MutableFieldSet, element: string): void {
-  if (node.members === EMPTY.members) node.members = new Set([element]);
+  if (node.members === EMPTY_FIELD_SET.members) node.members = new Set([element]);
   else (node.members as Set<string>).add(element);
 }
 
 function getOrCreateChild(node: MutableFieldSet, element: string): MutableFieldSet {
   let child = node.children.get(element);
   if (!child) {
-    child = { members: EMPTY.members, children: NO_CHILDREN };
+    child = { members: EMPTY_FIELD_SET.members, children: NO_CHILDREN };
     if (node.children === NO_CHILDREN) node.children = new Map([[element, child]]);
     else (node.children as Map<string, MutableFieldSet>).set(element, child);
   }
@@ -44,7 +44,7 @@ function getOrCreateChild(node: MutableFieldSet, element: string): MutableFieldS
 
 /** Builds a set. The builder itself serves as the resulting `FieldSet`, so do not insert after handing it out. */
 export class FieldSetBuilder implements MutableFieldSet {
-  members: ReadonlySet<string> = EMPTY.members;
+  members: ReadonlySet<string> = EMPTY_FIELD_SET.members;
   children: ReadonlyMap<string, MutableFieldSet> = NO_CHILDREN;
 
   /** Adds a path, but not its parent paths. The empty path is ignored, because the object as a whole has no owner. */
@@ -60,7 +60,7 @@ export class FieldSetBuilder implements MutableFieldSet {
   insertBelow(path: FieldSetPath, members: ReadonlySet<string>): void {
     let node: MutableFieldSet = this;
     for (const element of path) node = getOrCreateChild(node, element);
-    if (node.members === EMPTY.members) node.members = members;
+    if (node.members === EMPTY_FIELD_SET.members) node.members = members;
     else for (const element of members) addMember(node, element);
   }
 }
@@ -88,7 +88,7 @@ export function has(set: FieldSet, path: FieldSetPath): boolean {
 }
 
 /** Returns the subtree under a path element, or EMPTY. */
-export const subtree = (set: FieldSet, element: string): FieldSet => set.children.get(element) ?? EMPTY;
+export const subtree = (set: FieldSet, element: string): FieldSet => set.children.get(element) ?? EMPTY_FIELD_SET;
 
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   if (a.size !== b.size) return false;
@@ -166,7 +166,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
 
 /** Computes the union of many sets in one pass, because pairwise unions would copy the data repeatedly. */
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
-  if (sets.length <= 2) return union(sets[0] ?? EMPTY, sets[1] ?? EMPTY);
+  if (sets.length <= 2) return union(sets[0] ?? EMPTY_FIELD_SET, sets[1] ?? EMPTY_FIELD_SET);
   const members = new Set<string>();
   const childrenByElement = new Map<string, FieldSet[]>();
   for (const set of sets) {
@@ -185,7 +185,7 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
 
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
-  if (hasNoElements(a) || hasNoElements(b)) return EMPTY;
+  if (hasNoElements(a) || hasNoElements(b)) return EMPTY_FIELD_SET;
 
   const members = new Set<string>();
   for (const member of b.members) {
@@ -199,7 +199,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
     const both = intersection(existing, child);
     if (!isEmpty(both)) children.set(element, both);
   }
-  return members.size || children.size ? { members, children } : EMPTY;
+  return members.size || children.size ? { members, children } : EMPTY_FIELD_SET;
 }
 
 /** Returns the paths in `a` that are not in `b`. Removing a path does not remove the paths below it. */
@@ -238,9 +238,9 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
     if (element.startsWith("f:") && type?.map) {
       const field = type.map.fields.get(element.slice("f:".length));
       if (field) members.add(element);
-      childType = field?.type ?? type.map.of;
+      childType = field?.type ?? type.map.elementType;
     } else if (element.startsWith("k:")) {
-      childType = type?.list?.of;
+      childType = type?.list?.elementType;
     }
     children.set(element, ensureNamedFields(child, childType));
   }

@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
-import { jsonText, NumberText, RawText } from "../../../../api/machinery/exact.js";
+import { NumberText, RawJson, serializeJson } from "../../../../api/machinery/exact.js";
 import { equal, type FieldSet, union } from "./field-set.js";
 
 /**
@@ -32,7 +32,7 @@ function shapeKey(value: unknown): string | undefined {
   if (value === null) return "n";
   // Each item takes at least two characters including its comma, so a longer list cannot fit in a cache key.
   if (Array.isArray(value) && value.length > MAX_KEY_LENGTH / 2) return undefined;
-  if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
+  if (Array.isArray(value) || value instanceof RawJson || value instanceof NumberText) return serializeJson(value).text;
   return objectShapeKey(value as Record<string, unknown>);
 }
 

@@ -5,11 +5,11 @@
  * fieldpath/serialize.go, element.go.
  */
 
-import { goPlain } from "../../../../api/kinds/go-fmt.js";
+import { formatGoValue } from "../../../../api/kinds/go-fmt.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { parseJson } from "../../../codec/json.js";
 import { plainFields } from "../../../codec/specials.js";
-import { compareElements, EMPTY, type FieldSet, keyFields, sortElements } from "./field-set.js";
+import { compareElements, EMPTY_FIELD_SET, type FieldSet, keyFields, sortElements } from "./field-set.js";
 
 export type FieldsV1 = Record<string, unknown>;
 
@@ -45,13 +45,13 @@ const encodeCache = new WeakMap<FieldSet, FieldsV1>();
  * an Error for invalid input.
  */
 export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
-  if (fields === undefined || fields === null) return EMPTY;
+  if (fields === undefined || fields === null) return EMPTY_FIELD_SET;
   const cached = decodeCache.get(fields)?.deref();
   if (cached) return cached;
   const state = { canonical: true };
-  const set = decodeNode(fields, state) ?? EMPTY;
+  const set = decodeNode(fields, state) ?? EMPTY_FIELD_SET;
   decodeCache.set(fields, new WeakRef(set));
-  if (state.canonical && set !== EMPTY) encodeCache.set(set, fields);
+  if (state.canonical && set !== EMPTY_FIELD_SET) encodeCache.set(set, fields);
   return set;
 }
 
@@ -104,7 +104,7 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
     if ("." in node) state.canonical = false;
     return undefined;
   }
-  return { members: members ?? EMPTY.members, children: children ?? EMPTY.children };
+  return { members: members ?? EMPTY_FIELD_SET.members, children: children ?? EMPTY_FIELD_SET.children };
 }
 
 /** Maps item keys to their canonical form. */
@@ -208,7 +208,7 @@ function printValue(value: unknown): string {
       .map(([k, item]) => `${k}=${printValue(item)}`)
       .join("");
   }
-  return goPlain(value);
+  return formatGoValue(value);
 }
 
 /** Formats a path element, such as `.spec`, `[name="a"]`, `[="x"]` or `[0]`. */

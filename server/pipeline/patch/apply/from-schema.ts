@@ -13,7 +13,7 @@ import {
   typeOfStruct,
   UNTYPED,
   UNTYPED_ATOMIC,
-  withoutViews,
+  withoutGoNormalization,
 } from "./types.js";
 
 /** Returns the merge type of a kind's objects. It is compiled on first use and cached. */
@@ -38,7 +38,10 @@ const withTypeMeta = (map: MapType): MapType => ({
     ["kind", { name: "kind", type: STRING }],
     [
       "metadata",
-      { name: "metadata", type: withoutViews(typeOfStruct("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")) },
+      {
+        name: "metadata",
+        type: withoutGoNormalization(typeOfStruct("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")),
+      },
     ],
   ]),
 });
@@ -75,7 +78,7 @@ function toMapType({ props, properties, additional }: Structural, preservesUnkno
   // without `additionalProperties`, any key is allowed if unknown fields are preserved or none are declared
   else if (additional || (props.additionalProperties === undefined && (preservesUnknown || fields.size === 0)))
     itemType = DEDUCED;
-  return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of: itemType };
+  return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, elementType: itemType };
 }
 
 function toListType({ props, items }: Structural, preservesUnknown: boolean): ListType {
@@ -83,6 +86,6 @@ function toListType({ props, items }: Structural, preservesUnknown: boolean): Li
   return {
     atomic: kind !== "set" && kind !== "map",
     keys: kind === "map" ? (props["x-kubernetes-list-map-keys"] ?? []) : [],
-    of: items ? typeOfNode(items, preservesUnknown) : UNTYPED_ATOMIC,
+    elementType: items ? typeOfNode(items, preservesUnknown) : UNTYPED_ATOMIC,
   };
 }

@@ -4,7 +4,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
-import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { type FieldSet, unionOf } from "./field-set.js";
 import { decodeFields, encodeFields } from "./fieldsv1.js";
@@ -14,12 +14,12 @@ export interface Manager {
   readonly operation: "Apply" | "Update";
   readonly apiVersion: string;
   readonly subresource: string;
-  readonly set: FieldSet;
+  readonly fieldSet: FieldSet;
   readonly time?: string;
   /**
    * The managedFields entry that this manager was decoded from. Encoding reuses the entry if the manager is unchanged.
    */
-  readonly source?: ManagedFieldsEntry;
+  readonly sourceEntry?: ManagedFieldsEntry;
 }
 
 /**
@@ -63,9 +63,9 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
       operation,
       apiVersion: entry.apiVersion,
       subresource,
-      set: decodeFields(entry.fieldsV1),
+      fieldSet: decodeFields(entry.fieldsV1),
       time: entry.time ?? undefined,
-      source: entry,
+      sourceEntry: entry,
     });
   });
   return managed;
@@ -80,7 +80,7 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | n
     decodeManaged(entries);
     return undefined;
   } catch (error) {
-    return expectedMessage(error);
+    return messageOrRethrow(error);
   }
 }
 
@@ -108,14 +108,14 @@ function compareEntries(left: ManagedFieldsEntry, right: ManagedFieldsEntry): nu
 
 /** Encodes a manager. If it has not changed, returns the entry that it was decoded from. */
 function encodeManager(manager: Manager): ManagedFieldsEntry {
-  const fieldsV1 = encodeFields(manager.set);
-  const { source } = manager;
+  const fieldsV1 = encodeFields(manager.fieldSet);
+  const { sourceEntry } = manager;
   if (
-    source?.fieldsV1 === fieldsV1 &&
-    (source.time ?? undefined) === manager.time &&
-    source.apiVersion === manager.apiVersion
+    sourceEntry?.fieldsV1 === fieldsV1 &&
+    (sourceEntry.time ?? undefined) === manager.time &&
+    sourceEntry.apiVersion === manager.apiVersion
   )
-    return source;
+    return sourceEntry;
 
   const entry: ManagedFieldsEntry = {};
   if (manager.manager) entry.manager = manager.manager;
@@ -173,8 +173,8 @@ export function capUpdateManagers(managed: ManagedFields): void {
       mergedManager = managed.get(oldestId) as Manager;
       managed.delete(oldestId);
     }
-    const sets = setsToMerge.get(mergedId) ?? [mergedManager.set];
-    sets.push(manager.set);
+    const sets = setsToMerge.get(mergedId) ?? [mergedManager.fieldSet];
+    sets.push(manager.fieldSet);
     setsToMerge.set(mergedId, sets);
     // The merged manager takes the timestamp of its newest entry.
     managed.set(mergedId, {
@@ -182,7 +182,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
       operation: "Update",
       apiVersion: manager.apiVersion,
       subresource: "",
-      set: mergedManager.set,
+      fieldSet: mergedManager.fieldSet,
       time: manager.time,
     });
     managed.delete(id);
@@ -192,6 +192,6 @@ export function capUpdateManagers(managed: ManagedFields): void {
   // Each merged manager still has only the fields of its first entry. Add the others now.
   for (const [mergedId, sets] of setsToMerge) {
     const manager = managed.get(mergedId);
-    if (manager) managed.set(mergedId, { ...manager, set: unionOf(sets) });
+    if (manager) managed.set(mergedId, { ...manager, fieldSet: unionOf(sets) });
   }
 }

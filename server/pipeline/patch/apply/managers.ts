@@ -10,7 +10,7 @@ import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, EMPTY, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
+import { difference, EMPTY_FIELD_SET, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
 import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
 import { getMergeType } from "./from-schema.js";
 import { capUpdateManagers, decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
@@ -42,11 +42,11 @@ export interface WriteContext {
   readonly resetFields?: readonly (readonly string[])[];
   /**
    * Converts an object to another manager's API version. Returns undefined for a removed version, whose managers are
-   * dropped. If omitted, versions accepted by `isForm` are assumed to have identical fields.
+   * dropped. If omitted, versions accepted by `hasVersion` are assumed to have identical fields.
    */
   convert?(object: ApiObject, apiVersion: string): VersionedObject | undefined;
   /** Whether the kind has this API version. */
-  isForm?(apiVersion: string): boolean;
+  hasVersion?(apiVersion: string): boolean;
 }
 
 export interface UpdateContext extends WriteContext {
@@ -80,13 +80,13 @@ const resetSets = new WeakMap<object, FieldSet>();
 /** Creates the filter that excludes a write's reset fields from ownership. The compiled field set is cached. */
 export function createFieldFilter(context: WriteContext): FieldFilter {
   const { resetFields } = context;
-  if (!resetFields?.length) return { reset: undefined };
+  if (!resetFields?.length) return { resetFields: undefined };
   let reset = resetSets.get(resetFields);
   if (!reset) {
     reset = setOfFields(resetFields);
     resetSets.set(resetFields, reset);
   }
-  return { reset };
+  return { resetFields: reset };
 }
 
 /** Truncates an RFC 3339 time to seconds, the precision of metav1.Time. */
@@ -130,7 +130,7 @@ function compareInVersion(
   requestDiff: Comparison,
 ): Comparison | undefined {
   const convertTo = createManagerConverter(context);
-  if (!convertTo) return context.isForm?.(apiVersion) ? requestDiff : undefined;
+  if (!convertTo) return context.hasVersion?.(apiVersion) ? requestDiff : undefined;
   const before = convertTo(live, apiVersion, "failed to convert old object");
   const after = before && convertTo(next, apiVersion, "failed to convert new object");
   return after && compare(before.type, before.object, after.object, isManagedFields);
@@ -199,8 +199,8 @@ export function reconcileManaged(
   for (const [id, manager] of managed) {
     const needsConversion = convertTo !== undefined && manager.apiVersion !== context.apiVersion;
     const managerType = needsConversion ? convertTo(live, manager.apiVersion, /* errorContext */ "")?.type : type;
-    const set = managerType && reconcileFieldSet(managerType, manager.set);
-    if (set && set !== manager.set) managed.set(id, { ...manager, set, source: undefined });
+    const fieldSet = managerType && reconcileFieldSet(managerType, manager.fieldSet);
+    if (fieldSet && fieldSet !== manager.fieldSet) managed.set(id, { ...manager, fieldSet, sourceEntry: undefined });
   }
 }
 
@@ -238,7 +238,7 @@ export function trackUpdate(
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: isNewObject ? acquired : cachedUnion(previous?.set ?? EMPTY, acquired),
+      fieldSet: isNewObject ? acquired : cachedUnion(previous?.fieldSet ?? EMPTY_FIELD_SET, acquired),
       time: truncateToSeconds(context.nowIso),
     });
   }

@@ -7,8 +7,8 @@ import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { getMergeType } from "./from-schema.js";
 import { MergeError, merge } from "./merge.js";
-import { type MergeType, withoutViews } from "./types.js";
-import { goView } from "./values.js";
+import { type MergeType, withoutGoNormalization } from "./types.js";
+import { normalizeAsGo } from "./values.js";
 import { formatTypeErrors, validate } from "./walks.js";
 
 /**
@@ -21,7 +21,7 @@ export class ApplyConfigurationError extends Error {}
 function findAtomicPaths(type: MergeType | undefined, value: unknown, path: string): string[] {
   const { list, map } = type ?? {};
   if (Array.isArray(value) && list) {
-    const nestedPaths = value.flatMap((item, i) => findAtomicPaths(list.of, item, `${path}[${i}]`));
+    const nestedPaths = value.flatMap((item, i) => findAtomicPaths(list.elementType, item, `${path}[${i}]`));
     return list.atomic ? [path, ...nestedPaths] : nestedPaths;
   }
   if (!isObject(value) || !map) return [];
@@ -38,7 +38,7 @@ export function mergeConfiguration(
   configuration: Readonly<Record<string, unknown>>,
 ): ApiObject {
   const type = getMergeType(schema);
-  const baseType = withoutViews(type);
+  const baseType = withoutGoNormalization(type);
   const errors = validate(baseType, configuration, false);
   if (errors.length > 0)
     throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(errors)}`);
@@ -48,7 +48,7 @@ export function mergeConfiguration(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomicPaths.join(", ")}`,
     );
   try {
-    return merge(baseType, type.go ? goView(type, object) : object, configuration) as ApiObject;
+    return merge(baseType, type.go ? normalizeAsGo(type, object) : object, configuration) as ApiObject;
   } catch (error) {
     throw error instanceof MergeError
       ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.errors)}`)

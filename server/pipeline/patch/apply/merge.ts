@@ -5,7 +5,7 @@
  */
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
-import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
+import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { setOwnProperty } from "../../../../api/machinery/exact.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
@@ -175,7 +175,7 @@ class MergeWalker {
 
     const result: unknown[] = [];
     for (const { element, leftValue, rightValue } of pairItems(liveItems, left, right)) {
-      const merged = this.mergeValue(list.of, leftValue, rightValue, path + printElement(element));
+      const merged = this.mergeValue(list.elementType, leftValue, rightValue, path + printElement(element));
       if (merged !== undefined) result.push(merged);
     }
     return result.length > 0 ? result : undefined;
@@ -194,7 +194,7 @@ class MergeWalker {
       try {
         element = itemElement(list, item);
       } catch (error) {
-        this.errors.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
+        this.errors.push({ path, message: `element ${i}: ${messageOrRethrow(error)}` });
         return;
       }
       if (byName.has(element) && !allowDuplicates) {

@@ -29,10 +29,10 @@ function collectNewlyAtomic(
       if (set && !isEmpty(set)) atomicPaths.push(path.slice());
       return;
     }
-    const { fields, of } = type.map;
+    const { fields, elementType } = type.map;
     descend(
       set,
-      (element) => (element.startsWith("f:") ? fields.get(element.slice(2))?.type : undefined) ?? of,
+      (element) => (element.startsWith("f:") ? fields.get(element.slice(2))?.type : undefined) ?? elementType,
       path,
       atomicPaths,
     );
@@ -41,8 +41,8 @@ function collectNewlyAtomic(
       atomicPaths.push(path.slice());
       return;
     }
-    const { of } = type.list;
-    descend(set, () => of, path, atomicPaths);
+    const { elementType } = type.list;
+    descend(set, () => elementType, path, atomicPaths);
   }
 }
 
@@ -67,4 +67,4 @@ function descend(
 
 /** Whether a map has free keys whose types are deduced from the values. */
 const isUntypedMap = (map: MapType): boolean =>
-  map.fields.size === 0 && (map.of === DEDUCED || map.of?.scalar === "untyped");
+  map.fields.size === 0 && (map.elementType === DEDUCED || map.elementType?.scalar === "untyped");

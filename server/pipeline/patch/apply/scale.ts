@@ -1,6 +1,6 @@
 /** Converts managedFields between a resource and its Scale. Source: managedfields/scalehandler.go. */
 import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
-import { difference, EMPTY, type FieldSet, has, isEmpty, setOfFields } from "./field-set.js";
+import { difference, EMPTY_FIELD_SET, type FieldSet, has, isEmpty, setOfFields } from "./field-set.js";
 import { decodeManaged, encodeManaged, type ManagedFields } from "./managed.js";
 
 const SCALE_VERSION = "autoscaling/v1";
@@ -26,8 +26,8 @@ export function toScaleManagedFields(
   const managed: ManagedFields = new Map();
   for (const [id, manager] of decodeManaged(parent)) {
     const names = paths[manager.apiVersion];
-    if (names && has(manager.set, toFieldPath(names)))
-      managed.set(id, { ...manager, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
+    if (names && has(manager.fieldSet, toFieldPath(names)))
+      managed.set(id, { ...manager, apiVersion: SCALE_VERSION, fieldSet: SCALE_REPLICAS, sourceEntry: undefined });
   }
   return encodeManaged(managed);
 }
@@ -48,7 +48,7 @@ export function fromScaleManagedFields(
     const names = paths[manager.apiVersion];
     // Drop the managers of API versions that are not in `paths`.
     if (names === undefined) continue;
-    const ownedReplicas = names !== null && has(manager.set, toFieldPath(names));
+    const ownedReplicas = names !== null && has(manager.fieldSet, toFieldPath(names));
     if (!ownedReplicas) {
       managed.set(id, manager);
     } else if (scaleManagers.has(id)) {
@@ -57,18 +57,24 @@ export function fromScaleManagedFields(
       scaleManagers.delete(id);
     } else {
       // The write to the Scale took the replicas field away from this manager.
-      const rest = difference(manager.set, setOfFields([names]));
-      if (!isEmpty(rest)) managed.set(id, { ...manager, set: rest });
+      const rest = difference(manager.fieldSet, setOfFields([names]));
+      if (!isEmpty(rest)) managed.set(id, { ...manager, fieldSet: rest });
     }
   }
 
   const replicasPath = paths[apiVersion];
-  const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
+  const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY_FIELD_SET;
   for (const [id, manager] of scaleManagers) {
-    if (!has(manager.set, SCALE_PATH)) continue;
+    if (!has(manager.fieldSet, SCALE_PATH)) continue;
     // As upstream, take the timestamp from the parent's managedFields. A manager that is new to the parent therefore
     // gets no timestamp.
-    managed.set(id, { ...manager, apiVersion, set: replicas, time: parentManagers.get(id)?.time, source: undefined });
+    managed.set(id, {
+      ...manager,
+      apiVersion,
+      fieldSet: replicas,
+      time: parentManagers.get(id)?.time,
+      sourceEntry: undefined,
+    });
   }
   return encodeManaged(managed);
 }

@@ -4,7 +4,7 @@ import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
-import { fieldType, formOf, goView } from "./values.js";
+import { fieldType, formOf, normalizeAsGo } from "./values.js";
 import { checkScalar, type TypeValidationError, validate } from "./walks.js";
 
 const mayMismatchCache = new WeakMap<MergeType, boolean>();
@@ -16,15 +16,15 @@ const isKeyedList = ({ atomic, keys }: ListType): boolean => !atomic && keys.len
 function isOptionalKey(itemType: MergeType, key: string): boolean {
   const field = itemType.map?.fields.get(key);
   // `view` converts a field's value to what Go would serialize.
-  return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
+  return field?.normalize !== undefined && field.normalize(undefined) === undefined && field.default === undefined;
 }
 
 function listMayMismatch(list: ListType): boolean {
-  if (isKeyedList(list) && list.keys.every((key) => isOptionalKey(list.of, key))) return true;
-  return mayMismatch(list.of);
+  if (isKeyedList(list) && list.keys.every((key) => isOptionalKey(list.elementType, key))) return true;
+  return mayMismatch(list.elementType);
 }
 
-function mapMayMismatch({ fields, of: valueType }: MapType): boolean {
+function mapMayMismatch({ fields, elementType: valueType }: MapType): boolean {
   if ([...fields.values()].some((field) => mayMismatch(field.type))) return true;
   return valueType !== undefined && mayMismatch(valueType);
 }
@@ -45,11 +45,11 @@ function mayMismatch(type: MergeType): boolean {
 }
 
 /** Whether a list item has neither a value nor a default for any of the list's key fields. */
-function lacksAllKeys({ keys, of: itemType }: ListType, item: unknown): boolean {
+function lacksAllKeys({ keys, elementType: itemType }: ListType, item: unknown): boolean {
   return keys.every((key) => {
     const field = itemType.map?.fields.get(key);
     const value = isObject(item) ? getOwnValue(item, key) : undefined;
-    const serialized = field?.view ? field.view(value) : value;
+    const serialized = field?.normalize ? field.normalize(value) : value;
     return serialized === undefined && field?.default === undefined;
   });
 }
@@ -59,7 +59,9 @@ function hasItemWithoutKey(type: MergeType, value: unknown): boolean {
   if (typeof value !== "object" || value === null || !mayMismatch(type)) return false;
   if (Array.isArray(value)) {
     const list = type.list as ListType;
-    return value.some((item) => (isKeyedList(list) && lacksAllKeys(list, item)) || hasItemWithoutKey(list.of, item));
+    return value.some(
+      (item) => (isKeyedList(list) && lacksAllKeys(list, item)) || hasItemWithoutKey(list.elementType, item),
+    );
   }
   for (const name in value) {
     const memberType = type.map && fieldType(type.map, name);
@@ -83,7 +85,9 @@ function matchesType(type: MergeType, value: unknown): boolean {
       return checkScalar(type.scalar as MergeScalar, value) === undefined;
     case "list": {
       const list = type.list as ListType;
-      return Array.isArray(value) && value.every((item) => isIdentifiable(list, item) && matchesType(list.of, item));
+      return (
+        Array.isArray(value) && value.every((item) => isIdentifiable(list, item) && matchesType(list.elementType, item))
+      );
     }
     case "map": {
       if (!isObject(value)) return false;
@@ -108,5 +112,5 @@ export function findTypeMismatches(type: MergeType, object: ApiObject): TypeVali
     const content = { ...object, metadata: undefined };
     return matchesType(type, content) ? [] : validate(type, content, allowDuplicates);
   }
-  return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), allowDuplicates) : [];
+  return hasItemWithoutKey(type, object) ? validate(type, normalizeAsGo(type, object), allowDuplicates) : [];
 }

@@ -31,7 +31,7 @@ export interface ListType {
    */
   readonly atomic: boolean;
   readonly keys: readonly string[];
-  readonly of: MergeType;
+  readonly elementType: MergeType;
 }
 
 export interface MapType {
@@ -39,9 +39,9 @@ export interface MapType {
   /** Declared fields; none in a free map. */
   readonly fields: ReadonlyMap<string, StructField>;
   /** The type of undeclared keys; undefined when they are not allowed. */
-  readonly of?: MergeType;
+  readonly elementType?: MergeType;
   /** Fields that Go's JSON always contains, with their zero values. Only for Go structs. */
-  readonly always?: readonly StructField[];
+  readonly alwaysPresentFields?: readonly StructField[];
 }
 
 export interface StructField {
@@ -52,7 +52,7 @@ export interface StructField {
    * Normalizes a field's value as Go would serialize it. Returns undefined if it is omitted, or the zero value if it is
    * always written. Set only for Go structs.
    */
-  readonly view?: (value: unknown) => unknown;
+  readonly normalize?: (value: unknown) => unknown;
 }
 
 /** The type of any value that is replaced as a whole. It is mutable only so that it can refer to itself. */
@@ -60,15 +60,15 @@ export const UNTYPED_ATOMIC: { -readonly [K in keyof MergeType]: MergeType[K] } 
   name: "__untyped_atomic_",
   scalar: "untyped",
 };
-UNTYPED_ATOMIC.list = { atomic: true, keys: [], of: UNTYPED_ATOMIC };
-UNTYPED_ATOMIC.map = { atomic: true, fields: new Map(), of: UNTYPED_ATOMIC };
+UNTYPED_ATOMIC.list = { atomic: true, keys: [], elementType: UNTYPED_ATOMIC };
+UNTYPED_ATOMIC.map = { atomic: true, fields: new Map(), elementType: UNTYPED_ATOMIC };
 
 const DEDUCED_TYPE: { -readonly [K in keyof MergeType]: MergeType[K] } = {
   name: "__untyped_deduced_",
   scalar: "untyped",
 };
-DEDUCED_TYPE.list = { atomic: true, keys: [], of: UNTYPED_ATOMIC };
-DEDUCED_TYPE.map = { atomic: false, fields: new Map(), of: DEDUCED_TYPE };
+DEDUCED_TYPE.list = { atomic: true, keys: [], elementType: UNTYPED_ATOMIC };
+DEDUCED_TYPE.map = { atomic: false, fields: new Map(), elementType: DEDUCED_TYPE };
 
 /**
  * The type of schemaless values, such as custom resources without a schema. Maps merge key by key, and lists are
@@ -80,7 +80,7 @@ export const STRING: MergeType = { scalar: "string" };
 export const NUMERIC: MergeType = { scalar: "numeric" };
 export const BOOLEAN: MergeType = { scalar: "boolean" };
 export const UNTYPED: MergeType = { scalar: "untyped" };
-const FREE_MAP: MergeType = { map: { atomic: false, fields: new Map(), of: DEDUCED } };
+const FREE_MAP: MergeType = { map: { atomic: false, fields: new Map(), elementType: DEDUCED } };
 
 const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
   Time: UNTYPED,
@@ -110,8 +110,13 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
   const fact = structFact(struct);
   if (!fact) throw new Error(`no schema facts of ${struct}`);
   const fields = new Map<string, StructField>();
-  const always: StructField[] = [];
-  const map = { atomic: fact.mapType === "atomic", fields, of: fact.fields.length === 0 ? DEDUCED : undefined, always };
+  const alwaysPresentFields: StructField[] = [];
+  const map = {
+    atomic: fact.mapType === "atomic",
+    fields,
+    elementType: fact.fields.length === 0 ? DEDUCED : undefined,
+    alwaysPresentFields,
+  };
   const type: MergeType = { name: struct, map, go: true };
   // Cache the type before compiling its fields, because types may be recursive.
   structs.set(struct, type);
@@ -121,10 +126,10 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
       name: releaseField.name,
       type: fieldType(releaseField, release),
       default: releaseField.default,
-      view: createNormalizer(releaseField),
+      normalize: createNormalizer(releaseField),
     };
     fields.set(releaseField.name, field);
-    if (field.view?.(undefined) !== undefined) always.push(field);
+    if (field.normalize?.(undefined) !== undefined) alwaysPresentFields.push(field);
   }
   return type;
 }
@@ -135,7 +140,7 @@ function fieldType(field: FieldFact, release: Release): MergeType {
     return { list: listType(type.of, field, release) };
   }
   if (type.k === "map") {
-    return { map: { atomic: field.mapType === "atomic", fields: new Map(), of: refType(type.of, release) } };
+    return { map: { atomic: field.mapType === "atomic", fields: new Map(), elementType: refType(type.of, release) } };
   }
   if (type.k === "struct" && field.mapType) {
     const structType = typeOfStruct(type.name, release);
@@ -155,11 +160,11 @@ function fieldType(field: FieldFact, release: Release): MergeType {
 /** Derives a list's merge type from its list type or, failing that, its patch strategy. The default is atomic. */
 function listType(itemType: TypeRef, field: FieldFact, release: Release): ListType {
   const item = refType(itemType, release);
-  if (field.listType === "set") return { atomic: false, keys: [], of: item };
-  if (field.listType === "map") return { atomic: false, keys: field.listMapKeys ?? [], of: item };
+  if (field.listType === "set") return { atomic: false, keys: [], elementType: item };
+  if (field.listType === "map") return { atomic: false, keys: field.listMapKeys ?? [], elementType: item };
   if (field.listType === undefined && field.patchStrategy?.[0] === "merge")
-    return { atomic: false, keys: field.patchMergeKey ? [field.patchMergeKey] : [], of: item };
-  return { atomic: true, keys: [], of: item };
+    return { atomic: false, keys: field.patchMergeKey ? [field.patchMergeKey] : [], elementType: item };
+  return { atomic: true, keys: [], elementType: item };
 }
 
 function refType(ref: TypeRef, release: Release): MergeType {
@@ -167,9 +172,9 @@ function refType(ref: TypeRef, release: Release): MergeType {
     case "struct":
       return typeOfStruct(ref.name, release);
     case "list":
-      return { list: { atomic: true, keys: [], of: refType(ref.of, release) } };
+      return { list: { atomic: true, keys: [], elementType: refType(ref.of, release) } };
     case "map":
-      return { map: { atomic: false, fields: new Map(), of: refType(ref.of, release) } };
+      return { map: { atomic: false, fields: new Map(), elementType: refType(ref.of, release) } };
     case "special":
       return SPECIALS[ref.name];
     case "scalar":
@@ -248,18 +253,22 @@ const baseTypes = new WeakMap<MergeType, MergeType>();
  * Returns a copy of a type that does not add or omit zero values as Go does. It is used for applied configurations, in
  * which only the fields that the client wrote count.
  */
-export function withoutViews(type: MergeType): MergeType {
+export function withoutGoNormalization(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;
   const cached = baseTypes.get(type);
   if (cached) return cached;
   const result: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: type.name, scalar: type.scalar };
   baseTypes.set(type, result);
-  if (type.list) result.list = { ...type.list, of: withoutViews(type.list.of) };
+  if (type.list) result.list = { ...type.list, elementType: withoutGoNormalization(type.list.elementType) };
   if (type.map) {
     const fields = new Map<string, StructField>();
     for (const field of type.map.fields.values())
-      fields.set(field.name, { name: field.name, type: withoutViews(field.type), default: field.default });
-    result.map = { atomic: type.map.atomic, fields, of: type.map.of && withoutViews(type.map.of) };
+      fields.set(field.name, { name: field.name, type: withoutGoNormalization(field.type), default: field.default });
+    result.map = {
+      atomic: type.map.atomic,
+      fields,
+      elementType: type.map.elementType && withoutGoNormalization(type.map.elementType),
+    };
   }
   return result;
 }

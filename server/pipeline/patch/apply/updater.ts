@@ -3,7 +3,7 @@ import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import { type Comparison, compare, isSame } from "./compare.js";
 import {
   difference,
-  EMPTY,
+  EMPTY_FIELD_SET,
   ensureNamedFields,
   type FieldSet,
   type FieldSetPath,
@@ -21,13 +21,14 @@ import { removeItems, toFieldSet } from "./walks.js";
 
 /** Excludes the fields at and below `reset` from ownership. */
 export interface FieldFilter {
-  readonly reset?: FieldSet;
+  readonly resetFields?: FieldSet;
 }
 
-const filterSet = (set: FieldSet, { reset }: FieldFilter): FieldSet => (reset ? recursiveDifference(set, reset) : set);
+const filterSet = (set: FieldSet, { resetFields }: FieldFilter): FieldSet =>
+  resetFields ? recursiveDifference(set, resetFields) : set;
 
 export function filterComparison(comparison: Comparison, filter: FieldFilter): Comparison {
-  if (!filter.reset) return comparison;
+  if (!filter.resetFields) return comparison;
   return {
     removed: filterSet(comparison.removed, filter),
     modified: filterSet(comparison.modified, filter),
@@ -43,13 +44,13 @@ type DiffInVersion = (apiVersion: string) => Comparison | undefined;
 /** Two managers want different values for a field. */
 export interface Conflict {
   /** Identifier of the other manager. */
-  readonly id: string;
+  readonly managerId: string;
   readonly manager: Manager;
   readonly path: FieldSetPath;
 }
 
 export class FieldConflictsError extends Error {
-  constructor(readonly list: readonly Conflict[]) {
+  constructor(readonly conflicts: readonly Conflict[]) {
     super("conflict");
   }
 }
@@ -67,23 +68,24 @@ function updateOwnership(
   const managerUpdates: [id: string, manager: Manager][] = [];
   // Conflicts are reported in the order of their managers' identifiers.
   const ids = force ? managed.keys() : [...managed.keys()].sort();
-  for (const id of ids) {
-    if (id === writerId) continue;
-    const manager = managed.get(id) as Manager;
+  for (const managerId of ids) {
+    if (managerId === writerId) continue;
+    const manager = managed.get(managerId) as Manager;
     const comparison = changesIn(manager.apiVersion);
     if (!comparison) {
       // The manager's API version is gone, so it loses all its fields.
-      managerUpdates.push([id, { ...manager, set: EMPTY }]);
+      managerUpdates.push([managerId, { ...manager, fieldSet: EMPTY_FIELD_SET }]);
       continue;
     }
 
-    const lostFields = intersection(manager.set, union(comparison.modified, comparison.added));
+    const lostFields = intersection(manager.fieldSet, union(comparison.modified, comparison.added));
     if (!isEmpty(lostFields) && !force) {
-      iterate(lostFields, (path) => conflicts.push({ id, manager, path: path.slice() }));
+      iterate(lostFields, (path) => conflicts.push({ managerId, manager, path: path.slice() }));
       continue;
     }
-    const kept = difference(difference(manager.set, lostFields), comparison.removed);
-    if (kept !== manager.set) managerUpdates.push([id, { ...manager, set: kept, source: undefined }]);
+    const kept = difference(difference(manager.fieldSet, lostFields), comparison.removed);
+    if (kept !== manager.fieldSet)
+      managerUpdates.push([managerId, { ...manager, fieldSet: kept, sourceEntry: undefined }]);
   }
   if (conflicts.length) throw new FieldConflictsError(conflicts);
 
@@ -93,7 +95,7 @@ function updateOwnership(
 
 function dropEmptyManagers(managed: ManagedFields): void {
   for (const [id, manager] of managed) {
-    if (isEmpty(manager.set)) managed.delete(id);
+    if (isEmpty(manager.fieldSet)) managed.delete(id);
   }
 }
 
@@ -114,7 +116,7 @@ export function updateOwnershipAfterWrite(
   if (isSame(filteredChanges)) {
     // No field changes its owner. Only drop the managers that own nothing, or whose API version is gone.
     for (const [id, manager] of managed) {
-      if (isEmpty(manager.set) || !changesIn(manager.apiVersion)) managed.delete(id);
+      if (isEmpty(manager.fieldSet) || !changesIn(manager.apiVersion)) managed.delete(id);
     }
     return filteredChanges.modified;
   }
@@ -136,10 +138,10 @@ interface ApplyStep {
   readonly subresource: string;
   readonly filter: FieldFilter;
   /** Diffs the two objects in another manager's API version. Returns undefined if that version is gone. */
-  readonly other: (apiVersion: string, live: unknown, next: unknown) => Comparison | undefined;
+  readonly compareInVersion: (apiVersion: string, live: unknown, next: unknown) => Comparison | undefined;
   readonly force: boolean;
   /** Replaces `prune` if managers have written several versions with different fields. */
-  pruneAcross?(merged: unknown, managed: ManagedFields, last: Manager): unknown;
+  pruneAcrossVersions?(merged: unknown, managed: ManagedFields, last: Manager): unknown;
 }
 
 /**
@@ -152,23 +154,24 @@ export function applyConfiguration(step: ApplyStep): unknown {
   const merged = merge(type, live, config);
   const id = managerIdentifier(step.manager, "Apply", apiVersion, step.subresource);
   const last = managed.get(id);
-  const set = filterSet(toFieldSet(type, config), filter);
+  const fieldSet = filterSet(toFieldSet(type, config), filter);
   managed.set(id, {
     manager: step.manager,
     operation: "Apply",
     apiVersion,
     subresource: step.subresource,
-    set,
+    fieldSet,
     time: last?.time,
   });
 
   const next =
-    step.pruneAcross && last
-      ? withErrorContext("failed to prune fields", () => step.pruneAcross?.(merged, managed, last))
-      : prune(type, merged, managed, set, last?.set);
+    step.pruneAcrossVersions && last
+      ? withErrorContext("failed to prune fields", () => step.pruneAcrossVersions?.(merged, managed, last))
+      : prune(type, merged, managed, fieldSet, last?.fieldSet);
 
   const changes = filterComparison(compare(type, live, next), filter);
-  const changesIn: DiffInVersion = (version) => (version === apiVersion ? changes : step.other(version, live, next));
+  const changesIn: DiffInVersion = (version) =>
+    version === apiVersion ? changes : step.compareInVersion(version, live, next);
   updateOwnership(managed, changesIn, { writerId: id, force: step.force });
   return sameJson(live, next) ? undefined : next;
 }
@@ -194,7 +197,7 @@ function prune(
   // 2. Add back the fields that any manager still owns.
   const mergedSet = ensureNamedFields(toFieldSet(type, merged), type);
   let owned: FieldSet = appliedSet;
-  for (const manager of managed.values()) owned = union(owned, manager.set);
+  for (const manager of managed.values()) owned = union(owned, manager.fieldSet);
   const kept = union(ensureNamedFields(toFieldSet(type, pruned), type), ensureNamedFields(owned, type));
   pruned = removeItems(type, merged, difference(mergedSet, kept));
 

@@ -1,7 +1,7 @@
 /** Helpers for classifying, identifying and comparing typed values. */
 
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
-import { RawText, setOwnProperty } from "../../../../api/machinery/exact.js";
+import { RawJson, setOwnProperty } from "../../../../api/machinery/exact.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { keyElement, valueElement } from "./fieldsv1.js";
@@ -14,7 +14,7 @@ export type PatchDocument = Record<string, unknown>;
 export function formOf(type: MergeType, value: unknown): ValueForm | undefined {
   if (value === undefined || value === null) return undefined;
   if (typeof value !== "object") return type.scalar ? "scalar" : undefined;
-  const isList = Array.isArray(value) || (value instanceof RawText && value.isArray);
+  const isList = Array.isArray(value) || (value instanceof RawJson && value.isArray);
   if (isList) return type.list ? "list" : undefined;
   return type.map ? "map" : undefined;
 }
@@ -60,7 +60,7 @@ function keyedItemElement(list: ListType, item: unknown): string {
     const value = item[key];
     if (value !== undefined) fields.push([key, value]);
     else {
-      const defaultValue = list.of.map?.fields.get(key)?.default;
+      const defaultValue = list.elementType.map?.fields.get(key)?.default;
       if (defaultValue !== undefined && defaultValue !== null) fields.push([key, defaultValue]);
     }
   }
@@ -74,22 +74,23 @@ function keyedItemElement(list: ListType, item: unknown): string {
 }
 
 /** Returns the type of the value under a key, which is a declared field or an arbitrary map key. */
-export const fieldType = (map: MapType, name: string): MergeType | undefined => map.fields.get(name)?.type ?? map.of;
+export const fieldType = (map: MapType, name: string): MergeType | undefined =>
+  map.fields.get(name)?.type ?? map.elementType;
 
 const NO_FIELDS: readonly StructField[] = [];
 
 /** Returns a field's value as Go would serialize it. Only the fields of Go structs are affected. */
 const normalizeField = (field: StructField | undefined, value: unknown): unknown =>
-  field?.view ? field.view(value) : value;
+  field?.normalize ? field.normalize(value) : value;
 
 /** Whether two values are equal under a type; absent and zero fields of Go structs are equal. */
 export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a)) return Array.isArray(b) && sameItems(type?.list?.of, a, b);
+  if (Array.isArray(a)) return Array.isArray(b) && sameItems(type?.list?.elementType, a, b);
   if (Array.isArray(b)) return false;
   const map = type?.map;
-  if (!map || a instanceof RawText || b instanceof RawText) return sameJson(a, b);
+  if (!map || a instanceof RawJson || b instanceof RawJson) return sameJson(a, b);
   return sameFields(map, a as PatchDocument, b as PatchDocument);
 }
 
@@ -107,7 +108,7 @@ function sameFields(map: MapType, left: PatchDocument, right: PatchDocument): bo
     const rightValue = getOwnValue(right, name);
     if (leftValue === rightValue) continue;
     const field = map.fields.get(name);
-    if (!sameValue(field?.type ?? map.of, normalizeField(field, leftValue), normalizeField(field, rightValue)))
+    if (!sameValue(field?.type ?? map.elementType, normalizeField(field, leftValue), normalizeField(field, rightValue)))
       return false;
   }
 
@@ -115,7 +116,9 @@ function sameFields(map: MapType, left: PatchDocument, right: PatchDocument): bo
   for (const name in right) {
     if (getOwnValue(left, name) !== undefined) continue;
     const field = map.fields.get(name);
-    if (!sameValue(field?.type ?? map.of, normalizeField(field, undefined), normalizeField(field, right[name])))
+    if (
+      !sameValue(field?.type ?? map.elementType, normalizeField(field, undefined), normalizeField(field, right[name]))
+    )
       return false;
   }
   return true;
@@ -125,16 +128,16 @@ function sameFields(map: MapType, left: PatchDocument, right: PatchDocument): bo
  * Normalizes an object as its Go struct would serialize, adding required fields and dropping omitempty ones. Unchanged
  * parts are shared.
  */
-export function goView(type: MergeType | undefined, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || !type || value instanceof RawText) return value;
-  if (Array.isArray(value)) return type.list?.of ? goViewOfItems(type.list.of, value) : value;
+export function normalizeAsGo(type: MergeType | undefined, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || !type || value instanceof RawJson) return value;
+  if (Array.isArray(value)) return type.list?.elementType ? goViewOfItems(type.list.elementType, value) : value;
   return type.map ? goViewOfFields(type.map, value as PatchDocument) : value;
 }
 
 function goViewOfItems(itemType: MergeType, items: unknown[]): unknown[] {
   let result: unknown[] | undefined;
   for (let i = 0; i < items.length; i++) {
-    const normalized = goView(itemType, items[i]);
+    const normalized = normalizeAsGo(itemType, items[i]);
     if (normalized === items[i]) continue;
     result ??= items.slice();
     result[i] = normalized;
@@ -147,7 +150,7 @@ function goViewOfFields(map: MapType, object: PatchDocument): PatchDocument {
   for (const name in object) {
     const field = map.fields.get(name);
     const raw = object[name];
-    const normalized = goView(field?.type ?? map.of, normalizeField(field, raw));
+    const normalized = normalizeAsGo(field?.type ?? map.elementType, normalizeField(field, raw));
     if (normalized === raw) continue;
     result ??= { ...object };
     if (normalized === undefined) delete result[name];
@@ -155,10 +158,10 @@ function goViewOfFields(map: MapType, object: PatchDocument): PatchDocument {
   }
 
   // Add the missing fields that Go always writes.
-  for (const field of map.always ?? NO_FIELDS) {
+  for (const field of map.alwaysPresentFields ?? NO_FIELDS) {
     if (object[field.name] !== undefined) continue;
     result ??= { ...object };
-    result[field.name] = goView(field.type, field.view?.(undefined));
+    result[field.name] = normalizeAsGo(field.type, field.normalize?.(undefined));
   }
   return result ?? object;
 }

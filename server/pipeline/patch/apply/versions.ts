@@ -94,8 +94,8 @@ function addBackOwnedFields(
   convertTo: VersionConverter,
 ): VersionedObject {
   const ownedByVersion = new Map<string, FieldSet>();
-  for (const { apiVersion, set } of managed.values()) {
-    ownedByVersion.set(apiVersion, union(ownedByVersion.get(apiVersion) ?? set, set));
+  for (const { apiVersion, fieldSet } of managed.values()) {
+    ownedByVersion.set(apiVersion, union(ownedByVersion.get(apiVersion) ?? fieldSet, fieldSet));
   }
 
   // Start with the last applied version, because converting to other versions may need the fields restored there.
@@ -120,7 +120,7 @@ export function pruneAcrossVersions(
   apiVersion: string,
   convertTo: VersionConverter,
 ): ApiObject {
-  if (isEmpty(lastApplied.set)) return merged;
+  if (isEmpty(lastApplied.fieldSet)) return merged;
   const mergedInLastVersion = convertTo(
     merged,
     lastApplied.apiVersion,
@@ -129,7 +129,7 @@ export function pruneAcrossVersions(
   if (!mergedInLastVersion) return merged;
 
   // Remove everything that the manager applied last time, then restore what is still owned.
-  const applied = ensureNamedFields(lastApplied.set, mergedInLastVersion.type);
+  const applied = ensureNamedFields(lastApplied.fieldSet, mergedInLastVersion.type);
   const initial = { merged: mergedInLastVersion, pruned: removeFields(mergedInLastVersion, applied) };
   const pruned = withErrorContext("failed add back owned items", () =>
     addBackOwnedFields(initial, managed, lastApplied.apiVersion, convertTo),

@@ -1,7 +1,7 @@
 /** Computes field sets, validates typed values and removes fields from them. */
 
-import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
-import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
+import { formatGoSyntax, formatGoValue, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
+import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { setOwnProperty } from "../../../../api/machinery/exact.js";
 import { type FieldSet, FieldSetBuilder, isEmpty, subtree } from "./field-set.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
@@ -57,7 +57,7 @@ function collectItems(list: ListType, items: readonly unknown[], path: string[],
     const element = names[i];
     path.push(element);
     // Items with the same key are owned together as one item, and their fields are not listed.
-    if (count.get(element) === 1) collect(list.of, item, path, builder);
+    if (count.get(element) === 1) collect(list.elementType, item, path, builder);
     builder.insert(path);
     path.pop();
   });
@@ -105,11 +105,11 @@ function check(type: MergeType, value: unknown, path: string, rules: TypeRules, 
       return;
     }
     case "list":
-      if (!Array.isArray(value)) errors.push({ path, message: `expected list, got &{${goPlain(value)}}` });
+      if (!Array.isArray(value)) errors.push({ path, message: `expected list, got &{${formatGoValue(value)}}` });
       else checkItems(type.list as ListType, value, path, rules, errors);
       return;
     case "map":
-      if (!isObject(value)) errors.push({ path, message: `expected map, got &{${goPlain(value)}}` });
+      if (!isObject(value)) errors.push({ path, message: `expected map, got &{${formatGoValue(value)}}` });
       else checkFields(type.map as MapType, value, path, rules, errors);
   }
 }
@@ -150,7 +150,7 @@ function checkItems(
       try {
         element = itemElement(list, items[i]);
       } catch (error) {
-        errors.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
+        errors.push({ path, message: `element ${i}: ${messageOrRethrow(error)}` });
         return;
       }
       printed = printElement(element);
@@ -158,7 +158,7 @@ function checkItems(
         errors.push({ path, message: `duplicate entries for key ${printed}` });
       seen.add(element);
     }
-    check(list.of, items[i], path + printed, rules, errors);
+    check(list.elementType, items[i], path + printed, rules, errors);
   }
 }
 
@@ -173,11 +173,11 @@ export function checkScalar(scalar: MergeScalar, value: unknown): string | undef
     case "string":
       return typeof value === "string"
         ? undefined
-        : `expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`;
+        : `expected string, got &value.valueUnstructured{Value:${formatGoSyntax(value)}}`;
     case "boolean":
-      return typeof value === "boolean" ? undefined : `expected boolean, got &{${goPlain(value)}}`;
+      return typeof value === "boolean" ? undefined : `expected boolean, got &{${formatGoValue(value)}}`;
     case "untyped":
-      return typeof value !== "object" ? undefined : `expected any scalar, got &{${goPlain(value)}}`;
+      return typeof value !== "object" ? undefined : `expected any scalar, got &{${formatGoValue(value)}}`;
   }
 }
 
@@ -203,7 +203,7 @@ function removeFromList(list: ListType, value: readonly unknown[], removed: Fiel
     const element = itemElement(list, item);
     if (removed.members.has(element)) continue;
     const inner = subtree(removed, element);
-    result.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
+    result.push(isEmpty(inner) ? item : removeItems(list.elementType, item, inner));
   }
   return result.length ? result : null;
 }

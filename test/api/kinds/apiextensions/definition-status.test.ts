@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   awaitsCleanup,
-  hasObjects,
+  canHaveObjects,
   markDeletionFinished,
   markDeletionInProgress,
   markedForDeletion,
@@ -110,12 +110,12 @@ describe("CRD deletion", () => {
     expect(terminating(marked)).toBe(
       "Terminating=True InstanceDeletionPending: CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon",
     );
-    expect([awaitsCleanup(ball), awaitsCleanup(marked), hasObjects(marked), markedForDeletion(marked, now)]).toEqual([
-      false,
-      true,
-      true,
-      undefined,
-    ]);
+    expect([
+      awaitsCleanup(ball),
+      awaitsCleanup(marked),
+      canHaveObjects(marked),
+      markedForDeletion(marked, now),
+    ]).toEqual([false, true, true, undefined]);
     const begun = markDeletionInProgress(marked, now) as Fixture;
     expect(terminating(begun)).toBe(
       "Terminating=True InstanceDeletionInProgress: CustomResource deletion is in progress",

@@ -184,7 +184,7 @@ describe("a kind built from a CRD", () => {
       "a=b",
       { size: { n: 3 } },
     ]);
-    expect(scale?.fault?.(thing({ spec: "a" }))).toBe(
+    expect(scale?.findFieldError?.(thing({ spec: "a" }))).toBe(
       ".spec.size accessor error: a is of the type string, expected map[string]interface{}",
     );
   });

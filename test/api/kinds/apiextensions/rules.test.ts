@@ -351,7 +351,7 @@ describe("validation of a CRD's CEL rules", () => {
       ruleErrors(
         toStructural(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))),
         "spec",
-        { anyCost: true },
+        { skipExpressionCostLimit: true },
       ),
     );
     expect(found).toHaveLength(5);
@@ -367,7 +367,7 @@ describe("validation of a CRD's CEL rules", () => {
     const root = toStructural(object({ x: ruled(INTEGER, "self.a") }));
     expect(
       ruleErrors(root, "spec", {
-        findings: [{ type: "FieldValueInvalid", field: "spec.properties[x].type", message: "" }],
+        schemaErrors: [{ type: "FieldValueInvalid", field: "spec.properties[x].type", message: "" }],
       }),
     ).toEqual([]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatTest } from "../../../../api/kinds/apiextensions/objects/openapi/formats.js";
+import { findFormatCheck } from "../../../../api/kinds/apiextensions/objects/openapi/formats.js";
 import {
   validateObject,
   validateObjectUpdate,
@@ -329,7 +329,7 @@ describe("string format validation", () => {
     ["k8s-short-name", ["a-b"], ["A", "a.b", "-a"]],
     ["k8s-long-name", ["a-b.c"], ["a..b"]],
   ])("distinguishes valid from invalid %s values", (format, good, bad) => {
-    const test = formatTest(format) as (text: string) => boolean;
+    const test = findFormatCheck(format) as (text: string) => boolean;
     expect([good.filter((value) => !test(value)), bad.filter(test)]).toEqual([[], []]);
   });
 });

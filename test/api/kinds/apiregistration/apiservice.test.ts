@@ -216,7 +216,7 @@ describe("APIService availability", () => {
       ],
     };
     expect(planAvailability(remote(), { service: service(), slices: [slice("https", true)] }, 0)).toEqual(passed);
-    expect(planAvailability(remote(), { service: service(), slices: [], isOutside: true }, 0)).toEqual(passed);
+    expect(planAvailability(remote(), { service: service(), slices: [], isExternal: true }, 0)).toEqual(passed);
   });
 
   it("keeps other conditions, and lastTransitionTime while the status is unchanged", () => {

@@ -15,7 +15,7 @@ const judge = (certificate: KeyAndCert, others: readonly KeyAndCert[] = [], root
     certificate: read(certificate),
     intermediates: others.map(read),
     authorities: roots.map(read),
-    purpose: CLIENT_AUTH,
+    extendedKeyUsage: CLIENT_AUTH,
     now,
   });
   return "fault" in verdict ? verdict.fault : `${verdict.chain.length} certificates`;
@@ -98,7 +98,7 @@ describe("client certificate verification", () => {
   });
 
   it("reads a path length that takes two bytes", () => {
-    expect(read(authority("CN=deep", terms({ authority: 200 }))).maxPath).toBe(200);
+    expect(read(authority("CN=deep", terms({ authority: 200 }))).maxPathLength).toBe(200);
   });
 
   it("accepts the root itself as a client, and rejects an expired root", () => {

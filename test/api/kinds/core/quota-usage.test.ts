@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import {
   calculateUsage,
-  changesCharge,
   evaluatorOf,
   type QuotaEvaluationContext,
+  shouldReplenishQuota,
 } from "../../../../api/kinds/core/resourcequota/usage/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
@@ -143,7 +143,7 @@ describe("the pod quota evaluator", () => {
       undefined,
     ],
   ])("%s", (_, required, p, expected) => {
-    expect(of("/pods").missing?.(required, p)).toBe(expected);
+    expect(of("/pods").checkConstraints?.(required, p)).toBe(expected);
   });
 
   const affinity = (term: object) => ({
@@ -223,7 +223,7 @@ describe("the pod quota evaluator", () => {
     ],
     ["excludes pods from VolumeAttributesClass", "VolumeAttributesClass", "Exists", undefined, pod([]), false],
   ])("%s", (_title, scopeName, operator, values, p, expected) => {
-    expect(of("/pods").inScope?.({ scopeName, operator, values }, p)).toBe(expected);
+    expect(of("/pods").matchesScope?.({ scopeName, operator, values }, p)).toBe(expected);
   });
 });
 
@@ -268,7 +268,7 @@ describe("quota evaluators of other kinds", () => {
       "gold.storageclass.storage.k8s.io/other",
       "pods",
     ];
-    expect(of("/persistentvolumeclaims").matching(names, facts())).toEqual(names.slice(0, 2));
+    expect(of("/persistentvolumeclaims").matchingResources(names, facts())).toEqual(names.slice(0, 2));
   });
 
   it.each<[string, string, string[] | undefined, object, object, boolean]>([
@@ -300,7 +300,7 @@ describe("quota evaluators of other kinds", () => {
     ],
   ])("%s", (_title, operator, values, spec, status, expected) => {
     expect(
-      of("/persistentvolumeclaims").inScope?.({ scopeName: "VolumeAttributesClass", operator, values }, {
+      of("/persistentvolumeclaims").matchesScope?.({ scopeName: "VolumeAttributesClass", operator, values }, {
         ...object(spec),
         status,
       } as Fixture),
@@ -346,10 +346,10 @@ describe("quota evaluators of other kinds", () => {
       "requests.example.com/other",
       "pods",
     ];
-    expect(of("resource.k8s.io/resourceclaims").matching(names, facts({ deviceClasses: () => classes }))).toEqual(
-      names.slice(0, 3),
-    );
-    expect(of("resource.k8s.io/resourceclaims").matching(names, facts())).toEqual(names.slice(0, 1));
+    expect(
+      of("resource.k8s.io/resourceclaims").matchingResources(names, facts({ deviceClasses: () => classes })),
+    ).toEqual(names.slice(0, 3));
+    expect(of("resource.k8s.io/resourceclaims").matchingResources(names, facts())).toEqual(names.slice(0, 1));
   });
 
   it("does not charge an extended resource to both a pod and its generated claim", () => {
@@ -463,6 +463,6 @@ describe("namespace quota usage", () => {
     ["is not recalculated when a Secret changes", "/secrets", object({ a: 1 }), object({}), false],
   ])("%s", (_, id, is, was, expected) => {
     const [group = "", resource = ""] = id.split("/");
-    expect(changesCharge(group, resource, is, was, NOW)).toBe(expected);
+    expect(shouldReplenishQuota(group, resource, is, was, NOW)).toBe(expected);
   });
 });

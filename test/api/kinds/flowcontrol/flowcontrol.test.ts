@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
-  AUTOUPDATE,
+  AUTO_UPDATE_SPEC_ANNOTATION,
   MANDATORY_LEVELS,
   MANDATORY_SCHEMAS,
   SUGGESTED_LEVELS,
@@ -9,7 +9,7 @@ import {
 import { danglingCondition } from "../../../../api/kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
-import { planUpkeep } from "../../../../controllers/flowcontrol/plan.js";
+import { planDefaultObjects } from "../../../../controllers/flowcontrol/plan.js";
 import { toTable } from "../../../../server/http/table.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { cells, made, onCreate } from "../support.js";
@@ -298,7 +298,7 @@ describe("flow control bootstrap reconciliation", () => {
   const own = (specs: object, change: (o: Fixture) => void = () => {}): Fixture[] =>
     Object.entries(specs).map(([name, spec]) => {
       const object: Fixture = {
-        metadata: { name, generation: 1, annotations: { [AUTOUPDATE]: "true" } },
+        metadata: { name, generation: 1, annotations: { [AUTO_UPDATE_SPEC_ANNOTATION]: "true" } },
         spec: structuredClone(spec),
       };
       change(object);
@@ -306,14 +306,14 @@ describe("flow control bootstrap reconciliation", () => {
     });
   const all = { ...SUGGESTED_LEVELS, ...MANDATORY_LEVELS };
   const steps = (objects: Fixture[]): string[] =>
-    planUpkeep("PriorityLevelConfiguration", objects).map(
+    planDefaultObjects("PriorityLevelConfiguration", objects).map(
       (s) => `${s.action} ${s.action === "delete" ? s.name : s.object.metadata.name}`,
     );
 
   it("creates missing objects, and skips up-to-date ones", () => {
     expect(steps([])).toHaveLength(Object.keys(all).length);
     expect(steps(own(all))).toEqual([]);
-    expect(planUpkeep("FlowSchema", own({ ...SUGGESTED_SCHEMAS, ...MANDATORY_SCHEMAS }))).toEqual([]);
+    expect(planDefaultObjects("FlowSchema", own({ ...SUGGESTED_SCHEMAS, ...MANDATORY_SCHEMAS }))).toEqual([]);
   });
 
   it("reverts changes according to the autoupdate annotation", () => {
@@ -325,7 +325,7 @@ describe("flow control bootstrap reconciliation", () => {
           o.metadata = {
             ...o.metadata,
             generation,
-            annotations: annotation === undefined ? {} : { [AUTOUPDATE]: annotation },
+            annotations: annotation === undefined ? {} : { [AUTO_UPDATE_SPEC_ANNOTATION]: annotation },
           };
         }),
       );
@@ -333,7 +333,7 @@ describe("flow control bootstrap reconciliation", () => {
     expect(changed("false", 2)).toEqual([]);
     expect(changed(undefined, 1)).toEqual(["update system"]);
     expect(
-      planUpkeep(
+      planDefaultObjects(
         "PriorityLevelConfiguration",
         own(all, (o) => o.metadata.name === "system" && Object.assign(o.metadata, { annotations: {}, generation: 2 })),
       ),
@@ -341,7 +341,7 @@ describe("flow control bootstrap reconciliation", () => {
       {
         action: "update",
         object: expect.objectContaining({
-          metadata: expect.objectContaining({ annotations: { [AUTOUPDATE]: "false" } }),
+          metadata: expect.objectContaining({ annotations: { [AUTO_UPDATE_SPEC_ANNOTATION]: "false" } }),
         }),
       },
     ]);

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { detailsOf, evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import {
+  evaluatePodSecurity,
+  formatViolationDetails,
+  formatViolationReasons,
+} from "../../../../api/kinds/podsecurity/evaluate.js";
 import type { PodSecurityLevel } from "../../../../api/kinds/podsecurity/standards.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { PodSpec } from "../../../../api/kinds/schema/api/core.v1.js";
@@ -24,7 +28,11 @@ interface Pod {
   readonly annotations?: Record<string, string>;
 }
 
-function judged(standard: string, { spec, annotations }: Pod, say: typeof detailsOf = detailsOf): string {
+function judged(
+  standard: string,
+  { spec, annotations }: Pod,
+  say: typeof formatViolationDetails = formatViolationDetails,
+): string {
   const [level, version] = standard.split(":") as [PodSecurityLevel, string];
   return say(
     evaluatePodSecurity(
@@ -241,12 +249,12 @@ describe("Pod Security: checks", () => {
   it("lists baseline violations first, and exempts Windows pods from Linux-only checks", () => {
     const plain = { containers: [{ name: "a", image: "i" }] };
     const pod = { spec: { hostPID: true, ...plain } };
-    expect(judged("restricted:latest", pod, reasonsOf)).toBe(
+    expect(judged("restricted:latest", pod, formatViolationReasons)).toBe(
       "host namespaces, allowPrivilegeEscalation != false, unrestricted capabilities, runAsNonRoot != true, seccompProfile",
     );
-    expect(judged("baseline:latest", pod, reasonsOf)).toBe("host namespaces");
-    expect(judged("privileged:latest", pod, reasonsOf)).toBe("");
-    expect(judged("restricted:v1.25", { spec: { os: { name: "windows" }, ...plain } }, reasonsOf)).toBe(
+    expect(judged("baseline:latest", pod, formatViolationReasons)).toBe("host namespaces");
+    expect(judged("privileged:latest", pod, formatViolationReasons)).toBe("");
+    expect(judged("restricted:v1.25", { spec: { os: { name: "windows" }, ...plain } }, formatViolationReasons)).toBe(
       "runAsNonRoot != true",
     );
   });

@@ -4,7 +4,13 @@ import {
   type PodSecuritySettings,
   validatePodSecuritySettings,
 } from "../../../../api/kinds/podsecurity/settings.js";
-import { ALL_PRIVILEGED, MODES, nameOf, PREFIX, parsePolicy } from "../../../../api/kinds/podsecurity/standards.js";
+import {
+  ALL_PRIVILEGED,
+  formatStandard,
+  MODES,
+  POD_SECURITY_LABEL_PREFIX,
+  parsePolicy,
+} from "../../../../api/kinds/podsecurity/standards.js";
 
 /** The labels have no prefix, and the policy is written as `enforce, audit, warn`. */
 const LABELS: readonly [title: string, labels: Record<string, string>, policy: string, ...errors: string[]][] = [
@@ -59,9 +65,11 @@ const LABELS: readonly [title: string, labels: Record<string, string>, policy: s
 
 describe("Pod Security namespace labels", () => {
   it.each(LABELS)("%s", (_title, labels, expected, ...faults) => {
-    const prefixed = Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value]));
+    const prefixed = Object.fromEntries(
+      Object.entries(labels).map(([key, value]) => [POD_SECURITY_LABEL_PREFIX + key, value]),
+    );
     const { policy, errors } = parsePolicy(prefixed, ALL_PRIVILEGED);
-    expect(MODES.map((mode) => nameOf(policy[mode])).join(", ")).toBe(expected);
+    expect(MODES.map((mode) => formatStandard(policy[mode])).join(", ")).toBe(expected);
     expect(errors.map(({ field, message }) => `${field}: ${message}`)).toEqual(faults);
   });
 
@@ -70,9 +78,9 @@ describe("Pod Security namespace labels", () => {
       defaults: { enforce: "baseline", "enforce-version": "v1.30", audit: "restricted" },
     });
     const names = (labels: Record<string, string>) =>
-      MODES.map((mode) => nameOf(parsePolicy(labels, defaults).policy[mode]));
+      MODES.map((mode) => formatStandard(parsePolicy(labels, defaults).policy[mode]));
     expect(names({})).toEqual(["baseline:v1.30", "restricted:latest", "privileged:latest"]);
-    expect(names({ [`${PREFIX}enforce`]: "restricted" })).toEqual([
+    expect(names({ [`${POD_SECURITY_LABEL_PREFIX}enforce`]: "restricted" })).toEqual([
       "restricted:v1.30",
       "restricted:latest",
       "restricted:v1.30",

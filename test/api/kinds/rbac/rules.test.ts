@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { aggregatedRules } from "../../../../api/kinds/rbac/aggregate.js";
 import { findUncoveredRules } from "../../../../api/kinds/rbac/escalation.js";
-import { allowsPath, allowsResource, describeMissing, type ResourceAccess } from "../../../../api/kinds/rbac/rules.js";
+import {
+  allowsPath,
+  allowsResource,
+  describeMissingRules,
+  type ResourceAccess,
+} from "../../../../api/kinds/rbac/rules.js";
 import type { PolicyRule } from "../../../../api/kinds/schema/api/rbac.v1.js";
 import type { Fixture } from "../../../support/fixture.js";
 
@@ -119,7 +124,7 @@ describe("findUncoveredRules", () => {
       ].join("\n"),
     ],
   ])("%s", (_name, wanted, expected) =>
-    expect(describeMissing(findUncoveredRules(held, wanted as PolicyRule[]))).toBe(expected),
+    expect(describeMissingRules(findUncoveredRules(held, wanted as PolicyRule[]))).toBe(expected),
   );
 });
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { celDevice, type DeviceMatchResult, SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
+import { type DeviceMatchResult, deviceToCel, SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
 import type { Device } from "../../../../api/kinds/schema/api/resource.v1.js";
 
 const DRIVER = "dra.example.com";
 const match = (expression: string, device: Partial<Device> = {}): DeviceMatchResult =>
-  new SelectorPrograms().match([{ cel: { expression } }], celDevice({ name: "d", ...device }, DRIVER));
+  new SelectorPrograms().match([{ cel: { expression } }], deviceToCel({ name: "d", ...device }, DRIVER));
 const named = (value: object) => ({ attributes: { name: value } });
 const memory = { capacity: { memory: { value: "1Mi" } } };
 
@@ -32,7 +32,7 @@ describe("CEL device selection", () => {
 
   it("stops at the first selector that does not match, and matches without selectors", () => {
     const selectors = ["true", "false", "device.attributes['a'].b"].map((expression) => ({ cel: { expression } }));
-    expect(new SelectorPrograms().match(selectors, celDevice({ name: "d" }, DRIVER))).toBe(false);
-    expect(new SelectorPrograms().match(undefined, celDevice({ name: "d" }, DRIVER))).toBe(true);
+    expect(new SelectorPrograms().match(selectors, deviceToCel({ name: "d" }, DRIVER))).toBe(false);
+    expect(new SelectorPrograms().match(undefined, deviceToCel({ name: "d" }, DRIVER))).toBe(true);
   });
 });

@@ -3,9 +3,9 @@ import { getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index
 import {
   fieldFact,
   fieldsOf,
+  findDefinitionName,
   goType,
-  gvkType,
-  mustStruct,
+  requireStructFact,
   schemaFacts,
   structFact,
 } from "../../../../api/kinds/schema/index.js";
@@ -102,11 +102,11 @@ describe("known values in the generated schema", () => {
   });
 
   it("finds kinds by group, version and kind", () => {
-    expect(gvkType("", "v1", "Pod")).toBe(`${CORE}.Pod`);
-    expect(gvkType("apps", "v1", "StatefulSetList")).toBe("io.k8s.api.apps.v1.StatefulSetList");
-    expect(gvkType("apps", "v1", "Nope")).toBeUndefined();
+    expect(findDefinitionName("", "v1", "Pod")).toBe(`${CORE}.Pod`);
+    expect(findDefinitionName("apps", "v1", "StatefulSetList")).toBe("io.k8s.api.apps.v1.StatefulSetList");
+    expect(findDefinitionName("apps", "v1", "Nope")).toBeUndefined();
     expect(structFact("io.example.Nope")).toBeUndefined();
-    expect(() => mustStruct("io.example.Nope")).toThrow("no schema facts");
+    expect(() => requireStructFact("io.example.Nope")).toThrow("no schema facts");
   });
 
   it("formats Go type names", () => {

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { restoreSnapshot } from "../../../../cluster/control/etcd/restore.js";
+import { restoreEtcdSnapshot } from "../../../../cluster/control/etcd/restore.js";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { openStore } from "../../../../storage/index.js";
 import { below, bytes, Etcd } from "../../../support/etcd.js";
@@ -214,8 +214,8 @@ describe("etcd's API: backup and restore", () => {
     // a single commit, so that a crash cannot leave part of a cluster
     const store = openStore({ file: ":memory:" });
     let commits = 0;
-    store.watch({ prefix: "", after: store.revision, onEvents: () => void commits++ });
-    await restoreSnapshot(store, file);
+    store.watch({ prefix: "", afterRevision: store.revision, onEvents: () => void commits++ });
+    await restoreEtcdSnapshot(store, file);
     await store.close();
     expect(commits).toBe(1);
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readObjects } from "../../../../cluster/copies/import-export/read.js";
+import { parseManifests } from "../../../../cluster/copies/import-export/read.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const yaml = (name: string, style = "|"): string =>
@@ -7,7 +7,7 @@ const yaml = (name: string, style = "|"): string =>
 const json = (k: string): string =>
   JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { k } });
 const values = async (text: string): Promise<unknown[]> =>
-  (await readObjects(text, "a.yaml")).map(({ object }) => (object as Fixture).data?.k);
+  (await parseManifests(text, "a.yaml")).map(({ object }) => (object as Fixture).data?.k);
 const BOTH = ["one\ntwo\n", "one\ntwo\n"];
 
 describe("splitting a file into documents", () => {

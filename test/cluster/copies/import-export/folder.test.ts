@@ -26,7 +26,12 @@ const files = async (): Promise<string[]> => {
 describe("syncExportFolder", () => {
   it("removes files of deleted objects and their empty folders", async () => {
     await write({ "a/x/1.yaml": "1\n", "a/y/2.yaml": "2\n" });
-    expect(await write({ "a/x/1.yaml": "1\n" })).toEqual({ files: 1, changed: 0, removed: 1, kept: [] });
+    expect(await write({ "a/x/1.yaml": "1\n" })).toEqual({
+      fileCount: 1,
+      changedCount: 0,
+      removedCount: 1,
+      keptFiles: [],
+    });
     expect(await files()).toEqual(["a", "a/x", "a/x/1.yaml"]);
   });
   it("gives new and existing secret files mode 0600", async () => {
@@ -63,14 +68,19 @@ describe("syncExportFolder", () => {
     await write({ "a.yaml": "1\n", "b.yaml": "1\n" });
     await put("a.yaml", "changed\n");
     await put("b.yaml", "changed\n");
-    expect(await write({ "a.yaml": "1\n" })).toEqual({ files: 1, changed: 1, removed: 0, kept: ["b.yaml"] });
+    expect(await write({ "a.yaml": "1\n" })).toEqual({
+      fileCount: 1,
+      changedCount: 1,
+      removedCount: 0,
+      keptFiles: ["b.yaml"],
+    });
     expect(await readFile(path.join(folder, "a.yaml"), "utf8")).toBe("1\n");
     expect(await files()).toEqual(["a.yaml", "b.yaml"]);
   });
   it("does not treat CRLF conversion as an edit", async () => {
     await write({ "a.yaml": "1\n2\n" });
     await put("a.yaml", "1\r\n2\r\n");
-    expect(await write({})).toMatchObject({ removed: 1 });
+    expect(await write({})).toMatchObject({ removedCount: 1 });
   });
   it("never removes files outside the folder, even if the index lists them", async () => {
     await put("outside.yaml", "1\n");

@@ -2,11 +2,11 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readObjects, readPath } from "../../../../cluster/copies/import-export/read.js";
+import { parseManifests, readManifestsAtPath } from "../../../../cluster/copies/import-export/read.js";
 
 const config = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n`;
 const names = async (content: string | Uint8Array): Promise<unknown[]> =>
-  (await readObjects(content, "a.yaml")).map(({ object }) => object.metadata.name);
+  (await parseManifests(content, "a.yaml")).map(({ object }) => object.metadata.name);
 const utf16 = (text: string, big: boolean): Uint8Array => {
   const bytes = Buffer.from(`\ufeff${text}`, "utf16le");
   return big ? bytes.swap16() : bytes;
@@ -69,7 +69,7 @@ describe("readObjects", () => {
   ])("reads %s", async (_, content, expected) => expect(await names(content)).toEqual(expected));
 
   it("adds apiVersion and kind to the items of a typed list", async () => {
-    const [found] = await readObjects(
+    const [found] = await parseManifests(
       "apiVersion: apps/v1\nkind: DeploymentList\nitems:\n- metadata: {name: a}\n",
       "a.yaml",
     );
@@ -117,7 +117,7 @@ describe("readObjects", () => {
     ],
     ["binary data", new Uint8Array([0x80, 0x81]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
   ])("refuses %s", async (_, content, message) => {
-    await expect(readObjects(content, "a.yaml")).rejects.toHaveProperty("message", message);
+    await expect(parseManifests(content, "a.yaml")).rejects.toHaveProperty("message", message);
   });
 });
 
@@ -142,19 +142,23 @@ describe("readPath", () => {
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
   it("reads a folder recursively in name order", async () => {
-    const found = await readPath(path.join(folder, "all"));
+    const found = await readManifestsAtPath(path.join(folder, "all"));
     expect(found.map(({ object, source }) => [object.metadata.name, path.relative(folder, source)])).toEqual([
       ["x", "all/a/x.yml"],
       ["b", "all/b.yaml"],
       ["c", "all/c.json"],
     ]);
   });
-  it("reads a single file", async () => expect(await readPath(path.join(folder, "all/b.yaml"))).toHaveLength(1));
+  it("reads a single file", async () =>
+    expect(await readManifestsAtPath(path.join(folder, "all/b.yaml"))).toHaveLength(1));
   it("rejects a Helm chart or kustomization and suggests how to render it", async () => {
-    await expect(readPath(path.join(folder, "chart"))).rejects.toThrow(`helm template ${folder}/chart > all.yaml`);
-    await expect(readPath(path.join(folder, "kustomize"))).rejects.toThrow(
+    await expect(readManifestsAtPath(path.join(folder, "chart"))).rejects.toThrow(
+      `helm template ${folder}/chart > all.yaml`,
+    );
+    await expect(readManifestsAtPath(path.join(folder, "kustomize"))).rejects.toThrow(
       `kubectl kustomize ${folder}/kustomize/base > all.yaml`,
     );
   });
-  it("rejects a missing path", async () => expect(readPath(path.join(folder, "none"))).rejects.toThrow(/ENOENT/));
+  it("rejects a missing path", async () =>
+    expect(readManifestsAtPath(path.join(folder, "none"))).rejects.toThrow(/ENOENT/));
 });

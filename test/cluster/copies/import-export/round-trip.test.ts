@@ -7,7 +7,7 @@ import {
   EXPORT_INDEX_FILE,
   exportTo,
   importInto,
-  readObjects,
+  parseManifests,
 } from "../../../../cluster/copies/import-export/index.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../../cluster/index.js";
 
@@ -206,7 +206,7 @@ describe("import into a running cluster", () => {
   afterAll(() => cluster.stop());
   const bring = async (text: string, namespace?: string) => {
     const wire = createJsonApiClient(cluster);
-    return importInto(wire, await readObjects(text, "a.yaml"), { namespace }).finally(() => wire.close());
+    return importInto(wire, await parseManifests(text, "a.yaml"), { namespace }).finally(() => wire.close());
   };
   const config = (name: string, more = ""): string =>
     `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}${more}}\n`;
@@ -216,15 +216,15 @@ describe("import into a running cluster", () => {
       created: 1,
       changed: 0,
       unchanged: 0,
-      namespaces: ["shop"],
-      refused: [],
+      createdNamespaces: ["shop"],
+      errors: [],
     });
     expect(await bring(config("a", ", data: {x: '2'}"), "shop")).toEqual({
       created: 0,
       changed: 1,
       unchanged: 0,
-      namespaces: [],
-      refused: [],
+      createdNamespaces: [],
+      errors: [],
     });
     expect((await resources(cluster, "", "v1", "configmaps").get("shop", "a")).data).toEqual({ x: "2", z: "1" });
   });
@@ -232,21 +232,21 @@ describe("import into a running cluster", () => {
     const ports =
       "[{name: a, port: 53, protocol: UDP, nodePort: 30053}, {name: b, port: 53, protocol: TCP, nodePort: 30054}]";
     const text = `{apiVersion: v1, kind: Service, metadata: {name: dns}, spec: {type: NodePort, ports: ${ports}}}`;
-    expect(await bring(text)).toMatchObject({ created: 1, refused: [] });
-    expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
-    expect(await bring(text.replace("30054", "30055"))).toMatchObject({ changed: 1, refused: [] });
+    expect(await bring(text)).toMatchObject({ created: 1, errors: [] });
+    expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, errors: [] });
+    expect(await bring(text.replace("30054", "30055"))).toMatchObject({ changed: 1, errors: [] });
   });
   it("keeps finalizers that the cluster added", async () => {
     const source = "capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /data}";
     const text = `{apiVersion: v1, kind: PersistentVolume, metadata: {name: kept, finalizers: [example.org/mine]}, spec: {${source}}}`;
-    expect(await bring(text)).toMatchObject({ created: 1, refused: [] });
+    expect(await bring(text)).toMatchObject({ created: 1, errors: [] });
     const volumes = resources(cluster, "", "v1", "persistentvolumes");
     await cluster.settle();
     expect((await volumes.get("", "kept")).metadata.finalizers).toEqual([
       "example.org/mine",
       "kubernetes.io/pv-protection",
     ]);
-    expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, refused: [] });
+    expect(await bring(text)).toMatchObject({ created: 0, changed: 0, unchanged: 1, errors: [] });
   });
   it("ignores the empty status of a generated CRD", async () => {
     const names = "{kind: Thing, plural: things}";
@@ -254,14 +254,14 @@ describe("import into a running cluster", () => {
     const definition = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: things.example.net}, spec: {group: example.net, scope: Cluster, names: ${names}, versions: [${version}]}, status: {acceptedNames: {kind: "", plural: ""}, conditions: [], storedVersions: []}}`;
     expect(
       await bring(`${definition}\n---\n{apiVersion: example.net/v1, kind: Thing, metadata: {name: a}}`),
-    ).toMatchObject({ created: 2, refused: [] });
+    ).toMatchObject({ created: 2, errors: [] });
   });
   it("continues after rejected objects and reports each one", async () => {
     const done = await bring(
       `${config("b", ", dato: {}")}---\n${config("c")}---\n{apiVersion: example.org/v1, kind: Thing, metadata: {name: x}}\n---\n${config("B_")}`,
     );
     expect(done.created).toBe(1);
-    expect(done.refused).toEqual([
+    expect(done.errors).toEqual([
       expect.stringMatching(/^a\.yaml, line 1: ConfigMap b: .*unknown field "dato"/),
       expect.stringMatching(/^a\.yaml, line 7: ConfigMap B_: .*metadata\.name: Invalid value/),
       'a.yaml, line 5: Thing x: no matches for kind "Thing" in version "example.org/v1": the cluster does not know it, and no file defines it',
@@ -273,7 +273,7 @@ describe("import into a running cluster", () => {
       await bring(JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { ...metadata, name: "copy" } })),
     ).toMatchObject({
       created: 1,
-      refused: [],
+      errors: [],
     });
   });
   it("drops references to missing owners", async () => {

@@ -20,23 +20,23 @@ describe("temporary folders of forks", () => {
     // a fresh module instance, because other tests' clusters use the shared one
     const fresh = "../../../../cluster/state/temporary/index.ts?fresh";
     const own: typeof import("../../../../cluster/state/temporary/index.js") = await import(fresh);
-    const { removeFolder, temporaryFolder, reserveTempPath } = own;
-    const origin = temporaryFolder();
+    const { removeTemporaryFolder, createTemporaryFolder, reserveTempPath } = own;
+    const origin = createTemporaryFolder();
     const [used, unused] = [reserveTempPath(), reserveTempPath()];
     expect([existsSync(used), existsSync(unused)]).toEqual([false, false]);
     mkdirSync(path.join(used, "logs"), { recursive: true });
     writeFileSync(path.join(used, "logs", "0.log"), "hello");
-    await removeFolder(used);
-    await removeFolder(unused);
+    await removeTemporaryFolder(used);
+    await removeTemporaryFolder(unused);
     expect(existsSync(used)).toBe(false);
     // the parent folder stays for the next fork
     expect(readdirSync(folder)).toHaveLength(2);
-    await removeFolder(origin);
+    await removeTemporaryFolder(origin);
     expect(readdirSync(folder)).toEqual([]);
     // with a state folder, only forks need temporary folders
     const last = reserveTempPath();
     mkdirSync(last, { recursive: true });
-    await removeFolder(last);
+    await removeTemporaryFolder(last);
     expect(readdirSync(folder)).toEqual([]);
   });
 });

@@ -10,7 +10,7 @@ afterEach(() => vi.useRealTimers());
 describe("client tracker", () => {
   const server = new EventEmitter();
   const guests = createClientTracker(() => {});
-  guests.observe(server as Server, () => true);
+  guests.observeServer(server as Server, () => true);
   /** A request that has been answered. */
   const ask = (socket: { readonly destroyed: boolean }, method: string, url: string): void => {
     const response = Object.assign(new EventEmitter(), { headersSent: true });

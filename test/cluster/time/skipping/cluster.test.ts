@@ -3,7 +3,7 @@ import https from "node:https";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { STOPPED } from "../../../../kubelet/node/status.js";
+import { STOPPED_ANNOTATION } from "../../../../kubelet/node/status.js";
 import { until, type Wired, wire } from "../../../support/cluster.js";
 import type { Doc } from "../../../support/http.js";
 
@@ -99,7 +99,7 @@ describe("a cluster with a skipping clock", () => {
     const node = `/api/v1/nodes/${spec.nodeName}`;
     const annotate = (value: string | null) =>
       w.api.ask("PATCH", node, {
-        body: { metadata: { annotations: { [STOPPED]: value } } },
+        body: { metadata: { annotations: { [STOPPED_ANNOTATION]: value } } },
         type: "application/merge-patch+json",
       });
     await annotate("true");

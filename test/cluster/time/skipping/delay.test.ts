@@ -4,7 +4,7 @@ import { delayBeforeSkip, REACTION_MS, type SkipState } from "../../../../cluste
 const HOUR = 3_600_000;
 const quiet: SkipState = {
   now: 1e6,
-  dueIn: HOUR,
+  nextTimerInMs: HOUR,
   hasPendingRequests: false,
   hasConnections: false,
   lastRequestAt: 1e6 - 500,
@@ -16,8 +16,12 @@ const quiet: SkipState = {
 describe("delayBeforeSkip", () => {
   it.each<[what: string, moment: Partial<SkipState>, pause: number]>([
     ["skips immediately when the cluster is idle", {}, 0],
-    ["never skips if no awaited timer is pending", { dueIn: Number.POSITIVE_INFINITY }, Number.POSITIVE_INFINITY],
-    ["waits for a timer that is about to fire", { dueIn: 1 }, 2],
+    [
+      "never skips if no awaited timer is pending",
+      { nextTimerInMs: Number.POSITIVE_INFINITY },
+      Number.POSITIVE_INFINITY,
+    ],
+    ["waits for a timer that is about to fire", { nextTimerInMs: 1 }, 2],
     ["waits while a request is in flight", { hasPendingRequests: true }, REACTION_MS],
     ["gives watchers time to react to a change", { hasConnections: true, lastChangeAt: 1e6 - 5 }, REACTION_MS - 5],
     ["skips once watchers have had time to react", { hasConnections: true, lastChangeAt: 1e6 - REACTION_MS }, 0],

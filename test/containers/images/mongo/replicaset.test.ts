@@ -25,7 +25,7 @@ function members(...options: readonly Options[]) {
       for (const { view, i } of present) view.evaluate(now, positions[i]);
       for (const from of present)
         for (const to of present) {
-          const news = from.view.heartbeat(positions[from.i]);
+          const news = from.view.buildHeartbeat(positions[from.i]);
           if (from !== to && news) to.view.onHeartbeat(news, names[to.i], now);
         }
     }

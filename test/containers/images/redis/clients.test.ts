@@ -1,14 +1,14 @@
 import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
 import type { RedisData } from "../../../../containers/images/redis/keyspace.js";
-import { Hash, RedisKeyspace, Scores } from "../../../../containers/images/redis/keyspace.js";
+import { Hash, RedisKeyspace, RedisSortedSet } from "../../../../containers/images/redis/keyspace.js";
 import {
   encode,
   RedisReader,
   type RedisReply,
   splitCommandLine,
 } from "../../../../containers/images/redis/protocol.js";
-import { parseRdb, type RdbRecord, write } from "../../../../containers/images/redis/rdb.js";
+import { parseRdb, type RdbRecord, serializeRdb } from "../../../../containers/images/redis/rdb.js";
 import { readBuffered } from "../../../support/streams.js";
 import { cluster, execute, typed } from "../../containers.js";
 
@@ -121,15 +121,16 @@ describe("redis: internals", () => {
       ["a", ""],
       new Set(["m"]),
       new Hash([["f", "v"]]),
-      new Scores([
+      new RedisSortedSet([
         ["m", -1.5],
         ["n", Number.POSITIVE_INFINITY],
       ]),
     ];
     const items = new Map(data.map((value, i) => [`key ${i}`, { data: value, ...(i === 1 ? { until: 1e12 } : {}) }]));
     const found: RdbRecord[] = [];
-    const { auxFields: facts } = parseRdb(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) =>
-      found.push(entry),
+    const { auxFields: facts } = parseRdb(
+      serializeRdb([new Map(), items], new Map([["redis-ver", "7.4.7"]])),
+      (entry) => found.push(entry),
     );
     expect(facts.get("redis-ver")).toBe("7.4.7");
     expect(found).toEqual(
@@ -155,8 +156,8 @@ describe("redis: internals", () => {
     const db = new RedisKeyspace(() => now);
     db.put("a", "1", 10);
     db.put("b", "1");
-    expect([db.entries().size, db.withExpiry]).toEqual([2, 1]);
+    expect([db.entries().size, db.volatileKeyCount]).toEqual([2, 1]);
     now = 10;
-    expect([[...db.entries().keys()], db.withExpiry, db.find("a")]).toEqual([["b"], 0, undefined]);
+    expect([[...db.entries().keys()], db.volatileKeyCount, db.find("a")]).toEqual([["b"], 0, undefined]);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readNodesFile, writeNodesFile } from "../../../../containers/images/redis/cluster/nodes-file.js";
+import { formatNodesFile, readNodesFile } from "../../../../containers/images/redis/cluster/nodes-file.js";
 import { hashSlot } from "../../../../containers/images/redis/cluster/slots.js";
 import { ClusterView } from "../../../../containers/images/redis/cluster/view.js";
 import { shareSlots } from "../../../../containers/images/redis/manager/create.js";
@@ -12,7 +12,7 @@ const TIMEOUT = 1000;
  */
 function nodes(
   members: Readonly<Record<string, readonly [number, number] | string>>,
-  rules: { readonly needsAllSlots?: boolean } = {},
+  rules: { readonly requiresFullCoverage?: boolean } = {},
 ) {
   const views = new Map<string, ClusterView>();
   const logs: string[] = [];
@@ -29,8 +29,8 @@ function nodes(
     };
     const log = (text: string): void => void logs.push(`${id}: ${text}`);
     const view = new ClusterView(facts, {
-      timeout: TIMEOUT,
-      needsAllSlots: true,
+      nodeTimeoutMs: TIMEOUT,
+      requiresFullCoverage: true,
       mayFailOver: true,
       random: () => 0,
       log,
@@ -46,7 +46,8 @@ function nodes(
     for (let round = 0; round < 5; round++) {
       for (const [, view] of present()) view.evaluate(now);
       for (const [from, view] of present())
-        for (const [to, other] of present()) if (from !== to) other.onGossip({ ...view.gossip(), offset: 0, to }, now);
+        for (const [to, other] of present())
+          if (from !== to) other.onGossip({ ...view.buildGossip(), offset: 0, to }, now);
     }
   };
   const lose = (id: string, now: number): void => {
@@ -78,7 +79,7 @@ describe("redis: ClusterView", () => {
   it("is ok only if all slots are covered, unless full coverage is off", () => {
     expect(nodes(THREE).view("b").state).toBe("ok");
     expect(nodes({ ...THREE, c: [10_001, 16_382] }).view("b").state).toBe("fail");
-    expect(nodes({ ...THREE, c: [10_001, 16_382] }, { needsAllSlots: false }).view("b").state).toBe("ok");
+    expect(nodes({ ...THREE, c: [10_001, 16_382] }, { requiresFullCoverage: false }).view("b").state).toBe("ok");
   });
 
   it("marks a node failed after the timeout, until it returns", () => {
@@ -124,13 +125,13 @@ describe("redis: ClusterView", () => {
   it("resolves a config epoch collision", () => {
     const { view } = nodes(THREE);
     view("a").updateNode("a", { epoch: 3 });
-    view("a").onGossip({ ...view("c").gossip(), offset: 0, to: "a" }, 0);
+    view("a").onGossip({ ...view("c").buildGossip(), offset: 0, to: "a" }, 0);
     expect(view("a").me.epoch).toBe(4);
   });
 
   it("ignores messages for other nodes and from forgotten ones", () => {
     const { view } = nodes(THREE);
-    const message = { ...view("b").gossip(), offset: 0 };
+    const message = { ...view("b").buildGossip(), offset: 0 };
     expect([
       view("a").accepts({ ...message, to: "a" }, 0),
       view("a").accepts({ ...message, to: "x" }, 0),
@@ -145,7 +146,7 @@ describe("redis: ClusterView", () => {
   it("writes and parses nodes.conf", () => {
     const id = (letter: string): string => letter.repeat(40);
     const { view } = nodes({ [id("a")]: [0, 5000], [id("b")]: [5001, 16_383], [id("c")]: id("a") });
-    const text = writeNodesFile(view(id("c")), 0);
+    const text = formatNodesFile(view(id("c")), 0);
     expect(text).toContain(`${id("c")} 10.0.0.2:6379@16379 myself,slave ${id("a")} 0 0 1 connected\n`);
     expect(text).toMatch(/\nvars currentEpoch \d+ lastVoteEpoch 0\n$/);
     const found = readNodesFile(text);

@@ -7,7 +7,7 @@ import { storagePrefix } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { createControllerContext, silentLog } from "../../../../client/component/context.js";
 import { createEventNameGenerator } from "../../../../client/events/names.js";
-import { timestamp } from "../../../../client/helpers/time.js";
+import { formatTimestamp } from "../../../../client/helpers/time.js";
 import { createClient, createInformers } from "../../../../client/index.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
 import { decodeEntry } from "../../../../server/pipeline/objects.js";
@@ -166,7 +166,9 @@ export class Arena {
   /** Updates a pod's status, as its kubelet would. */
   async report(name: string, phase: string, ready: boolean): Promise<void> {
     const pod = this.at.get(`pods/${name}`);
-    const conditions = [{ type: "Ready", status: ready ? "True" : "False", lastTransitionTime: timestamp(this.now) }];
+    const conditions = [
+      { type: "Ready", status: ready ? "True" : "False", lastTransitionTime: formatTimestamp(this.now) },
+    ];
     await this.at.put(`pods/${name}/status`, { ...pod, status: { ...pod.status, phase, conditions } });
   }
 
@@ -246,7 +248,7 @@ export class Arena {
         running.stop();
         informers.stop();
       },
-      idle: () => context.activity.idle(),
+      idle: () => context.activity.whenIdle(),
     };
     this.lives++;
     const client = watched(createClient(services), {

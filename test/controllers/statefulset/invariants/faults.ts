@@ -3,7 +3,7 @@
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { bindResource } from "../../../../client/bind.js";
 import type { Client, ResourceClient, ResourceRef } from "../../../../client/client.js";
-import { conflict, internalError, OPTIMISTIC_LOCK, timeout } from "../../../../server/errors.js";
+import { conflict, internalError, OPTIMISTIC_LOCK_MESSAGE, timeout } from "../../../../server/errors.js";
 
 export const FAULTS = ["conflict", "timeout", "error", "restart before", "restart after"] as const;
 export type Fault = (typeof FAULTS)[number];
@@ -41,7 +41,7 @@ function guard(inner: ResourceClient, ref: ResourceRef, observer: WriteObserver)
   const perform = async <T>(write: Write, run: () => Promise<T>): Promise<T> => {
     if (observer.dead) throw new Dead("the controller is no more");
     const fault = observer.before(write);
-    if (fault === "conflict") throw conflict(ref, write.name, OPTIMISTIC_LOCK);
+    if (fault === "conflict") throw conflict(ref, write.name, OPTIMISTIC_LOCK_MESSAGE);
     if (fault === "error") throw internalError("injected");
     if (fault === "restart before") {
       observer.crash();

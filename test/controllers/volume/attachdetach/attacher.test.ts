@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { VOLUME_ATTACHMENTS } from "../../../../client/api.js";
-import { VOLUMES } from "../../../../controllers/volume/api.js";
+import { PERSISTENT_VOLUMES } from "../../../../controllers/volume/api.js";
 import { ExternalAttacher } from "../../../../controllers/volume/attachdetach/attacher.js";
 import type { VolumeDriver } from "../../../../controllers/volume/driver/driver.js";
 import { Cluster, volume } from "../support.js";
@@ -16,7 +16,7 @@ describe("the external attacher", () => {
     const { informers } = cluster.context;
     const attacher = new ExternalAttacher(
       cluster.context,
-      { volumes: informers.informer(VOLUMES), attachments: informers.informer(VOLUME_ATTACHMENTS) },
+      { volumes: informers.informer(PERSISTENT_VOLUMES), attachments: informers.informer(VOLUME_ATTACHMENTS) },
       () => used,
     );
     return attacher.syncAttachment("a");

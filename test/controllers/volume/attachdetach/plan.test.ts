@@ -108,8 +108,8 @@ describe("attach/detach planning", () => {
     expect(allowsMultiAttach(volume("ReadWriteOncePod"))).toBe(false);
     expect(allowsMultiAttach(volume("ReadWriteOnce", "ReadOnlyMany"))).toBe(true);
     const pods = [pod("a", "n1"), pod("b", "n2"), pod("c", "n2")];
-    expect(plan({ pods }).attach).toEqual(["n1"]);
-    expect(plan({ pods, volume: volume("ReadWriteMany") }).attach).toEqual(["n1", "n2"]);
+    expect(plan({ pods }).nodesToAttach).toEqual(["n1"]);
+    expect(plan({ pods, volume: volume("ReadWriteMany") }).nodesToAttach).toEqual(["n1", "n2"]);
   });
   it("names only pods of the same namespace in a Multi-Attach error", () => {
     const refused = (...pods: Part[]) =>
@@ -128,12 +128,20 @@ describe("attach/detach planning", () => {
   });
   it("reports no Multi-Attach error while an attach or detach is in progress", () => {
     const pods = [pod("a", "n1"), pod("late", "n2")];
-    expect(plan({ pods, attachments: [attachment("n1", false)] })).toEqual({ attach: [], detach: [], blocked: [] });
+    expect(plan({ pods, attachments: [attachment("n1", false)] })).toEqual({
+      nodesToAttach: [],
+      detach: [],
+      blocked: [],
+    });
     const going = attachment("n1", true, { deletionTimestamp: "2025-01-01T00:00:00Z" });
-    expect(plan({ pods: [pod("late", "n2")], attachments: [going] })).toEqual({ attach: [], detach: [], blocked: [] });
+    expect(plan({ pods: [pod("late", "n2")], attachments: [going] })).toEqual({
+      nodesToAttach: [],
+      detach: [],
+      blocked: [],
+    });
     const free = attachment("n1");
     expect(plan({ pods: [pod("late", "n2")], attachments: [free] })).toEqual({
-      attach: [],
+      nodesToAttach: [],
       detach: [free],
       blocked: [],
     });
@@ -141,7 +149,7 @@ describe("attach/detach planning", () => {
   it("detaches a mounted volume only after six minutes on an unhealthy node, or at once if out of service", () => {
     const attachments = [attachment("n1")];
     const left = (n: Part, now = 0) => {
-      const { detach, again } = plan({ attachments, node: () => n, now });
+      const { detach, requeueAfterMs: again } = plan({ attachments, node: () => n, now });
       return detach.length ? "detached" : again;
     };
     expect(left(node(false))).toBe("detached");

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLAIMS, STATEFUL_SETS } from "../../../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, STATEFUL_SETS } from "../../../../client/api.js";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
 
 const claimSpec = {
@@ -64,7 +64,7 @@ describe("a database on a StatefulSet", () => {
 
     await redis("SET", "order", "spoilt");
     await cluster.client.resource(STATEFUL_SETS).delete("default", "db");
-    await cluster.client.resource(CLAIMS).delete("default", "data-db-0");
+    await cluster.client.resource(PERSISTENT_VOLUME_CLAIMS).delete("default", "data-db-0");
     await cluster.wait("pvc/data-db-0", "deleted");
 
     const dataSource = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "monday" };

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CLAIMS, EVENTS, VOLUMES } from "../../../../client/api.js";
+import { EVENTS, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../../client/api.js";
 import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOTS } from "../../../../controllers/volume/snapshots/api.js";
 import { snapshotDefinitions } from "../../../../controllers/volume/snapshots/definitions.js";
@@ -53,14 +53,18 @@ class SnapshotScenario {
     await this.cluster.apply(objects as KubeObject[]);
     await this.cluster.settle();
   }
-  get(kind: typeof CLAIMS, name: string): Promise<KubeObject> {
-    return this.cluster.client.resource(kind).get(kind === CLAIMS || kind === SNAPSHOTS ? "default" : "", name);
+  get(kind: typeof PERSISTENT_VOLUME_CLAIMS, name: string): Promise<KubeObject> {
+    return this.cluster.client
+      .resource(kind)
+      .get(kind === PERSISTENT_VOLUME_CLAIMS || kind === SNAPSHOTS ? "default" : "", name);
   }
-  async remove(kind: typeof CLAIMS, name: string): Promise<void> {
-    await this.cluster.client.resource(kind).delete(kind === CLAIMS || kind === SNAPSHOTS ? "default" : "", name);
+  async remove(kind: typeof PERSISTENT_VOLUME_CLAIMS, name: string): Promise<void> {
+    await this.cluster.client
+      .resource(kind)
+      .delete(kind === PERSISTENT_VOLUME_CLAIMS || kind === SNAPSHOTS ? "default" : "", name);
     await this.cluster.settle();
   }
-  async names(kind: typeof CLAIMS): Promise<(string | undefined)[]> {
+  async names(kind: typeof PERSISTENT_VOLUME_CLAIMS): Promise<(string | undefined)[]> {
     return (await this.cluster.client.resource(kind).list("")).items.map(({ metadata }) => metadata.name);
   }
   async events(name: string): Promise<string[]> {
@@ -71,7 +75,7 @@ class SnapshotScenario {
   }
   /** The file `data` in the volume of a claim. */
   async file(name: string): Promise<string> {
-    const { spec } = await this.get(CLAIMS, name);
+    const { spec } = await this.get(PERSISTENT_VOLUME_CLAIMS, name);
     return join(this.cluster.volumesDir, spec.volumeName, "data");
   }
   stored = async (): Promise<string[]> =>
@@ -106,7 +110,7 @@ describe("volume snapshots", () => {
       "snapshot.storage.kubernetes.io/volumesnapshot-as-source-protection",
       "snapshot.storage.kubernetes.io/volumesnapshot-bound-protection",
     ]);
-    const volume = await at.get(VOLUMES, (await at.get(CLAIMS, "src")).spec.volumeName);
+    const volume = await at.get(PERSISTENT_VOLUMES, (await at.get(PERSISTENT_VOLUME_CLAIMS, "src")).spec.volumeName);
     const content = await at.get(SNAPSHOT_CONTENTS, name);
     expect(content.spec).toMatchObject({
       deletionPolicy: "Delete",
@@ -128,7 +132,7 @@ describe("volume snapshots", () => {
       "snapshot-controller SnapshotCreated: Snapshot default/told was successfully created by the CSI driver.",
       "snapshot-controller SnapshotReady: Snapshot default/told is ready to use.",
     ]);
-    expect((await at.get(CLAIMS, "src")).metadata.finalizers).not.toContain(
+    expect((await at.get(PERSISTENT_VOLUME_CLAIMS, "src")).metadata.finalizers).not.toContain(
       "snapshot.storage.kubernetes.io/pvc-as-source-protection",
     );
   });
@@ -138,7 +142,7 @@ describe("volume snapshots", () => {
     await writeFile(await at.file("src"), "tuesday");
     await at.apply(claim("restored", "3Gi", from("then")), claim("small", "1Gi", from("then")));
     expect(await readFile(await at.file("restored"), "utf8")).toBe("monday");
-    expect((await at.get(CLAIMS, "small")).status.phase).toBe("Pending");
+    expect((await at.get(PERSISTENT_VOLUME_CLAIMS, "small")).status.phase).toBe("Pending");
     expect((await at.events("small")).at(-1)).toContain(
       'failed to provision volume with StorageClass "disk": error getting handle for DataSource Type VolumeSnapshot by Name then: requested volume size 1073741824 is less than the size 2147483648 for the source snapshot then',
     );
@@ -147,7 +151,7 @@ describe("volume snapshots", () => {
     expect(await at.events("then")).toContain(
       "snapshot-controller SnapshotDeletePending: Snapshot is being used to restore a PVC",
     );
-    await at.remove(CLAIMS, "small");
+    await at.remove(PERSISTENT_VOLUME_CLAIMS, "small");
     expect(await at.names(SNAPSHOTS)).not.toContain("then");
   });
 
@@ -276,7 +280,7 @@ describe("volume snapshots in other cluster setups", () => {
     await at.apply(...snapshotDefinitions());
     await at.apply(snapshotClass("ebs", { driver: "ebs.csi.aws.com" }), snapshot("s", "src", "ebs"));
     expect((await at.get(SNAPSHOTS, "s")).status).toMatchObject({ readyToUse: true });
-    expect((await at.get(CLAIMS, "early")).status.phase).toBe("Bound");
+    expect((await at.get(PERSISTENT_VOLUME_CLAIMS, "early")).status.phase).toBe("Bound");
     const definitions = at.cluster.client.resource({
       group: "apiextensions.k8s.io",
       version: "v1",
@@ -313,7 +317,7 @@ describe("volume snapshots in other cluster setups", () => {
     const at = new SnapshotScenario(await start({ environment: "eks" }));
     await at.apply(...snapshotDefinitions(), storage("disk", "kubernetes.io/aws-ebs"), claim("src", "1Gi"));
     await at.apply(snapshotClass("ebs", { driver: "ebs.csi.aws.com" }), snapshot("s", "src", "ebs"));
-    const { volumeName } = (await at.get(CLAIMS, "src")).spec;
+    const { volumeName } = (await at.get(PERSISTENT_VOLUME_CLAIMS, "src")).spec;
     expect((await at.get(SNAPSHOTS, "s")).status.error.message).toBe(
       `Failed to create snapshot content with error cannot find CSI PersistentVolumeSource for volume ${volumeName}`,
     );
@@ -326,7 +330,7 @@ describe("volume snapshots in other cluster setups", () => {
     await at.apply(storage("disk"), snapshotClass("pd"), claim("src", "1Gi"));
     await writeFile(await at.file("src"), "kept");
     await at.apply(snapshot("s", "src", "pd"));
-    await at.remove(CLAIMS, "src");
+    await at.remove(PERSISTENT_VOLUME_CLAIMS, "src");
     await at.cluster.stop();
     at = new SnapshotScenario(await start({ state }));
     await at.apply(claim("back", "1Gi", from("s")));

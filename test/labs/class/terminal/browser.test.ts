@@ -50,7 +50,7 @@ async function play(page: Page): Promise<void> {
     beforeAll(async () => {
       buildOnce();
       folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
-      const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+      const address = { bindAddress: "127.0.0.1", host: "127.0.0.1" };
       const names = ["Ana", "김민수", "Eve"];
       opened = await openClass({
         folder,
@@ -60,7 +60,7 @@ async function play(page: Page): Promise<void> {
         port: 0,
         language: "en",
         pace: "brisk",
-        sandbox: SANDBOX,
+        openSandbox: SANDBOX,
       });
     });
     afterAll(async () => {
@@ -99,7 +99,7 @@ async function play(page: Page): Promise<void> {
     });
     it("lets the teacher type in a learner's terminal", async () => {
       const board = await browser.newPage();
-      await board.goto(opened.link);
+      await board.goto(opened.boardLink);
       const [page] = await Promise.all([
         board.waitForEvent("popup"),
         board.getByRole("link", { name: "View 김민수's page" }).click(),
@@ -111,7 +111,7 @@ async function play(page: Page): Promise<void> {
     });
     it("shows progress on the teacher's board at phone width", async () => {
       const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
-      await page.goto(opened.link);
+      await page.goto(opened.boardLink);
       await shown(page, "3 learners, 2 done, 0 stuck");
       await shown(page, opened.learners[1].code);
       expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(360);

@@ -3,10 +3,10 @@
  * there is none.
  */
 import { describe, expect, it } from "vitest";
-import { sandboxFor } from "../../../../labs/class/sandbox/index.js";
+import { createSandboxFactory } from "../../../../labs/class/sandbox/index.js";
 import { KUBECTL } from "../../../support/kubectl.js";
 
-const made = KUBECTL ? await sandboxFor(KUBECTL) : "there is no kubectl";
+const made = KUBECTL ? await createSandboxFactory(KUBECTL) : "there is no kubectl";
 export const SANDBOX = typeof made === "function" ? made : undefined;
 
 const REASONS =

@@ -84,7 +84,7 @@ describeSandboxed("a learner's terminal", () => {
       ["files/map.yaml", MAP],
     ] as const)
       writeFileSync(path.join(lab, name), text);
-    const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+    const address = { bindAddress: "127.0.0.1", host: "127.0.0.1" };
     opened = await openClass({
       folder: path.join(folder, "class"),
       address,
@@ -93,7 +93,7 @@ describeSandboxed("a learner's terminal", () => {
       port: 0,
       language: "en",
       pace: "instant",
-      sandbox: SANDBOX,
+      openSandbox: SANDBOX,
     });
     screen = new Screen(opened.learners[0].link);
     await screen.shows(/you:~\$ /);
@@ -135,7 +135,7 @@ describeSandboxed("a learner's terminal", () => {
     const { origin, hash } = new URL(opened.learners[0].link);
     const own = createPageApi(hash.slice(1), origin);
     await own.request("/lab?language=ko");
-    await createPageApi(`${new URL(opened.link).hash.slice(1)}/you`, origin).request("/lab?language=en");
+    await createPageApi(`${new URL(opened.boardLink).hash.slice(1)}/you`, origin).request("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
     expect(await screen.run("mockube lab hint")).toContain('"힌트" 버튼');
     await own.request("/lab?language=en");
@@ -251,7 +251,7 @@ describeSandboxed("a learner's terminal", () => {
     ["rm -r ~/.kube", "/lab/reset"],
     [": > ~/.kube/config", "/board/reset?learner=you"],
   ])("restores the kubeconfig that '%s' destroyed on %s", async (line, route) => {
-    const { origin, hash } = new URL(route === "/lab/reset" ? opened.learners[0].link : opened.link);
+    const { origin, hash } = new URL(route === "/lab/reset" ? opened.learners[0].link : opened.boardLink);
     const reset = () => createPageApi(hash.slice(1), origin).request(route, {});
     await screen.run(line);
     await reset();

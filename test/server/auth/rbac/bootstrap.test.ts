@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ensurePolicy } from "../../../../server/auth/rbac/bootstrap.js";
+import { ensureRbacPolicy } from "../../../../server/auth/rbac/bootstrap.js";
 import { START, world } from "../../pipeline/world.js";
 
 const AUTO = "rbac.authorization.kubernetes.io/autoupdate";
@@ -11,11 +11,15 @@ describe("RBAC bootstrap policy", () => {
     const commits: number[] = [];
     w.store.watch({
       prefix: "/registry/clusterrole",
-      after: before,
+      afterRevision: before,
       onEvents: (events) => commits.push(events.length),
     });
-    w.store.watch({ prefix: "/registry/role", after: before, onEvents: (events) => commits.push(events.length) });
-    await ensurePolicy(w.services, true);
+    w.store.watch({
+      prefix: "/registry/role",
+      afterRevision: before,
+      onEvents: (events) => commits.push(events.length),
+    });
+    await ensureRbacPolicy(w.services, true);
     expect(commits.sort()).toEqual([119, 14]);
     expect(w.store.revision - before).toBe(133);
     const view = w.get("clusterroles/view");
@@ -65,7 +69,7 @@ describe("RBAC bootstrap policy", () => {
 
   it("stores the same objects as create requests would", async () => {
     const w = await world();
-    await ensurePolicy(w.services, false);
+    await ensureRbacPolicy(w.services, false);
     for (const path of [
       "clusterroles/system:discovery",
       "clusterroles/view",
@@ -90,15 +94,15 @@ describe("RBAC bootstrap policy", () => {
 
   it("does not aggregate rules when controllers are disabled", async () => {
     const w = await world();
-    await ensurePolicy(w.services, false);
+    await ensureRbacPolicy(w.services, false);
     expect(w.get("clusterroles/admin").rules).toBeNull();
   });
 
   it("restores missing roles and bindings on restart, unless autoupdate is false", async () => {
     const w = await world();
-    await ensurePolicy(w.services, true);
+    await ensureRbacPolicy(w.services, true);
     const done = w.store.revision;
-    await ensurePolicy(w.services, true);
+    await ensureRbacPolicy(w.services, true);
     expect(w.store.revision).toBe(done);
 
     await w.remove("clusterroles/view");
@@ -108,7 +112,7 @@ describe("RBAC bootstrap policy", () => {
     const node = w.get("clusterrolebindings/system:node");
     await w.remove("clusterrolebindings/system:node");
     await w.create("clusterrolebindings/system:node", { roleRef: { ...node.roleRef, name: "view" }, subjects: [] });
-    await ensurePolicy(w.services, true);
+    await ensureRbacPolicy(w.services, true);
     expect(w.get("clusterroles/view").rules.length).toBeGreaterThan(5);
     expect(w.get("clusterrolebindings/system:kube-dns").subjects).toEqual([
       { kind: "ServiceAccount", name: "kube-dns", namespace: "kube-system" },

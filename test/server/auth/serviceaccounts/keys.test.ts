@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, verify } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../../server/auth/ca.js";
-import { generateSigningKey, publicKeys, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
+import { generateSigningKey, parsePublicKeys, parseSigningKey } from "../../../../server/auth/serviceaccounts/keys.js";
 
 const pem = (key: string, type: "pkcs1" | "pkcs8" | "sec1" = "pkcs8") =>
   createPrivateKey(key).export({ format: "pem", type }).toString();
@@ -33,7 +33,7 @@ describe("service account signing keys", () => {
     ],
     ["a generated key", generateSigningKey(), "ES256", "sha256"],
   ])("signs with the matching algorithm for %s", (_name, text, algorithm, hash) => {
-    const key = signingKey(text);
+    const key = parseSigningKey(text);
     expect(key.algorithm).toBe(algorithm);
     expect(
       verify(hash, Buffer.from("text"), { key: createPublicKey(text), dsaEncoding: "ieee-p1363" }, key.sign("text")),
@@ -45,12 +45,12 @@ describe("service account signing keys", () => {
     ["an empty file", "", NO_PRIVATE],
     ["a truncated key", rsa.slice(0, -10), NO_PRIVATE],
     ["an unsupported curve", ec("secp256k1"), "unknown private key curve, must be 256, 384, or 521"],
-  ])("rejects %s as a signing key", (_name, text, message) => expect(() => signingKey(text)).toThrow(message));
+  ])("rejects %s as a signing key", (_name, text, message) => expect(() => parseSigningKey(text)).toThrow(message));
 
   it("derives the same key ID from the private and the public key", () => {
-    const { id } = signingKey(rsa);
+    const { id } = parseSigningKey(rsa);
     expect(id).toMatch(/^[\w-]{43}$/);
-    expect(publicKeys(open(rsa)).map((key) => key.id)).toEqual([id]);
+    expect(parsePublicKeys(open(rsa)).map((key) => key.id)).toEqual([id]);
   });
   it.each([
     ["public keys", open(rsa) + open(p384), ["RS256", "ES384"]],
@@ -61,11 +61,11 @@ describe("service account signing keys", () => {
       ["ES256"],
     ],
   ])("reads verification keys from a file with %s", (_name, text, algorithms) =>
-    expect(publicKeys(text).map((key) => key.algorithm)).toEqual(algorithms),
+    expect(parsePublicKeys(text).map((key) => key.algorithm)).toEqual(algorithms),
   );
   it("reads the public key from a certificate", async () => {
     const { ca } = await generateCertificates([], [], Date.now());
-    expect(publicKeys(ca.cert).map(({ id }) => id)).toEqual(publicKeys(open(ca.key)).map(({ id }) => id));
+    expect(parsePublicKeys(ca.cert).map(({ id }) => id)).toEqual(parsePublicKeys(open(ca.key)).map(({ id }) => id));
   });
   it.each([
     ["an empty file", ""],
@@ -73,6 +73,6 @@ describe("service account signing keys", () => {
     ["a private EC key in PKCS #8", pem(p256)],
     ["an Ed25519 key", edwards],
   ])("rejects %s as a verification key, as upstream does", (_name, text) =>
-    expect(() => publicKeys(text)).toThrow(NO_PUBLIC),
+    expect(() => parsePublicKeys(text)).toThrow(NO_PUBLIC),
   );
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { generateSigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
+import { generateSigningKey, parseSigningKey } from "../../../../server/auth/serviceaccounts/keys.js";
 import { createSecretClaims, type SecretClaims } from "../../../../server/auth/serviceaccounts/secret-tokens.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
-const key = signingKey(generateSigningKey());
+const key = parseSigningKey(generateSigningKey());
 const encoded = (part: unknown): string => Buffer.from(JSON.stringify(part)).toString("base64url");
 const ACCOUNT: Fixture = { metadata: { namespace: "shop", name: "robot", uid: "u1" } };
 const IN = "kubernetes.io/serviceaccount/";
@@ -37,7 +37,7 @@ function world(
     keys: () => [key],
     find: (resource, namespace, name) => there[`${resource}/${namespace}/${name}`] as Fixture | undefined,
     now: () => NOW,
-    track: async (_secret, labels) => void tracked.push(labels),
+    trackLegacyToken: async (_secret, labels) => void tracked.push(labels),
   });
   return {
     notes,

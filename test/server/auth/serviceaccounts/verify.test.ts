@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { ObjectFinder } from "../../../../server/auth/serviceaccounts/claims.js";
-import { generateSigningKey, type SigningKey, signingKey } from "../../../../server/auth/serviceaccounts/keys.js";
+import { generateSigningKey, parseSigningKey, type SigningKey } from "../../../../server/auth/serviceaccounts/keys.js";
 import { serviceAccountTokenAuthenticator } from "../../../../server/auth/serviceaccounts/verify.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const AT = NOW / 1000;
-const [key, other] = [generateSigningKey(), generateSigningKey()].map(signingKey) as [SigningKey, SigningKey];
+const [key, other] = [generateSigningKey(), generateSigningKey()].map(parseSigningKey) as [SigningKey, SigningKey];
 const encoded = (part: unknown): string =>
   Buffer.from(typeof part === "string" ? part : JSON.stringify(part)).toString("base64url");
 const HEADER = { alg: "ES256", kid: key.id };

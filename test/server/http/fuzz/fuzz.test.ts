@@ -3,7 +3,7 @@ import vm from "node:vm";
 import { describe, expect, it } from "vitest";
 import yaml from "yaml";
 import { decodeMessage } from "../../../../server/codec/protobuf/decode.js";
-import { unwrap } from "../../../../server/codec/protobuf/envelope.js";
+import { unwrapEnvelope } from "../../../../server/codec/protobuf/envelope.js";
 import { longRun } from "../../../support/long.js";
 import { appOf, world } from "../../pipeline/world.js";
 import { beginnings, requests } from "./requests.js";
@@ -84,7 +84,9 @@ function messageOf(body: Buffer, type: string): string | undefined {
   const text = body.toString();
   if (type.includes("json")) return (JSON.parse(text) as { message?: string }).message;
   if (type.includes("yaml")) return (yaml.parse(text) as { message?: string }).message;
-  return decodeMessage("io.k8s.apimachinery.pkg.apis.meta.v1.Status", unwrap(body).raw).message as string | undefined;
+  return decodeMessage("io.k8s.apimachinery.pkg.apis.meta.v1.Status", unwrapEnvelope(body).raw).message as
+    | string
+    | undefined;
 }
 
 describe("request fuzzing", () => {

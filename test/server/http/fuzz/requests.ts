@@ -1,10 +1,10 @@
 /** Requests that no client would send, drawn from a seed: the same seed gives the same requests. */
 
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
-import { builtIn } from "../../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../../api/kinds/schema/schema.js";
 import { seededRandom } from "../../../../cluster/random.js";
 import { decodeValue } from "../../../../server/codec/decode.js";
-import { wrap } from "../../../../server/codec/protobuf/envelope.js";
+import { wrapInEnvelope } from "../../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
 import { jsonToYaml } from "../../../../server/codec/yaml.js";
 import { ACTIONS, SEEDS, type Seed } from "./objects.js";
@@ -225,7 +225,7 @@ function yaml(json: string): string {
 function protobuf({ kind }: Seed, object: unknown): string | Buffer {
   try {
     const message = encodeMessage(kind.schema.name, decodeValue(kind.schema, JSON.parse(text(object))).object);
-    return wrap(apiVersionOf(kind), kind.kind, message);
+    return wrapInEnvelope(apiVersionOf(kind), kind.kind, message);
   } catch {
     return text(object);
   }
@@ -344,7 +344,7 @@ function deleteOf(random: Draw, seed: Seed, url: string, query: string, headers:
   const schema = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
   const at = {
     ...seed,
-    kind: { ...seed.kind, group: "", version: "v1", kind: "DeleteOptions", schema: builtIn(schema) },
+    kind: { ...seed.kind, group: "", version: "v1", kind: "DeleteOptions", schema: builtInSchema(schema) },
   };
   return {
     method: "DELETE",

@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { ALL_VERBS, type Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
-import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
+import { loadDescriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { createOpenApiDocuments, type OpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import type { OpenApiDocument } from "../../../../server/http/openapi/model.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
 
-const { groupVersions } = descriptions(DEFAULT_RELEASE);
+const { groupVersions } = loadDescriptions(DEFAULT_RELEASE);
 const documents = createOpenApiDocuments(KINDS, {
   text: { groupVersions, definition: () => undefined, field: () => undefined, parameter: () => undefined },
 });

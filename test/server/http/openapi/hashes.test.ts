@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { getBuiltInKinds } from "../../../../api/kinds/releases/kinds.js";
-import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
+import { loadDescriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import { HASHES } from "../../../../server/http/openapi/hashes.js";
 
@@ -12,7 +12,9 @@ const CORE_PROTOBUF = "98C1BA4C4C639585";
 
 describe("OpenAPI document hashes", () => {
   // passing descriptions bypasses the precomputed hashes
-  const documents = createOpenApiDocuments(getBuiltInKinds(DEFAULT_RELEASE), { text: descriptions(DEFAULT_RELEASE) });
+  const documents = createOpenApiDocuments(getBuiltInKinds(DEFAULT_RELEASE), {
+    text: loadDescriptions(DEFAULT_RELEASE),
+  });
   const hashOf = (bytes: Buffer): string => createHash("sha512").update(bytes).digest("hex").toUpperCase().slice(0, 16);
 
   it("matches kube-apiserver for every v3 document", () => {

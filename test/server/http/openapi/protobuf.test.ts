@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index.js";
-import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
+import { loadDescriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { schemaFacts } from "../../../../api/kinds/schema/index.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
-import { encode, yaml } from "../../../../server/http/openapi/protobuf/encode.js";
+import { encode, formatYaml } from "../../../../server/http/openapi/protobuf/encode.js";
 import { V2_MESSAGES } from "../../../../server/http/openapi/protobuf/v2.js";
 import { V3_MESSAGES } from "../../../../server/http/openapi/protobuf/v3.js";
 
@@ -113,11 +113,11 @@ describe("openapi: protobuf", () => {
     ["a list of maps", [{ group: "", kind: "Pod" }], '- group: ""\n  kind: Pod\n'],
     ["nested maps", [{ d: "type", f: { a: "B" } }], "- d: type\n  f:\n    a: B\n"],
     ["an empty list", [], "[]\n"],
-  ])("encodes %s as embedded YAML", (_name, value, text) => expect(yaml(value, "")).toBe(text));
+  ])("encodes %s as embedded YAML", (_name, value, text) => expect(formatYaml(value, "")).toBe(text));
 });
 
 describe("openapi: descriptions", () => {
-  const text = descriptions(DEFAULT_RELEASE);
+  const text = loadDescriptions(DEFAULT_RELEASE);
 
   it("finds definitions, fields and parameters", () => {
     expect(text.definition("io.k8s.api.apps.v1.StatefulSetSpec")).toMatch(/StatefulSet/);
@@ -145,7 +145,7 @@ describe("openapi: descriptions", () => {
     const { structs } = schemaFacts();
     const silent = KINDS.flatMap(({ schema: { name: schema } }) =>
       (structs[schema]?.fields ?? [])
-        .filter((field) => !descriptions(getRelease(NEWEST_VERSION)).field(schema, field.name))
+        .filter((field) => !loadDescriptions(getRelease(NEWEST_VERSION)).field(schema, field.name))
         .map((f) => `${schema} ${f.name}`),
     );
     // upstream has no description for this field either

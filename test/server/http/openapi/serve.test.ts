@@ -20,7 +20,7 @@ function serve(kinds = new KindCatalogue()): FastifyInstance {
         request,
         reply,
         user: { name: "", groups: [] },
-        open: new Set(),
+        openStreams: new Set(),
       });
       return reply;
     },

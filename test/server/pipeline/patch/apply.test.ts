@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
-import { builtIn, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
+import { builtInSchema, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
 import { ApiError } from "../../../../server/errors.js";
 import {
   apply,
@@ -17,8 +17,8 @@ import {
 } from "../../../../server/pipeline/patch/apply/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const CONFIG_MAP = builtIn("io.k8s.api.core.v1.ConfigMap");
-const DEPLOYMENT = builtIn("io.k8s.api.apps.v1.Deployment");
+const CONFIG_MAP = builtInSchema("io.k8s.api.core.v1.ConfigMap");
+const DEPLOYMENT = builtInSchema("io.k8s.api.apps.v1.Deployment");
 const busSchema = (props: JSONSchemaProps): CustomSchema => ({
   builtIn: false,
   name: "com.example.v1.Bus",
@@ -365,7 +365,7 @@ describe("server-side apply", () => {
   it("treats a repeated apply as a no-op, including timestamps", () => {
     const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
     const again = applyMenu(first, "cook", menu({ soup: "tomato" }));
-    expect(again).toEqual({ object: first, changed: false, merged: false });
+    expect(again).toEqual({ object: first, changed: false, isChanged: false });
   });
 
   it("conflicts on different values, shares equal ones and transfers ownership with force", () => {

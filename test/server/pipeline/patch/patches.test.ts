@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { builtIn } from "../../../../api/kinds/schema/schema.js";
+import { builtInSchema } from "../../../../api/kinds/schema/schema.js";
 import { ApiError } from "../../../../server/errors.js";
 import { applyJsonPatch, jsonPatchStrictErrors } from "../../../../server/pipeline/patch/json-patch.js";
 import { applyMergePatch } from "../../../../server/pipeline/patch/merge-patch.js";
 import { applyStrategicMergePatch } from "../../../../server/pipeline/patch/strategic.js";
 
-const DEPLOYMENT = builtIn("io.k8s.api.apps.v1.Deployment");
-const SERVICE = builtIn("io.k8s.api.core.v1.Service");
+const DEPLOYMENT = builtInSchema("io.k8s.api.apps.v1.Deployment");
+const SERVICE = builtInSchema("io.k8s.api.core.v1.Service");
 
 function failing(run: () => unknown): { code: number; message: string } {
   try {

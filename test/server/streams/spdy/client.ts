@@ -48,8 +48,8 @@ export class SpdyClient {
 
   constructor(readonly socket: Duplex) {
     const reader = new FrameReader({
-      control: (frame) => this.frames.push(frame),
-      data: (id, bytes, isLast) => {
+      onControlFrame: (frame) => this.frames.push(frame),
+      onData: (id, bytes, isLast) => {
         this.texts.set(id, this.text(id) + bytes.toString());
         if (isLast) this.ended.add(id);
       },

@@ -23,8 +23,8 @@ const headers = new Map([
 function read(bytes: Buffer, size = bytes.length): unknown[] {
   const said: unknown[] = [];
   const reader = new FrameReader({
-    control: (frame: SpdyFrame) => said.push(frame),
-    data: (id, part, isLast) => (part.length > 0 || isLast) && said.push([id, part.toString(), isLast]),
+    onControlFrame: (frame: SpdyFrame) => said.push(frame),
+    onData: (id, part, isLast) => (part.length > 0 || isLast) && said.push([id, part.toString(), isLast]),
   });
   for (let at = 0; at < bytes.length; at += size) reader.feed(bytes.subarray(at, at + size));
   return said;

@@ -20,9 +20,9 @@ function validate(schema: JSONSchemaProps, value: unknown, path: string): Schema
 
 /** Picks the failed alternative that passed more checks. */
 const betterMatch = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
-  !best || next.matches > best.matches ? next : best;
+  !best || next.matchCount > best.matchCount ? next : best;
 
-const hasNoErrors = (result: SchemaReport): boolean => result.size === 0;
+const hasNoErrors = (result: SchemaReport): boolean => result.errorCount === 0;
 
 function checkAnyOf(schemas: readonly JSONSchemaProps[], value: unknown, path: string, report: SchemaReport): void {
   let best: SchemaReport | undefined;

@@ -4,18 +4,18 @@
  */
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { canonicalJson } from "../go-text.js";
-import { has, isMap, type JsonMap } from "../values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "../values.js";
 
 /** Returns a list's item schema. CRDs do not support an array of schemas here. */
-export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
+export const itemSchemaOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
   Array.isArray(items) ? undefined : items;
 
 /** Returns the schema of a map's values, or undefined if `additionalProperties` is not a schema. */
-export const valuesOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
+export const valueSchemaOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
   typeof additionalProperties === "object" ? additionalProperties : undefined;
 
 const propertyOf = (schema: JSONSchemaProps, key: string): JSONSchemaProps | undefined =>
-  schema.properties && has(schema.properties, key) ? schema.properties[key] : valuesOf(schema);
+  schema.properties && hasDefinedKey(schema.properties, key) ? schema.properties[key] : valueSchemaOf(schema);
 
 /** Caches comparisons and map list indexes during one validation. */
 class CorrelationCache {
@@ -28,7 +28,7 @@ function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   if (!isMap(item)) return undefined;
   let text = "";
   for (const key of keys) {
-    const part = has(item, key) ? item[key] : undefined;
+    const part = hasDefinedKey(item, key) ? item[key] : undefined;
     if (part === undefined || typeof part === "object") return undefined;
     text += `${typeof part} ${part as string}\0`;
   }
@@ -45,7 +45,7 @@ function indexByKey(list: readonly unknown[], keys: readonly string[]): Map<stri
   return byKey;
 }
 
-const presentKeys = (map: JsonMap): string[] => Object.keys(map).filter((key) => has(map, key));
+const presentKeys = (map: JsonMap): string[] => Object.keys(map).filter((key) => hasDefinedKey(map, key));
 
 /** A value of the old object, with its schema. Validation walks it alongside the new object. */
 export class CorrelatedValue {
@@ -58,7 +58,7 @@ export class CorrelatedValue {
   /** Returns the old value of field `key`, if it can be correlated. `newValue` is the new parent object. */
   field(newValue: JsonMap, key: string): CorrelatedValue | undefined {
     const schema = propertyOf(this.schema, key);
-    return schema && isMap(this.value) && has(this.value, key) && has(newValue, key)
+    return schema && isMap(this.value) && hasDefinedKey(this.value, key) && hasDefinedKey(newValue, key)
       ? new CorrelatedValue(this.value[key], schema, this.cache)
       : undefined;
   }
@@ -66,7 +66,7 @@ export class CorrelatedValue {
   /** Returns the old value of a list item. Only items of map lists can be correlated. */
   item(newValue: unknown): CorrelatedValue | undefined {
     const { value, schema, cache } = this;
-    const items = itemsOf(schema);
+    const items = itemSchemaOf(schema);
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
     const isMapList = schema["x-kubernetes-list-type"] === "map" && keys.length > 0;
     if (!isMapList || !items || !Array.isArray(value)) return undefined;

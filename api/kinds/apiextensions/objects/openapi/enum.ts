@@ -6,7 +6,7 @@ import { canonicalJson } from "../go-text.js";
  * matches "a", and 1.5 matches 1. Null never matches. Source: kube-openapi pkg/validation/validate
  * basicCommonValidator.
  */
-export function enumTest(members: readonly unknown[]): (value: unknown) => boolean {
+export function createEnumPredicate(members: readonly unknown[]): (value: unknown) => boolean {
   const texts = new Set(members.filter((member) => typeof member === "string"));
   const numbers = members.filter((member) => typeof member === "number" || typeof member === "bigint");
   const exact = new Set(numbers.map(Number));

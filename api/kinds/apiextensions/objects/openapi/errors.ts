@@ -20,17 +20,17 @@ import type { SchemaViolation } from "./report.js";
  * Creates a violation. In this file, `name` is the path of the invalid field within the validated value. `error` builds
  * the field error once the full path is known.
  */
-const violation = (name: string, message: string, error: (field: string) => FieldError): SchemaViolation => ({
+const violation = (name: string, message: string, toFieldError: (field: string) => FieldError): SchemaViolation => ({
   name,
   message,
-  error,
+  toFieldError,
 });
 
 /** Creates an error without a field path, for range checks and for `allOf`, `anyOf`, `oneOf` and `not`. */
 export const generalError = (message: string): SchemaViolation => ({
   name: undefined,
   message,
-  error: (field) => invalid(field, "", message),
+  toFieldError: (field) => invalid(field, "", message),
 });
 
 /** Creates a type error. `value` is the actual type's name, or the string that violates a format. */
@@ -67,19 +67,19 @@ export function constraintError(name: string, value: unknown, rule: string): Sch
 }
 
 /** Creates the error for a field that `additionalProperties: false` forbids. */
-export function notAllowed(name: string, key: string): SchemaViolation {
+export function forbiddenProperty(name: string, key: string): SchemaViolation {
   const message = `${name}.${key} in body is a forbidden property`;
   return violation(name, message, (field) => invalid(field, key, message));
 }
 
 /** Creates the error for a `multipleOf` that is not positive. */
-export function notPositive(name: string, factor: PrintedValue): SchemaViolation {
+export function nonPositiveMultipleOf(name: string, factor: PrintedValue): SchemaViolation {
   const message = `factor MultipleOf declared for ${name} must be positive: ${factor.text}`;
   return violation(name, message, (field) => invalid(field, factor, message));
 }
 
 /** Converts a violation to a field error. `base` is the value's path, undefined for a whole resource. */
-export function fieldError({ name, error }: SchemaViolation, base: string | undefined): FieldError {
+export function toFieldError({ name, toFieldError: error }: SchemaViolation, base: string | undefined): FieldError {
   const subPath = name?.replace(/^\./, "");
   // Go prints a missing path as "<nil>".
   if (!subPath) return error(base ?? "<nil>");

@@ -16,7 +16,7 @@ const matches =
   (text) =>
     pattern.test(text);
 
-const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?.leadingZeros === false;
+const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?.hasLeadingZeros === false;
 
 /**
  * Accepts an absolute URL, `*`, or a path without control characters and invalid percent escapes. Source: net/url
@@ -57,7 +57,7 @@ const EMAIL_ADDRESS = new RegExp(`^(?:${ADDR_SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|
 function isEmail(text: string): boolean {
   const match = EMAIL_ADDRESS.exec(text);
   const ipLiteral = match?.[1] ?? match?.[2];
-  return match !== null && (ipLiteral === undefined || parseIPSloppy(ipLiteral)?.leadingZeros === false);
+  return match !== null && (ipLiteral === undefined || parseIPSloppy(ipLiteral)?.hasLeadingZeros === false);
 }
 
 /** Scala-style duration units, such as `s`, `sec` and `seconds`. */
@@ -174,4 +174,4 @@ const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
 ]);
 
 /** Returns the validator for a string format, or undefined if Kubernetes ignores that format. */
-export const formatTest = (format: string): FormatCheck | undefined => FORMATS.get(format.replaceAll("-", ""));
+export const findFormatCheck = (format: string): FormatCheck | undefined => FORMATS.get(format.replaceAll("-", ""));

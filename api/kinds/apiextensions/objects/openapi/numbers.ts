@@ -5,7 +5,7 @@
 import { PrintedValue } from "../../../../machinery/field.js";
 import { goFloat, isInt } from "../../../go-fmt.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
-import { constraintError, generalError, notPositive } from "./errors.js";
+import { constraintError, generalError, nonPositiveMultipleOf } from "./errors.js";
 import type { SchemaReport } from "./report.js";
 
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
@@ -130,7 +130,7 @@ function checkMultiple(
   report: SchemaReport,
 ): void {
   if (factor <= 0) {
-    report.add(notPositive(path, formatNumber(factor)));
+    report.add(nonPositiveMultipleOf(path, formatNumber(factor)));
     return;
   }
   const isMultiple = isInt64 ? BigInt(actual) % BigInt(factor) === 0n : isFloatMultiple(Number(actual), Number(factor));

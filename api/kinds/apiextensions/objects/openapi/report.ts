@@ -11,16 +11,16 @@ import { type FieldError, MAX_FIELD_ERRORS } from "../../../../machinery/field.j
 export interface SchemaViolation {
   readonly message: string;
   readonly name: string | undefined;
-  error(field: string): FieldError;
+  toFieldError(field: string): FieldError;
 }
 
 export class SchemaReport {
   readonly errors: SchemaViolation[] = [];
   /** A score for how well the value matched the schema. It grows with the checks that were run or passed. */
-  matches = 0;
+  matchCount = 0;
   #messages: Set<string> | undefined;
 
-  get size(): number {
+  get errorCount(): number {
     return this.errors.length;
   }
 
@@ -39,7 +39,7 @@ export class SchemaReport {
 
   merge(other: SchemaReport): void {
     for (const error of other.errors) this.add(error);
-    this.matches += other.matches;
+    this.matchCount += other.matchCount;
   }
 
   /** Removes the errors after the first `size`. */

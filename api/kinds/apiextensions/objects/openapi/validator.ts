@@ -8,14 +8,14 @@ import { goRegExp, RegExpError } from "../../../../regexp/index.js";
 import { isInt } from "../../../go-fmt.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { memoizePerSchema } from "../../../schema/schema.js";
-import { has, isMap, type JsonMap } from "../values.js";
+import { hasDefinedKey, isMap, type JsonMap } from "../values.js";
 import { checkAlternatives } from "./alternatives.js";
-import { type CorrelatedValue, itemsOf, valuesOf } from "./correlation.js";
-import { enumTest } from "./enum.js";
+import { type CorrelatedValue, itemSchemaOf, valueSchemaOf } from "./correlation.js";
+import { createEnumPredicate } from "./enum.js";
 import {
   constraintError,
+  forbiddenProperty,
   missing,
-  notAllowed,
   notInEnum,
   tooLongText,
   tooManyItems,
@@ -23,7 +23,7 @@ import {
   wrongType,
 } from "./errors.js";
 import { isForDefaults } from "./for-defaults.js";
-import { formatTest } from "./formats.js";
+import { findFormatCheck } from "./formats.js";
 import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
 import type { SchemaReport } from "./report.js";
 
@@ -54,7 +54,7 @@ function typeOf(value: unknown): ValueFormat {
 
 /** Returns the format, if it is known for the type. Source: StripUnsupportedFormatsPostProcessorForVersion. */
 function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrString }: JSONSchemaProps): string {
-  if (intOrString || !type || type === "string") return formatTest(format) ? format : "";
+  if (intOrString || !type || type === "string") return findFormatCheck(format) ? format : "";
   if (type === "integer") return format === "int32" || format === "int64" ? format : "";
   if (type === "number") return format === "float" || format === "double" ? format : "";
   return "";
@@ -70,7 +70,7 @@ function allowedTypes(props: JSONSchemaProps): string[] {
 const propertySchema = (
   schemas: Readonly<Record<string, JSONSchemaProps>> | undefined,
   key: string,
-): JSONSchemaProps | undefined => (schemas && has(schemas, key) ? schemas[key] : undefined);
+): JSONSchemaProps | undefined => (schemas && hasDefinedKey(schemas, key) ? schemas[key] : undefined);
 
 /** A schema, prepared for validation. */
 class SchemaValidator {
@@ -86,8 +86,8 @@ class SchemaValidator {
     const { type, properties, allOf, anyOf, oneOf, not } = props;
     this.types = allowedTypes(props);
     this.format = isForDefaults(props) ? (props.format ?? "") : knownFormat(props);
-    this.formatTest = this.format ? formatTest(this.format) : undefined;
-    this.enumTest = props.enum?.length ? enumTest(props.enum) : undefined;
+    this.formatTest = this.format ? findFormatCheck(this.format) : undefined;
+    this.enumTest = props.enum?.length ? createEnumPredicate(props.enum) : undefined;
     const numberType = this.types.length === 1 && (type === "integer" || type === "number") ? type : undefined;
     this.numberRules = { props, type: numberType, format: this.format };
     this.properties = Object.keys(properties ?? {});
@@ -96,9 +96,9 @@ class SchemaValidator {
 
   /** Validates a value. Its errors are discarded if it equals `oldValue`, its value before the update (ratcheting). */
   run(value: unknown, path: string, report: SchemaReport, oldValue?: CorrelatedValue): void {
-    const errorsBefore = report.size;
+    const errorsBefore = report.errorCount;
     this.check(value, path, report, oldValue);
-    if (oldValue && report.size > errorsBefore && oldValue.equals(value)) report.truncate(errorsBefore);
+    if (oldValue && report.errorCount > errorsBefore && oldValue.equals(value)) report.truncate(errorsBefore);
   }
 
   /**
@@ -117,37 +117,37 @@ class SchemaValidator {
 
     if (types.length > 0 || format) {
       this.checkType(value, valueType, path, report);
-      report.matches++;
+      report.matchCount++;
     }
     if (this.hasAlternatives) checkAlternatives(props, value, path, report);
-    report.matches += 2;
+    report.matchCount += 2;
 
     if (typeof value === "string") {
       this.checkText(value, path, report);
-      report.matches++;
+      report.matchCount++;
       this.checkTextFormat(value, path, report);
     } else if (valueType === INTEGER || valueType === FLOAT) {
       const number = value instanceof NumberText ? value.value : (value as number | bigint);
       checkNumber(number, this.numberRules, path, report);
-      report.matches += 2;
+      report.matchCount += 2;
     } else if (Array.isArray(value)) {
       this.checkList(value, path, report, oldValue);
-      report.matches += 2;
+      report.matchCount += 2;
     }
 
     this.checkEnum(value, path, report);
-    report.matches++;
+    report.matchCount++;
     if (isMap(value)) {
       this.checkObject(value, path, report, oldValue);
-      report.matches++;
+      report.matchCount++;
     }
-    report.matches++;
+    report.matchCount++;
   }
 
   private checkNull(path: string, report: SchemaReport): void {
     const { props, types } = this;
     if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
-    else report.matches++;
+    else report.matchCount++;
   }
 
   private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
@@ -165,7 +165,7 @@ class SchemaValidator {
     if (format && !isStringOrList && !hasValidType && foundFormat !== format)
       report.add(wrongType(path, format, foundFormat));
     else if (!hasValidType && !isTypeUnchecked) report.add(wrongType(path, types.join(","), type));
-    else report.matches++;
+    else report.matchCount++;
   }
 
   /** Checks a string's length and pattern, and reports only the first error. */
@@ -184,7 +184,7 @@ class SchemaValidator {
   private checkTextFormat(text: string, path: string, report: SchemaReport): void {
     if (!this.formatTest) return;
     if (!this.formatTest(text)) report.add(wrongType(path, this.format, text));
-    report.matches++;
+    report.matchCount++;
   }
 
   private checkEnum(value: unknown, path: string, report: SchemaReport): void {
@@ -198,7 +198,7 @@ class SchemaValidator {
     oldValue: CorrelatedValue | undefined,
   ): void {
     const { minItems, maxItems } = this.props;
-    const itemSchema = itemsOf(this.props);
+    const itemSchema = itemSchemaOf(this.props);
     if (itemSchema) {
       const validator = validatorOf(itemSchema);
       for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, oldValue?.item(list[i]));
@@ -221,7 +221,7 @@ class SchemaValidator {
     // Errors in the root object's apiVersion and kind are never ratcheted.
     const oldValueOf = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : oldValue?.field(object, key);
-    const valueSchema = valuesOf(this.props);
+    const valueSchema = valueSchemaOf(this.props);
     if (valueSchema) {
       const validator = validatorOf(valueSchema);
       for (const key in object) {
@@ -230,7 +230,7 @@ class SchemaValidator {
       }
     }
     for (const key of this.properties) {
-      if (!has(object, key)) continue;
+      if (!hasDefinedKey(object, key)) continue;
       validatorOf(propertySchema(properties, key) as JSONSchemaProps).run(
         object[key],
         path ? `${path}.${key}` : key,
@@ -244,7 +244,7 @@ class SchemaValidator {
 
   /** Whether the object has this key, but the schema's `properties` do not declare it. */
   private isAdditionalProperty(object: JsonMap, key: string): boolean {
-    return has(object, key) && !propertySchema(this.props.properties, key);
+    return hasDefinedKey(object, key) && !propertySchema(this.props.properties, key);
   }
 
   private checkPropertyCount(object: JsonMap, path: string, report: SchemaReport): void {
@@ -258,13 +258,13 @@ class SchemaValidator {
 
   private rejectAdditionalProperties(object: JsonMap, path: string, report: SchemaReport): void {
     for (const key in object) {
-      if (this.isAdditionalProperty(object, key)) report.add(notAllowed(path, key));
+      if (this.isAdditionalProperty(object, key)) report.add(forbiddenProperty(path, key));
     }
   }
 
   private checkRequired(object: JsonMap, path: string, report: SchemaReport): void {
     for (const key of this.props.required ?? []) {
-      if (!has(object, key)) report.add(missing(`${path}.${key}`));
+      if (!hasDefinedKey(object, key)) report.add(missing(`${path}.${key}`));
     }
   }
 }

@@ -5,18 +5,23 @@
 
 import { signQuantity } from "../../../../machinery/quantity.js";
 import {
-  addLists,
-  amountOf,
+  addResourceLists,
+  canonicalResourceList,
   findExceededResources,
-  listOf,
-  maskList,
+  maskResourceList,
+  quantityOf,
   type ResourceList,
-  sortedAmounts,
-  subtractLists,
+  sortedQuantities,
+  subtractResourceLists,
   withoutZeros,
 } from "../../../resource-list.js";
 import type { ResourceQuota } from "../../../schema/api/core.v1.js";
-import { coveredBy, type QuotaEvaluationContext, type QuotaEvaluator, type QuotaRequest } from "./evaluator.js";
+import {
+  matchesQuotaScopes,
+  type QuotaEvaluationContext,
+  type QuotaEvaluator,
+  type QuotaRequest,
+} from "./evaluator.js";
 
 /** A denied request. The message follows `is forbidden: `. */
 interface QuotaDenial {
@@ -30,7 +35,7 @@ interface Charge {
 }
 
 const formatAmounts = (list: ResourceList): string =>
-  sortedAmounts(list)
+  sortedQuantities(list)
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
 
@@ -46,14 +51,14 @@ function selectQuotas(
 ): ResourceQuota[] | QuotaDenial {
   const matching: ResourceQuota[] = [];
   for (const quota of quotas) {
-    const hard = listOf(quota.status?.hard);
-    const measuredNames = evaluator.matching(Object.keys(hard), context);
-    if (measuredNames.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
+    const hard = canonicalResourceList(quota.status?.hard);
+    const measuredNames = evaluator.matchingResources(Object.keys(hard), context);
+    if (measuredNames.length === 0 || !matchesQuotaScopes(evaluator, quota.spec, object)) continue;
 
-    const missingValueError = evaluator.missing?.(measuredNames, object);
+    const missingValueError = evaluator.checkConstraints?.(measuredNames, object);
     if (missingValueError !== undefined)
       return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
-    if (measuredNames.some((name) => amountOf(quota.status?.used, name) === undefined))
+    if (measuredNames.some((name) => quantityOf(quota.status?.used, name) === undefined))
       return {
         refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measuredNames.sort().join(",")}`,
       };
@@ -64,13 +69,13 @@ function selectQuotas(
 
 /** Returns a denial if the charge takes one of the requested resources over the quota's limit. */
 function checkLimits({ quota, used }: Charge, requested: ResourceList): QuotaDenial | undefined {
-  const hard = listOf(quota.status?.hard);
-  const exceeded = findExceededResources(maskList(used, Object.keys(requested)), hard);
+  const hard = canonicalResourceList(quota.status?.hard);
+  const exceeded = findExceededResources(maskResourceList(used, Object.keys(requested)), hard);
   if (exceeded.length === 0) return undefined;
 
-  const oldUsed = listOf(quota.status?.used);
+  const oldUsed = canonicalResourceList(quota.status?.used);
   const [requestedText, usedText, limitText] = [requested, oldUsed, hard].map((list) =>
-    formatAmounts(maskList(list, exceeded)),
+    formatAmounts(maskResourceList(list, exceeded)),
   );
   return {
     refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limitText}`,
@@ -97,15 +102,15 @@ export function chargeQuotas(
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
 
   // A quota that matched the old object already includes its usage, so that quota is charged only the increase.
-  const increase = old ? subtractLists(usage, evaluator.usage(old, context)) : usage;
+  const increase = old ? subtractResourceLists(usage, evaluator.usage(old, context)) : usage;
   const charges: Charge[] = [];
   for (const quota of matching) {
-    const hard = listOf(quota.status?.hard);
-    const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? increase : usage);
-    const requested = maskList(delta, Object.keys(hard));
+    const hard = canonicalResourceList(quota.status?.hard);
+    const delta = withoutZeros(old && matchesQuotaScopes(evaluator, quota.spec, old) ? increase : usage);
+    const requested = maskResourceList(delta, Object.keys(hard));
     if (Object.keys(requested).length === 0) continue;
 
-    const charge: Charge = { quota, used: addLists(listOf(quota.status?.used), requested) };
+    const charge: Charge = { quota, used: addResourceLists(canonicalResourceList(quota.status?.used), requested) };
     // Status updates by controllers are charged, but never rejected.
     const denial = request.subresource === "status" ? undefined : checkLimits(charge, requested);
     if (denial) return denial;

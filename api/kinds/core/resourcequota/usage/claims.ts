@@ -47,7 +47,7 @@ const attributesClasses = ({ spec, status }: PersistentVolumeClaim): string[] =>
     status?.modifyVolumeStatus?.targetVolumeAttributesClassName,
   ].flatMap((name) => name || []);
 
-function inScope(scope: ScopeRequirement, claim: PersistentVolumeClaim): boolean {
+function matchesScope(scope: ScopeRequirement, claim: PersistentVolumeClaim): boolean {
   if (scope.scopeName !== "VolumeAttributesClass") return false;
   const classes = attributesClasses(claim);
   return classes.length === 0 ? scopeSelects(scope, undefined) : classes.some((name) => scopeSelects(scope, name));
@@ -57,12 +57,12 @@ export const claimEvaluator: QuotaEvaluator<PersistentVolumeClaim> = {
   group: "",
   resource: CLAIMS,
   handles: ({ operation, subresource }) => subresource === "" || (subresource === "status" && operation === "UPDATE"),
-  matching: (names) =>
+  matchingResources: (names) =>
     names.filter(
       (name) =>
         name === COUNT ||
         [CLAIMS, STORAGE].some((resource) => name === resource || name.endsWith(CLASS_INFIX + resource)),
     ),
-  inScope,
+  matchesScope,
   usage,
 };

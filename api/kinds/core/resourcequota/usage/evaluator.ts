@@ -33,11 +33,11 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   /** Whether the request can change quota usage. */
   handles(request: QuotaRequest<T>): boolean;
   /** Returns the resources of a quota that this evaluator measures. */
-  matching(names: readonly string[], context: QuotaEvaluationContext): string[];
+  matchingResources(names: readonly string[], context: QuotaEvaluationContext): string[];
   /** Returns an error message if the object lacks a value that the quota requires. */
-  missing?(required: readonly string[], object: T): string | undefined;
+  checkConstraints?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
-  inScope?(scope: ScopeRequirement, object: T): boolean;
+  matchesScope?(scope: ScopeRequirement, object: T): boolean;
   usage(object: T, context: QuotaEvaluationContext): ResourceList;
 }
 
@@ -56,7 +56,7 @@ export function countEvaluator(group: string, resource: string, alias?: string):
     group,
     resource,
     handles: ({ operation, subresource }) => operation === "CREATE" && subresource === "",
-    matching: (wanted) => wanted.filter((name) => names.includes(name)),
+    matchingResources: (wanted) => wanted.filter((name) => names.includes(name)),
     usage: () => usage,
   };
 }
@@ -68,11 +68,11 @@ const scopesOf = (spec: Partial<ResourceQuotaSpec> | undefined): ScopeRequiremen
 ];
 
 /** Whether all scopes of a quota match the object. */
-export const coveredBy = (
+export const matchesQuotaScopes = (
   evaluator: QuotaEvaluator,
   spec: Partial<ResourceQuotaSpec> | undefined,
   object: ApiObject,
-): boolean => scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
+): boolean => scopesOf(spec).every((scope) => evaluator.matchesScope?.(scope, object) ?? false);
 
 /**
  * Whether a scope requirement matches an object's value for that scope, such as its priority class name. Source:

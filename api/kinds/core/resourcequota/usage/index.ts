@@ -8,7 +8,7 @@ import { serviceEvaluator } from "./services.js";
 export { chargeQuotas } from "./charge.js";
 export type { QuotaEvaluationContext, QuotaEvaluator as Evaluator } from "./evaluator.js";
 export { calculateUsage } from "./measure.js";
-export { changesCharge } from "./replenish.js";
+export { shouldReplenishQuota } from "./replenish.js";
 
 /** Evaluators for resources that need more than an object count, or have a legacy count name. */
 const EVALUATORS = new Map<string, QuotaEvaluator>(

@@ -7,7 +7,7 @@ import { addQuantity, formatQuantity, parseQuantity, type Quantity } from "../..
 import type { ApiObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { ResourceQuotaSpec } from "../../../schema/api/core.v1.js";
-import { coveredBy, type QuotaEvaluationContext, type QuotaEvaluator } from "./evaluator.js";
+import { matchesQuotaScopes, type QuotaEvaluationContext, type QuotaEvaluator } from "./evaluator.js";
 
 const ZERO = parseQuantity("0");
 
@@ -34,13 +34,13 @@ export function calculateUsage(
   // Sums are formatted once, at the end: a namespace may have thousands of pods.
   const used = new Map<string, Quantity>();
   for (const { evaluator, objects } of resources) {
-    const names = evaluator.matching(hard, context);
+    const names = evaluator.matchingResources(hard, context);
     if (names.length === 0) continue;
     for (const name of names) {
       if (!used.has(name)) used.set(name, ZERO);
     }
     for (const object of objects()) {
-      if (coveredBy(evaluator, spec, object)) addUsage(used, evaluator.usage(object, context), names);
+      if (matchesQuotaScopes(evaluator, spec, object)) addUsage(used, evaluator.usage(object, context), names);
     }
   }
   return Object.fromEntries([...used].map(([name, amount]) => [name, formatQuantity(amount)]));

@@ -1,6 +1,11 @@
 /** Source: pkg/quota/v1/evaluator/core/pods.go. */
-import { milliseconds } from "../../../../machinery/int64.js";
-import { addLists, type ResourceList, type SomeList, sortedAmounts } from "../../../resource-list.js";
+import { secondsToMs } from "../../../../machinery/int64.js";
+import {
+  addResourceLists,
+  type ResourceList,
+  type ResourceListLike,
+  sortedQuantities,
+} from "../../../resource-list.js";
 import type { Container, Pod, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../../schema/api/core.v1.js";
 import { hasPodLevelResources, podRequirements } from "../../pod/requirements.js";
 import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "../../pod/resources.js";
@@ -30,7 +35,7 @@ export const isExtendedQuotaName = (name: string): boolean =>
  * Whether a pod is in the quota scope Terminating, which means that it has an active deadline. This is unrelated to
  * deletion.
  */
-export const isTerminating = (pod: Pod): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
+export const hasActiveDeadline = (pod: Pod): boolean => (pod.spec?.activeDeadlineSeconds ?? -1) >= 0;
 
 /**
  * Whether a pod is charged for its resources: it has not ended, and its deletion is not overdue. `now` in milliseconds.
@@ -40,13 +45,13 @@ export function isCharged(pod: Pod, now: number): boolean {
   if (pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded") return false;
   const { deletionTimestamp, deletionGracePeriodSeconds: grace } = pod.metadata;
   if (!deletionTimestamp || grace === undefined || grace === null) return true;
-  return now <= Date.parse(deletionTimestamp) + milliseconds(grace);
+  return now <= Date.parse(deletionTimestamp) + secondsToMs(grace);
 }
 
 /** Converts requests and limits to quota usage, with names such as `requests.cpu`. */
-function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
+function computeUsage(requests: ResourceListLike, limits: ResourceListLike): ResourceList {
   const result: Record<string, string> = { pods: "1" };
-  for (const [name, amount] of sortedAmounts(requests)) {
+  for (const [name, amount] of sortedQuantities(requests)) {
     if (COMPUTE_RESOURCES.includes(name) || isHugePageName(name)) {
       result[name] = amount;
       result[`requests.${name}`] = amount;
@@ -54,7 +59,7 @@ function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
       result[`requests.${name}`] = amount;
     }
   }
-  for (const [name, amount] of sortedAmounts(limits))
+  for (const [name, amount] of sortedQuantities(limits))
     if (COMPUTE_RESOURCES.includes(name)) result[`limits.${name}`] = amount;
   return result;
 }
@@ -64,7 +69,7 @@ export function podUsage(pod: Pod, now: number): ResourceList {
   const useStatus = true;
   const requests = podRequirements(pod, "requests", useStatus);
   const limits = podRequirements(pod, "limits", useStatus);
-  return addLists({ [COUNT]: "1" }, computeUsage(requests, limits));
+  return addResourceLists({ [COUNT]: "1" }, computeUsage(requests, limits));
 }
 
 /**
@@ -106,14 +111,14 @@ function usesOtherNamespaces({ affinity }: PodSpec): boolean {
   );
 }
 
-function inScope(scope: ScopeRequirement, pod: Pod): boolean {
+function matchesScope(scope: ScopeRequirement, pod: Pod): boolean {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   const isBestEffort = (): boolean => (pod.status?.qosClass || podQOS(spec)) === "BestEffort";
   switch (scope.scopeName) {
     case "Terminating":
-      return isTerminating(pod);
+      return hasActiveDeadline(pod);
     case "NotTerminating":
-      return !isTerminating(pod);
+      return !hasActiveDeadline(pod);
     case "BestEffort":
       return isBestEffort();
     case "NotBestEffort":
@@ -134,9 +139,9 @@ export const podEvaluator: QuotaEvaluator<Pod> = {
     if (operation === "CREATE") return subresource === "";
     if (subresource === "resize") return true;
     // Any other update matters only if it moves the pod between the scopes Terminating and NotTerminating.
-    return subresource === "" && old !== undefined && isTerminating(old) !== isTerminating(object);
+    return subresource === "" && old !== undefined && hasActiveDeadline(old) !== hasActiveDeadline(object);
   },
-  matching: (names) =>
+  matchingResources: (names) =>
     names.filter(
       (name) =>
         RESOURCES.includes(name) ||
@@ -144,7 +149,7 @@ export const podEvaluator: QuotaEvaluator<Pod> = {
         name.startsWith("requests.hugepages-") ||
         isExtendedQuotaName(name),
     ),
-  missing: describeMissing,
-  inScope,
+  checkConstraints: describeMissing,
+  matchesScope,
   usage: (pod, { now }) => podUsage(pod, now),
 };

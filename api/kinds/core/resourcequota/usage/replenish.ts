@@ -4,7 +4,7 @@ import type { KindHook } from "../../../kind.js";
 import type { ApiObject } from "../../../object.js";
 import type { PersistentVolumeClaim, Pod, Service } from "../../../schema/api/core.v1.js";
 import { semanticEqual } from "../../../validation/equality.js";
-import { isCharged, isTerminating } from "./pods.js";
+import { hasActiveDeadline, isCharged } from "./pods.js";
 import { chargedType } from "./services.js";
 
 function wasResized(pod: Pod, old: Pod): boolean {
@@ -26,7 +26,9 @@ const chargedFieldsOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => 
 
 const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: ApiObject, now: number], boolean>>> = {
   "/pods": (pod: Pod, old: Pod, now) =>
-    wasResized(pod, old) || isTerminating(pod) !== isTerminating(old) || (isCharged(old, now) && !isCharged(pod, now)),
+    wasResized(pod, old) ||
+    hasActiveDeadline(pod) !== hasActiveDeadline(old) ||
+    (isCharged(old, now) && !isCharged(pod, now)),
   "/services": (service: Service, old: Service) => chargedType(service) !== chargedType(old),
   "/persistentvolumeclaims": (claim: PersistentVolumeClaim, old: PersistentVolumeClaim) =>
     !semanticEqual(chargedFieldsOf(claim), chargedFieldsOf(old)),
@@ -36,7 +38,7 @@ const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: 
  * Whether a change may lower the object's quota usage, or move that usage to another quota. `now` is in milliseconds
  * since the epoch.
  */
-export function changesCharge(
+export function shouldReplenishQuota(
   group: string,
   resource: string,
   object: ApiObject,

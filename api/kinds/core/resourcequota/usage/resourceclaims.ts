@@ -137,7 +137,7 @@ export const resourceClaimEvaluator: QuotaEvaluator<ResourceClaim> = {
   group: GROUP,
   resource: "resourceclaims",
   handles: ({ subresource }) => subresource === "",
-  matching: (names, context) =>
+  matchingResources: (names, context) =>
     names.filter(
       (name) =>
         name === COUNT ||

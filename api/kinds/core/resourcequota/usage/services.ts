@@ -24,7 +24,7 @@ export const serviceEvaluator: QuotaEvaluator<Service> = {
   group: "",
   resource: "services",
   handles: ({ subresource }) => subresource === "",
-  matching: (names) => names.filter((name) => RESOURCES.includes(name)),
+  matchingResources: (names) => names.filter((name) => RESOURCES.includes(name)),
   usage: ({ spec = {} }) => ({
     [COUNT]: "1",
     services: "1",

@@ -3,7 +3,7 @@ import type { WindowSize } from "../../../../container.js";
 import { SystemError } from "../../../../errors.js";
 import type { FullScreen, ScreenFrame } from "../../../terminal/full-screen.js";
 import { TextTooLong } from "../buffer.js";
-import { type EditorFiles, isDos, withoutReturns } from "../file.js";
+import { type EditorFiles, isDos, toUnixLineEndings } from "../file.js";
 import { findFrom, plainSearch } from "../find.js";
 import { NANO_HELP } from "./help.js";
 import { ActivePrompt, type NanoPrompt } from "./prompt.js";
@@ -43,7 +43,7 @@ export class NanoEditor implements FullScreen {
     private readonly files: EditorFiles,
     private readonly options: NanoOptions,
   ) {
-    this.hasNumbers = options.hasNumbers;
+    this.hasNumbers = options.showsLineNumbers;
     this.text = this.createText("");
   }
 
@@ -52,7 +52,7 @@ export class NanoEditor implements FullScreen {
       const text = this.files.read(path);
       this.fileName = path;
       this.isDos = isDos(text ?? "");
-      this.text = this.createText(withoutReturns(text ?? ""));
+      this.text = this.createText(toUnixLineEndings(text ?? ""));
       const formatNote = this.isDos ? " (converted from DOS format)" : "";
       this.setMessage(text === undefined ? "New File" : `Read ${formatLineCount(this.lineCount)}${formatNote}`);
       if (!this.files.isWritable(path)) this.setMessage(`File '${path}' is unwritable`);
@@ -92,8 +92,8 @@ export class NanoEditor implements FullScreen {
   render(size: WindowSize): ScreenFrame {
     this.height = Math.max(1, size.rows - RESERVED_ROWS);
     const { help, prompt, text } = this;
-    const { buffer, marked } = help ?? text;
-    const { tab } = this.options;
+    const { buffer, selection: marked } = help ?? text;
+    const { tabWidth } = this.options;
     const view = {
       buffer,
       name: help ? "Help" : this.fileName,
@@ -101,7 +101,7 @@ export class NanoEditor implements FullScreen {
       prompt,
       selection: marked,
       hasNumbers: !help && this.hasNumbers,
-      tab,
+      tab: tabWidth,
       top: help ? buffer.cursor.line : this.top,
     };
     // Rendering updates `view.top`, to scroll the cursor into view.
@@ -112,19 +112,19 @@ export class NanoEditor implements FullScreen {
 
   /** Asks for a file name, and saves the text. */
   save(onSaved = (): void => {}): void {
-    const answer = (path: string): void => {
+    const onAnswer = (path: string): void => {
       if (path === "") this.setMessage("Cancelled");
       else if (path === this.fileName || !this.exists(path)) this.write(path, onSaved);
       else this.confirmOverwrite(path, onSaved);
     };
-    this.openPrompt({ label: "File Name to Write: ", answer }, this.fileName);
+    this.openPrompt({ label: "File Name to Write: ", onAnswer }, this.fileName);
   }
 
   private confirmOverwrite(path: string, onSaved: () => void): void {
-    const answer = (key: string): void => {
+    const onAnswer = (key: string): void => {
       if (key === "Y") this.write(path, onSaved);
     };
-    this.openPrompt({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer });
+    this.openPrompt({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, onAnswer });
   }
 
   /** Saves the text without a prompt, if it already has a file name. */
@@ -137,31 +137,31 @@ export class NanoEditor implements FullScreen {
     const exit = (): void => {
       this.status = 0;
     };
-    const answer = (key: string): void => (key === "Y" ? this.save(exit) : exit());
+    const onAnswer = (key: string): void => (key === "Y" ? this.save(exit) : exit());
     if (this.text.buffer.isModified)
-      this.openPrompt({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, answer });
+      this.openPrompt({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, onAnswer });
     else exit();
   }
 
   insertFile(): void {
-    const answer = (path: string): void => {
+    const onAnswer = (path: string): void => {
       try {
         const text = this.files.read(path);
         if (text === undefined) this.setMessage(`File "${path}" not found`);
-        else this.text.type(withoutReturns(text));
+        else this.text.type(toUnixLineEndings(text));
       } catch (error) {
         this.setMessage(`Error reading ${path}: ${errorMessage(error)}`);
       }
     };
-    this.openPrompt({ label: "File to insert: ", answer });
+    this.openPrompt({ label: "File to insert: ", onAnswer });
   }
 
   search(): void {
-    const answer = (text: string): void => {
+    const onAnswer = (text: string): void => {
       this.searchText = text || this.searchText;
       this.findNext();
     };
-    this.openPrompt({ label: `Search${this.searchText === "" ? "" : ` [${this.searchText}]`}: `, answer });
+    this.openPrompt({ label: `Search${this.searchText === "" ? "" : ` [${this.searchText}]`}: `, onAnswer });
   }
 
   findNext(): void {
@@ -188,19 +188,19 @@ export class NanoEditor implements FullScreen {
       if (pattern !== "")
         this.openPrompt({
           label: "Replace with: ",
-          answer: (text) => replaceFrom({ ...context, searchText: pattern, replacement: text }, buffer.cursor),
+          onAnswer: (text) => replaceFrom({ ...context, searchText: pattern, replacement: text }, buffer.cursor),
         });
     };
-    this.openPrompt({ label: "Search (to replace): ", answer: askForReplacement });
+    this.openPrompt({ label: "Search (to replace): ", onAnswer: askForReplacement });
   }
 
   goTo(): void {
-    const answer = (text: string): void => {
+    const onAnswer = (text: string): void => {
       const [line, column = 1] = text.split(/[,\s]+/).map(Number);
       if (text !== "" && Number.isInteger(line) && Number.isInteger(column)) this.text.goTo(line, column);
       else this.setMessage("Invalid line or column number");
     };
-    this.openPrompt({ label: "Enter line number, column number: ", answer });
+    this.openPrompt({ label: "Enter line number, column number: ", onAnswer });
   }
 
   showHelp(): void {
@@ -265,7 +265,7 @@ export class NanoEditor implements FullScreen {
 
   private write(path: string, onSaved = (): void => {}): void {
     const { buffer } = this.text;
-    if (buffer.lines.at(-1) !== "") buffer.replace(buffer.last, buffer.last, "\n");
+    if (buffer.lines.at(-1) !== "") buffer.replace(buffer.endPosition, buffer.endPosition, "\n");
     try {
       this.files.write(path, buffer.lines.join(this.isDos ? "\r\n" : "\n"));
     } catch (error) {

@@ -38,13 +38,13 @@ export const nano: Program = async (process) => {
 
   const nanorc = readNanorc(process);
   const editor = new NanoEditor(editorFiles(process.files), {
-    tab: Math.max(1, Number(options.value("T") ?? nanorc.get("tabsize")) || DEFAULT_TAB_WIDTH),
-    hasNumbers: options.has("l") || nanorc.has("linenumbers"),
+    tabWidth: Math.max(1, Number(options.value("T") ?? nanorc.get("tabsize")) || DEFAULT_TAB_WIDTH),
+    showsLineNumbers: options.has("l") || nanorc.has("linenumbers"),
     autoIndents: options.has("i") || nanorc.has("autoindent"),
     expandsTabs: options.has("E") || nanorc.has("tabstospaces"),
     isReadOnly: options.has("v"),
   });
   const [line, column] = (startPosition ?? "+1").slice(1).split(",").map(Number);
-  if (options.rest[0] !== undefined) editor.open(options.rest[0], line, column);
+  if (options.operands[0] !== undefined) editor.open(options.operands[0], line, column);
   return runFullScreen(process, terminal, editor);
 };

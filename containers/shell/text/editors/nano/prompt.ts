@@ -6,7 +6,7 @@ export interface NanoPrompt {
   /** The accepted keys and their labels. Without them, the prompt takes free text. */
   readonly keys?: Readonly<Record<string, string>>;
   /** Receives the entered text, or the chosen key. */
-  answer(text: string): void;
+  onAnswer(text: string): void;
 }
 
 /** An active prompt and its input so far. */
@@ -27,16 +27,16 @@ export class ActivePrompt {
 
   /** Handles a key. Returns true if the prompt has been answered or cancelled. */
   press(key: string, pasted?: string): boolean {
-    const { keys, answer } = this.question;
+    const { keys, onAnswer } = this.question;
     if (key === "^C") return true;
     if (keys) {
       const found = Object.keys(keys).find((candidate) => candidate.toLowerCase() === key.toLowerCase());
       if (found === undefined) return false;
-      answer(found);
+      onAnswer(found);
       return true;
     }
     if (key === "enter") {
-      answer(this.text);
+      onAnswer(this.text);
       return true;
     }
     this.editText(key, pasted);

@@ -92,9 +92,9 @@ function renderLine({ buffer, selection, tab }: NanoView, line: number, start: n
   const leftMark = start > 0 ? "<" : "";
   const rightMark = overflowsRight ? ">" : "";
   const row = renderRow(text, {
-    from: start + leftMark.length,
+    firstColumn: start + leftMark.length,
     width: width - leftMark.length - rightMark.length,
-    tab,
+    tabWidth: tab,
     isMarked,
   });
   return `${leftMark ? reverseVideo(leftMark) : ""}${row}${rightMark ? reverseVideo(rightMark) : ""}`;

@@ -59,12 +59,12 @@ export function replaceFrom(context: ReplaceContext, from: TextPosition, count =
     return;
   }
   buffer.cursor = match.from;
-  const answer = (key: string): void => {
+  const onAnswer = (key: string): void => {
     if (key === "N") replaceFrom(context, match.to, count);
     else if (key === "Y") {
       const replacementEnd = buffer.replace(match.from, match.to, replacement);
       replaceFrom(context, replacementEnd, count + 1);
     } else finish(count + replaceRest(context, match.from));
   };
-  context.prompt({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
+  context.prompt({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, onAnswer });
 }

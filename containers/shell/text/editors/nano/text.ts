@@ -5,9 +5,9 @@ import { backward, forward, nextWord, previousWord, VerticalMoves } from "../mov
 
 export interface NanoOptions {
   /** The width of a tab, in columns. */
-  readonly tab: number;
+  readonly tabWidth: number;
   /** Whether line numbers are shown. */
-  readonly hasNumbers: boolean;
+  readonly showsLineNumbers: boolean;
   /** Auto-indent: a new line copies the previous line's indentation. */
   readonly autoIndents: boolean;
   /** Whether Tab inserts spaces. */
@@ -35,11 +35,11 @@ export class NanoText {
     private readonly height: () => number,
   ) {
     this.buffer = new EditBuffer(text);
-    this.moves = new VerticalMoves(this.buffer, () => options.tab);
+    this.moves = new VerticalMoves(this.buffer, () => options.tabWidth);
   }
 
   /** The start and end of the selected text. */
-  get marked(): readonly [TextPosition, TextPosition] | undefined {
+  get selection(): readonly [TextPosition, TextPosition] | undefined {
     return this.mark && inOrder(this.mark, this.buffer.cursor);
   }
 
@@ -75,7 +75,7 @@ export class NanoText {
     const lineNumber = line < 0 ? lines.length + line + 1 : line;
     const lineIndex = Math.max(0, Math.min(lines.length, lineNumber) - 1);
     const screenColumn = Math.max(0, column - 1);
-    this.moveTo({ line: lineIndex, column: toLineIndex(lines[lineIndex], screenColumn, this.options.tab) });
+    this.moveTo({ line: lineIndex, column: toLineIndex(lines[lineIndex], screenColumn, this.options.tabWidth) });
   }
 
   showPosition(): void {
@@ -83,7 +83,7 @@ export class NanoText {
     const text = this.currentLine;
     const line = cursor.line + 1;
     const column = this.column + 1;
-    const width = toScreenColumn(text, text.length, this.options.tab) + 1;
+    const width = toScreenColumn(text, text.length, this.options.tabWidth) + 1;
     const percent = (part: number, all: number): string => `${Math.round((100 * part) / all)}%`;
     this.message = `line ${line}/${lines.length} (${percent(line, lines.length)}), col ${column}/${width} (${percent(column, width)})`;
   }
@@ -93,11 +93,11 @@ export class NanoText {
   }
 
   private get column(): number {
-    return toScreenColumn(this.currentLine, this.buffer.cursor.column, this.options.tab);
+    return toScreenColumn(this.currentLine, this.buffer.cursor.column, this.options.tabWidth);
   }
 
   moveByLines(lines: number): void {
-    this.moveTo(this.moves.to(lines));
+    this.moveTo(this.moves.moveBy(lines));
   }
 
   moveByPage(direction: 1 | -1): void {
@@ -114,13 +114,13 @@ export class NanoText {
   }
 
   indent(): void {
-    const { tab, expandsTabs } = this.options;
-    this.type(expandsTabs ? " ".repeat(tab - (this.column % tab)) : "\t");
+    const { tabWidth, expandsTabs } = this.options;
+    this.type(expandsTabs ? " ".repeat(tabWidth - (this.column % tabWidth)) : "\t");
   }
 
   /** Deletes the selection, or else the text from the cursor to this position. */
   remove(to: TextPosition): void {
-    const [start, end] = this.marked ?? inOrder(this.buffer.cursor, to);
+    const [start, end] = this.selection ?? inOrder(this.buffer.cursor, to);
     if (this.options.isReadOnly) return;
     this.buffer.replace(start, end, "");
     this.moveTo(start);
@@ -132,9 +132,9 @@ export class NanoText {
    * buffer.
    */
   cutOrCopy(key: "^K" | "Alt+6"): void {
-    const { buffer, marked: selection, clip } = this;
+    const { buffer, selection, clip } = this;
     const { line } = buffer.cursor;
-    const afterLine = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
+    const afterLine = line + 1 === buffer.lines.length ? buffer.endPosition : { line: line + 1, column: 0 };
     const [from, to] = selection ?? [{ line, column: 0 }, afterLine];
 
     const text = buffer.text(from, to);
@@ -186,7 +186,7 @@ const KEY_BINDINGS: readonly (readonly [keys: string, action: NanoTextAction])[]
   ["word-left", (text) => text.moveTo(previousWord(text.buffer, text.buffer.cursor))],
   ["word-right", (text) => text.moveTo(nextWord(text.buffer, text.buffer.cursor))],
   ["first-line Alt+\\ Alt+|", (text) => text.moveTo({ line: 0, column: 0 })],
-  ["last-line Alt+/ Alt+?", (text) => text.moveTo(text.buffer.last)],
+  ["last-line Alt+/ Alt+?", (text) => text.moveTo(text.buffer.endPosition)],
   ["backspace", (text) => text.remove(backward(text.buffer, text.buffer.cursor))],
   ["delete ^D", (text) => text.remove(forward(text.buffer, text.buffer.cursor))],
   ["enter", (text) => text.newLine()],

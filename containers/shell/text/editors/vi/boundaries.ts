@@ -80,7 +80,7 @@ export function wordAround(text: string, column: number, isBig: boolean): readon
 }
 
 /** Finds the next or previous paragraph boundary, for `}` and `{`. */
-export function paragraph(lines: TextLines, line: number, direction: 1 | -1): TextPosition {
+export function findParagraphBoundary(lines: TextLines, line: number, direction: 1 | -1): TextPosition {
   let index = line;
   while (index + direction >= 0 && index + direction < lines.length && lines[index] === "") index += direction;
   while (index + direction >= 0 && index + direction < lines.length && lines[index] !== "") index += direction;

@@ -21,26 +21,26 @@ interface ExCommand {
   readonly text: string;
 }
 
-const expandName = (vi: ViSession, text: string): string => (text === "%" ? vi.name : text);
+const expandName = (vi: ViSession, text: string): string => (text === "%" ? vi.filePath : text);
 
 function write(vi: ViSession, { first, last, hasRange, isForced, text }: ExCommand): void {
   const [, operator, path] = /^(>>|!)?\s*(.*)$/s.exec(text) ?? [];
   if (operator === "!") throw new ViError(notSimulatedMessage("running commands in vi"));
   const [from, to] = hasRange ? [first, last] : [0, vi.lines.length - 1];
-  writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: operator === ">>" });
+  writeFile(vi, expandName(vi, path) || vi.filePath, { first: from, last: to, isForced, isAppend: operator === ">>" });
 }
 
 function quit(vi: ViSession, isForced: boolean, status = 0): void {
   if (vi.buffer.isModified && !isForced) throw new ViError("E37: No write since last change (add ! to override)");
-  vi.status = status;
+  vi.exitCode = status;
 }
 
 function edit(vi: ViSession, { text, isForced }: ExCommand): void {
   if (vi.buffer.isModified && !isForced) throw new ViError("E37: No write since last change (add ! to override)");
-  if ((text || vi.name) === "") throw new ViError("E32: No file name");
+  if ((text || vi.filePath) === "") throw new ViError("E32: No file name");
   const { line } = vi.cursor;
-  const isSameFile = text === "" || text === vi.name;
-  openFile(vi, expandName(vi, text) || vi.name);
+  const isSameFile = text === "" || text === vi.filePath;
+  openFile(vi, expandName(vi, text) || vi.filePath);
   if (isSameFile) vi.cursor = vi.firstNonBlank(line);
 }
 
@@ -170,7 +170,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^<+$/, (vi, { first, last }) => shift(vi, linewiseRange(vi, first, last), -1)],
   [/^u(?:ndo)?$/, (vi) => void vi.buffer.undo()],
   [/^red(?:o)?$/, (vi) => void vi.buffer.redo()],
-  [/^(?:f|file)$/, (vi) => setMessage(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
+  [/^(?:f|file)$/, (vi) => setMessage(vi, `"${vi.filePath}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
   [/^(?:h|help)$/, (vi) => setMessage(vi, "i: type, Esc: stop typing, :w saves, :q leaves, :q! leaves without saving")],
   // These commands are accepted and ignored.
   [

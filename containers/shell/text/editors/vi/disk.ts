@@ -1,6 +1,6 @@
 /** vi's file commands: `:w`, `:e` and `:r`. */
 import { SystemError } from "../../../../errors.js";
-import { isDos, withoutReturns } from "../file.js";
+import { isDos, toUnixLineEndings } from "../file.js";
 import { ViError, type ViSession } from "./session.js";
 
 const formatSize = (text: string, lines: number): string => `${lines}L, ${Buffer.byteLength(text)}B`;
@@ -17,14 +17,14 @@ function describeLoadedFile(vi: ViSession, text: string): string {
 
 /** Opens a file, or begins a new one. */
 export function openFile(vi: ViSession, path: string): void {
-  vi.name = path;
+  vi.filePath = path;
   // Source: vim, ftplugin/yaml.vim
   if (/\.ya?ml$/.test(path))
     Object.assign(vi.settings, { autoindent: true, expandtab: true, shiftwidth: 2, softtabstop: 2 });
 
   try {
     const text = vi.files.read(path);
-    const lines = withoutReturns(text ?? "").replace(/\n$/, "");
+    const lines = toUnixLineEndings(text ?? "").replace(/\n$/, "");
     vi.load(lines);
     vi.settings.readonly = !vi.files.isWritable(path);
     vi.isDos = isDos(text ?? "");
@@ -33,7 +33,7 @@ export function openFile(vi: ViSession, path: string): void {
     if (!(error instanceof SystemError)) throw error;
     vi.load("");
     // Clear the name, so that `:w` cannot overwrite the file with an empty buffer.
-    vi.name = "";
+    vi.filePath = "";
     vi.message = error.code === "EISDIR" ? `"${path}" is a directory` : `"${path}" [${error.message}]`;
   }
 }
@@ -44,7 +44,7 @@ interface WritingOptions {
   /** Set by `:w!`. */
   readonly isForced: boolean;
   /** Set by `:w >>`. */
-  readonly isAppended: boolean;
+  readonly isAppend: boolean;
 }
 
 /** Whether a file does not exist yet. An unreadable file counts as existing. */
@@ -67,13 +67,13 @@ function writeText(vi: ViSession, path: string, text: string, isAppended: boolea
 }
 
 /** Writes the lines from `first` to `last` to a file. Throws ViError if the file cannot be written. */
-export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppended }: WritingOptions): void {
+export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppend }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
-  const isCurrentFile = path === vi.name;
+  const isCurrentFile = path === vi.filePath;
   if (isCurrentFile && vi.settings.readonly && !isForced)
     throw new ViError("E45: 'readonly' option is set (add ! to override)");
   const isNew = isNewFile(vi, path);
-  const overwritesOtherFile = !isNew && !isCurrentFile && !isAppended;
+  const overwritesOtherFile = !isNew && !isCurrentFile && !isAppend;
   if (overwritesOtherFile && !isForced) throw new ViError("E13: File exists (add ! to override)");
 
   const isEntireBuffer = first === 0 && last === vi.lines.length - 1;
@@ -82,11 +82,11 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
   const lines = isEmpty ? [] : vi.lines.slice(first, last + 1);
   const lineEnding = vi.isDos ? "\r\n" : "\n";
   const text = lines.map((line) => line + lineEnding).join("");
-  writeText(vi, path, text, isAppended);
+  writeText(vi, path, text, isAppend);
 
-  if (vi.name === "") vi.name = path;
-  if (path === vi.name && isEntireBuffer) vi.buffer.markSaved();
-  const verb = isAppended ? "appended" : "written";
+  if (vi.filePath === "") vi.filePath = path;
+  if (path === vi.filePath && isEntireBuffer) vi.buffer.markSaved();
+  const verb = isAppend ? "appended" : "written";
   vi.message = `"${path}" ${isNew ? "[New] " : ""}${formatSize(text, lines.length)} ${verb}`;
 }
 
@@ -99,7 +99,7 @@ export function insertFile(vi: ViSession, path: string, line: number): void {
     if (!(error instanceof SystemError)) throw error;
   }
   if (text === undefined) throw new ViError(`E484: Can't open file ${path}`);
-  const added = withoutReturns(text).replace(/\n$/, "");
+  const added = toUnixLineEndings(text).replace(/\n$/, "");
   const position = line < 0 ? { line: 0, column: 0 } : { line, column: vi.lines[line].length };
   vi.buffer.replace(position, position, line < 0 ? `${added}\n` : `\n${added}`);
   vi.cursor = vi.firstNonBlank(line + 1);

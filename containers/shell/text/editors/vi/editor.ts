@@ -45,7 +45,7 @@ export class ViEditor implements FullScreen {
 
   /** The exit status, or undefined while the editor is running. */
   get status(): number | undefined {
-    return this.vi.status;
+    return this.vi.exitCode;
   }
 
   open(path: string): void {
@@ -53,19 +53,19 @@ export class ViEditor implements FullScreen {
   }
 
   /** Loads text that has no file. */
-  show(text: string): void {
+  loadText(text: string): void {
     this.vi.load(text.replace(/\n$/, ""));
   }
 
   /** Runs a command line, such as a line of `~/.vimrc`. */
-  command(text: string): void {
+  runCommandLine(text: string): void {
     this.vi.showErrors(() => runCommandLine(this.vi, text).next());
   }
 
   press(name: string, text?: string): void {
     this.vi.message = "";
-    const { mode, typed } = this.vi;
-    const isNormalMode = mode === "" && typed === undefined;
+    const { mode, promptInput } = this.vi;
+    const isNormalMode = mode === "" && promptInput === undefined;
     // In normal mode, wrap pasted text in `i` and Escape, so that it is inserted instead of being run as commands.
     const isNormalModePaste = name === "paste" && isNormalMode;
     if (isNormalModePaste) this.feedKey({ name: "i" });
@@ -102,7 +102,7 @@ export class ViEditor implements FullScreen {
       } catch (error) {
         if (!(error instanceof ViError || error instanceof RegexError || error instanceof TextTooLong)) throw error;
         vi.mode = "";
-        vi.anchor = undefined;
+        vi.visualAnchor = undefined;
         vi.message = error.message;
       }
       // If a command that `.` was replaying ended early, discard the rest of its keys.

@@ -21,19 +21,19 @@ export const vi: Program = async (process) => {
     "R,readonly n N c:,cmd u: i:,noplugin",
   );
 
-  const [path] = options.rest;
+  const [path] = options.operands;
   const editor = new ViEditor(editorFiles(process.files));
-  if (path === "-") editor.show(decode(await readAll(process, openInput(process, "-"))));
+  if (path === "-") editor.loadText(decode(await readAll(process, openInput(process, "-"))));
   else if (path !== undefined) editor.open(path);
 
   const vimrc = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
   for (const line of vimrc.split("\n")) {
-    if (SET_COMMAND.test(line)) editor.command(line.replace(TRAILING_COMMENT, ""));
+    if (SET_COMMAND.test(line)) editor.runCommandLine(line.replace(TRAILING_COMMENT, ""));
   }
-  if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
+  if (options.has("R") || /view$/.test(process.args[0])) editor.runCommandLine("set readonly");
   // The argument `+COMMAND` runs a command, and `+` alone goes to the last line.
-  for (const start of startCommands) editor.command(start === "+" ? "$" : start.slice(1));
-  for (const line of options.values("c")) editor.command(line);
+  for (const start of startCommands) editor.runCommandLine(start === "+" ? "$" : start.slice(1));
+  for (const line of options.values("c")) editor.runCommandLine(line);
 
   const treatsEscapeAsAlt = false;
   return runFullScreen(process, terminal, editor, treatsEscapeAsAlt);

@@ -65,12 +65,12 @@ function deleteBackward(vi: ViSession, name: string, start: TextPosition): void 
 const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
   left: ({ cursor, line }) => ({ line: cursor.line, column: previousCharIndex(line, cursor.column) }),
   right: ({ cursor, line }) => ({ line: cursor.line, column: nextCharIndex(line, cursor.column) }),
-  up: (vi) => vi.moves.to(-1),
-  down: (vi) => vi.moves.to(1),
+  up: (vi) => vi.verticalMoves.moveBy(-1),
+  down: (vi) => vi.verticalMoves.moveBy(1),
   home: ({ cursor }) => ({ line: cursor.line, column: 0 }),
   end: ({ cursor, line }) => ({ line: cursor.line, column: line.length }),
-  "page up": (vi) => vi.moves.to(2 - vi.height),
-  "page down": (vi) => vi.moves.to(vi.height - 2),
+  "page up": (vi) => vi.verticalMoves.moveBy(2 - vi.height),
+  "page down": (vi) => vi.verticalMoves.moveBy(vi.height - 2),
 };
 
 function indent(vi: ViSession, direction: number): void {
@@ -145,7 +145,7 @@ function restorePreviousCharacter(vi: ViSession, original: string | undefined): 
 }
 
 /** `R`: replace mode. Backspace restores the original characters. */
-export function* overwrite(vi: ViSession): ViSteps<void> {
+export function* runReplaceMode(vi: ViSession): ViSteps<void> {
   vi.mode = "REPLACE";
   const originals: string[] = [];
   for (;;) {

@@ -1,8 +1,8 @@
 /** vi's motions: keys that move the cursor, or that give an operator its range, as in `d2w`. */
 import { isBefore, type TextPosition } from "../buffer.js";
 import { nextCharIndex, previousCharIndex } from "../characters.js";
-import { matchingBracket, paragraph, wordBack, wordEnd, wordForward } from "./boundaries.js";
-import { searchNext, searchTyped, searchWord } from "./search.js";
+import { findParagraphBoundary, matchingBracket, wordBack, wordEnd, wordForward } from "./boundaries.js";
+import { promptAndSearch, searchNext, searchWord } from "./search.js";
 import type { ViSession, ViSteps } from "./session.js";
 
 export interface ViMotion {
@@ -46,8 +46,8 @@ function verticalMotion(vi: ViSession, delta: number): ViMotion | undefined {
   const { line } = vi.cursor;
   const isAtEdge = delta < 0 ? line === 0 : line + 1 === vi.lines.length;
   if (isAtEdge) return undefined;
-  const position = vi.clampToCharacter(vi.moves.to(delta));
-  vi.moves.correct(position);
+  const position = vi.clampToCharacter(vi.verticalMoves.moveBy(delta));
+  vi.verticalMoves.recordAdjustedPosition(position);
   return linewiseMotion(position);
 }
 
@@ -112,8 +112,8 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isRepe
 }
 
 function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolean): ViMotion | undefined {
-  if (!vi.charSearch) return undefined;
-  const { key, char } = vi.charSearch;
+  if (!vi.lastCharSearch) return undefined;
+  const { key, char } = vi.lastCharSearch;
   const oppositeKey = key === key.toLowerCase() ? key.toUpperCase() : key.toLowerCase();
   return toCharacter(vi, isReversed ? oppositeKey : key, char, count, true);
 }
@@ -180,8 +180,10 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   H: (vi, count = 1) => toLine(vi, vi.top.line + count - 1),
   M: (vi) => toLine(vi, Math.floor((vi.top.line + Math.min(vi.lines.length - 1, vi.top.line + vi.height - 1)) / 2)),
   L: (vi, count = 1) => toLine(vi, Math.min(vi.lines.length, vi.top.line + vi.height) - count),
-  "}": (vi, count) => exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, 1))),
-  "{": (vi, count) => exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, -1))),
+  "}": (vi, count) =>
+    exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => findParagraphBoundary(vi.lines, line, 1))),
+  "{": (vi, count) =>
+    exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => findParagraphBoundary(vi.lines, line, -1))),
   "%": toMatchingBracket,
   ";": (vi, count) => repeatFind(vi, count, false),
   ",": (vi, count) => repeatFind(vi, count, true),
@@ -201,13 +203,13 @@ function jump(vi: ViSession, find: () => TextPosition): ViMotion {
 function* readCharacterMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
   const { name } = yield;
   if ([...name].length !== 1) return undefined;
-  vi.charSearch = { key, char: name };
+  vi.lastCharSearch = { key, char: name };
   return toCharacter(vi, key, name, count);
 }
 
 function* readSearchMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
   const from = vi.cursor;
-  const to = yield* searchTyped(vi, key, count ?? 1);
+  const to = yield* promptAndSearch(vi, key, count ?? 1);
   if (to) vi.marks.set("'", from);
   return to && exclusiveMotion(to);
 }

@@ -3,14 +3,14 @@ import { inOrder, type TextPosition } from "../buffer.js";
 import { nextCharIndex } from "../characters.js";
 import { readCommandLine, runCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
-import { indentOf, insertText, overwrite } from "./insert.js";
+import { indentOf, insertText, runReplaceMode } from "./insert.js";
 import { readMotion } from "./motions.js";
-import { objectAt } from "./objects.js";
-import { operate } from "./operate.js";
+import { findTextObject } from "./objects.js";
+import { applyOperator } from "./operate.js";
 import { joinLines, linewiseRange, motionRange, put, recase, type ViRange } from "./operators.js";
 import { scrollBy, scrollTo } from "./scroll.js";
 import type { ViSession, ViSteps } from "./session.js";
-import { selectText } from "./visual.js";
+import { runVisualMode } from "./visual.js";
 
 /** The part of a command typed so far. */
 interface ViCommand {
@@ -44,7 +44,7 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   // A doubled operator, such as `dd` or `guu`, acts on whole lines.
   if (next.key === key || next.key === key.slice(-1)) return wholeLinesOperand(vi, from, totalCount);
   if (next.key === "i" || next.key === "a") {
-    const range = objectAt(vi, next.key === "a", (yield).name);
+    const range = findTextObject(vi, next.key === "a", (yield).name);
     return range && { range, start: range.from };
   }
 
@@ -74,7 +74,7 @@ function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSte
   const target = yield* readOperand(vi, key, count);
   vi.cursor = from;
   if (!target) return false;
-  const changed = yield* operate(vi, key, target.range, register);
+  const changed = yield* applyOperator(vi, key, target.range, register);
   if (key === "y" || key.startsWith("g")) vi.cursor = target.start;
   return changed;
 }
@@ -84,13 +84,13 @@ const shorthand = (key: string, motion: string): CommandRun =>
   function* (vi, { count, register }) {
     const { cursor } = vi;
     if (motion === key)
-      return yield* operate(vi, key, linewiseRange(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
+      return yield* applyOperator(vi, key, linewiseRange(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
     const movement = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
     // An empty line allows no motion, but `s` and `C` still enter insert mode there.
     const insertsOnEmptyLine = key === "c" && vi.line === "";
     if (!movement && !insertsOnEmptyLine) return false;
     const range = movement ? motionRange(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false };
-    return yield* operate(vi, key, range, register);
+    return yield* applyOperator(vi, key, range, register);
   };
 
 function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<boolean> {
@@ -175,7 +175,7 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
   Y: shorthand("y", "y"),
   r: replaceCharacters,
   *R(vi) {
-    yield* overwrite(vi);
+    yield* runReplaceMode(vi);
     return true;
   },
   J: singleKey((vi, { count = 2 }) => joinLines(vi, vi.cursor.line, Math.max(2, count))),
@@ -217,8 +217,8 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
     yield* runCommandLine(vi, "s");
     return true;
   },
-  v: (vi) => selectText(vi, "VISUAL"),
-  V: (vi) => selectText(vi, "VISUAL LINE"),
+  v: (vi) => runVisualMode(vi, "VISUAL"),
+  V: (vi) => runVisualMode(vi, "VISUAL LINE"),
 };
 
 /** Runs a motion command. `typed` holds any of its keys that were already read. */
@@ -231,7 +231,7 @@ function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): 
   }
   if (!step.value) return;
   vi.cursor = vi.clampToCharacter(step.value.to);
-  if (key === "$" || key === "end") vi.moves.stayAtEnd();
+  if (key === "$" || key === "end") vi.verticalMoves.stayAtEnd();
 }
 
 /**

@@ -112,7 +112,7 @@ function paragraphObject({ lines, cursor }: ViSession, isAround: boolean): ViRan
 }
 
 /** Finds the text object at the cursor. `key` is the key typed after `i` or `a`. */
-export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
+export function findTextObject(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
   if (key === "w" || key === "W") return wordObject(vi, isAround, key === "W");
   if (/^["'`]$/.test(key)) return quoteObject(vi, isAround, key);
   if (key === "p") return paragraphObject(vi, isAround);

@@ -4,7 +4,7 @@ import { cut, recase, shift, type ViRange, yank } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 
 /** Applies the operator `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. Returns whether the text changed. */
-export function* operate(
+export function* applyOperator(
   vi: ViSession,
   key: string,
   range: ViRange,

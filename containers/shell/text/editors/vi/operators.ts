@@ -134,7 +134,7 @@ export function joinLines(vi: ViSession, first: number, count: number, addsSpace
 
 /** Pastes a register, for `p` and `P`. */
 export function put(vi: ViSession, count: number, isBefore: boolean, name: string | undefined): boolean {
-  const register = vi.register(name);
+  const register = vi.getRegister(name);
   if (!register) return false;
   if (count * (register.text.length + 1) > MAX_TEXT_LENGTH) throw new TextTooLong();
 

@@ -42,7 +42,7 @@ function marginNumber({ settings, cursor }: ViSession, line: number): number {
 
 function renderStatusLine(vi: ViSession, columns: number): string {
   const { cursor, line, mode } = vi;
-  if (vi.typed !== undefined) return suffixWithin(vi.typed, columns - 1);
+  if (vi.promptInput !== undefined) return suffixWithin(vi.promptInput, columns - 1);
   const text = prefixWithin(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
 
   const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
@@ -76,13 +76,13 @@ function drawnCursorColumn({ mode, line, cursor, settings }: ViSession): number 
 
 interface ViVisibleRow extends TextRow {
   /** Where each row of the wrapped line starts. */
-  readonly starts: ReturnType<TextRows["starts"]>;
+  readonly starts: ReturnType<TextRows["rowStarts"]>;
 }
 
 function listVisibleRows({ top, lines, height }: ViSession, layout: TextRows): readonly ViVisibleRow[] {
   const rows: ViVisibleRow[] = [];
   for (let line = top.line; line < lines.length && rows.length < height; line++) {
-    const starts = layout.starts(line);
+    const starts = layout.rowStarts(line);
     const firstRow = line === top.line ? top.row : 0;
     for (let row = firstRow; row < starts.length && rows.length < height; row++) rows.push({ line, row, starts });
   }
@@ -99,10 +99,16 @@ function renderRowText(
     selection &&
     ((column: number): boolean =>
       !isBefore({ line, column }, selection.from) && isBefore({ line, column }, selection.to));
-  const start = starts[row];
+  const scanStart = starts[row];
   const nextStart = starts[row + 1];
-  const width = nextStart ? nextStart.column - start.column : maxWidth;
-  return renderRow(lines[line], { from: start.column, width, tab: settings.tabstop, start, isMarked });
+  const width = nextStart ? nextStart.column - scanStart.column : maxWidth;
+  return renderRow(lines[line], {
+    firstColumn: scanStart.column,
+    width,
+    tabWidth: settings.tabstop,
+    scanStart,
+    isMarked,
+  });
 }
 
 /** Scrolls the session so that its cursor is visible, and renders the screen. */
@@ -113,7 +119,7 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   const margin = marginWidth(vi);
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
   const column = toScreenColumn(vi.line, cursor.column, settings.tabstop);
-  const cursorRow = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
+  const cursorRow = layout.rowStarts(cursor.line).findLastIndex((start) => start.column <= column);
   vi.top = computeTopRow(vi, layout, { line: cursor.line, row: cursorRow }, height);
 
   const selection = selectedRange(vi);
@@ -131,6 +137,6 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
 
   return {
     rows: [...text, renderStatusLine(vi, columns)],
-    cursor: vi.typed === undefined ? screenCursor : [height, Math.min(columns - 1, textWidth(vi.typed))],
+    cursor: vi.promptInput === undefined ? screenCursor : [height, Math.min(columns - 1, textWidth(vi.promptInput))],
   };
 }

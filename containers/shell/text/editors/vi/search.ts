@@ -43,7 +43,7 @@ export function* readLine(vi: ViSession, promptChar: string, text = ""): ViSteps
   let entryIndex = entries.length - 1;
   try {
     for (;;) {
-      vi.typed = promptChar + entries[entryIndex];
+      vi.promptInput = promptChar + entries[entryIndex];
       const { name, text: pasted } = yield;
       const input = entries[entryIndex];
       if (name === "enter") {
@@ -57,7 +57,7 @@ export function* readLine(vi: ViSession, promptChar: string, text = ""): ViSteps
       else entries[entryIndex] = editInput(input, name, pasted);
     }
   } finally {
-    vi.typed = undefined;
+    vi.promptInput = undefined;
   }
 }
 
@@ -65,35 +65,35 @@ const MAX_STEPS = 100;
 
 /** Finds the `count`th next match. Throws ViError. */
 export function searchNext(vi: ViSession, count: number, isReversed = false): TextPosition {
-  const { search } = vi;
-  if (!search) throw new ViError("E35: No previous regular expression");
-  const isBackward = search.isBackward !== isReversed;
+  const { lastSearch } = vi;
+  if (!lastSearch) throw new ViError("E35: No previous regular expression");
+  const isBackward = lastSearch.isBackward !== isReversed;
   let position = vi.cursor;
   let isWrapped = false;
   // Cap the count, because each repetition may scan the entire buffer.
   for (let i = 0; i < Math.min(count, MAX_STEPS); i++) {
-    const found = findFrom(vi.buffer, regexSearch(search.regex), position, isBackward);
-    if (!found) throw new ViError(`E486: Pattern not found: ${search.text}`);
+    const found = findFrom(vi.buffer, regexSearch(lastSearch.regex), position, isBackward);
+    if (!found) throw new ViError(`E486: Pattern not found: ${lastSearch.text}`);
     position = found.from;
     isWrapped ||= found.isWrapped;
   }
   vi.message = isWrapped
     ? `search hit ${isBackward ? "TOP, continuing at BOTTOM" : "BOTTOM, continuing at TOP"}`
-    : `${isBackward ? "?" : "/"}${search.text}`;
+    : `${isBackward ? "?" : "/"}${lastSearch.text}`;
   return position;
 }
 
 /** Prompts for a pattern and searches, for `/` and `?`. Throws ViError or RegexError. */
-export function* searchTyped(vi: ViSession, promptChar: string, count: number): ViSteps<TextPosition | undefined> {
+export function* promptAndSearch(vi: ViSession, promptChar: string, count: number): ViSteps<TextPosition | undefined> {
   const typed = yield* readLine(vi, promptChar);
   if (typed === undefined) return undefined;
   const isBackward = promptChar === "?";
   const fromClosingDelimiter = isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/;
   const pattern = typed.replace(fromClosingDelimiter, "").replaceAll(`\\${promptChar}`, promptChar);
   // Empty input repeats the last pattern.
-  const text = typed === "" ? (vi.search?.text ?? "") : pattern;
+  const text = typed === "" ? (vi.lastSearch?.text ?? "") : pattern;
   if (text === "") throw new ViError("E35: No previous regular expression");
-  vi.search = { regex: viRegex(vi, text), text, isBackward };
+  vi.lastSearch = { regex: viRegex(vi, text), text, isBackward };
   return searchNext(vi, count);
 }
 
@@ -104,6 +104,6 @@ export function searchWord(vi: ViSession, isBackward: boolean, count: number): T
   const [word] = /[\p{L}\p{N}_]+/u.exec(line.slice(start)) ?? [];
   if (word === undefined) throw new ViError("E348: No string under cursor");
   const text = /^\w+$/.test(word) ? `\\<${word}\\>` : word;
-  vi.search = { regex: viRegex(vi, text), text, isBackward };
+  vi.lastSearch = { regex: viRegex(vi, text), text, isBackward };
   return searchNext(vi, count);
 }

@@ -26,27 +26,27 @@ export class ViError extends Error {}
 
 export class ViSession {
   buffer = new EditBuffer();
-  moves: VerticalMoves;
+  verticalMoves: VerticalMoves;
   /** The path of the file being edited, or "" if there is none. */
-  name = "";
+  filePath = "";
   /** The file has CRLF line endings. */
   isDos = false;
   /** The exit code, or undefined while vi is running. */
-  status: number | undefined;
+  exitCode: number | undefined;
   /** The text of the status line. */
   message = "";
   /** The current mode. "" is normal mode. */
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
   /** The `:` command or search typed so far, including its prompt character. Undefined if no prompt is open. */
-  typed: string | undefined;
+  promptInput: string | undefined;
   /** The fixed end of the visual selection. */
-  anchor: TextPosition | undefined;
+  visualAnchor: TextPosition | undefined;
   readonly marks = new Map<string, TextPosition>();
   readonly registers = new Map<string, ViRegister>();
   /** The last search, and its direction. */
-  search: { readonly regex: Regex; readonly text: string; readonly isBackward: boolean } | undefined;
+  lastSearch: { readonly regex: Regex; readonly text: string; readonly isBackward: boolean } | undefined;
   /** The last `f`, `F`, `t` or `T`. */
-  charSearch: { readonly key: string; readonly char: string } | undefined;
+  lastCharSearch: { readonly key: string; readonly char: string } | undefined;
   /**
    * The position at the top of the screen. A long line wraps into several rows, and `row` is the first of them that is
    * visible.
@@ -61,12 +61,12 @@ export class ViSession {
     readonly files: EditorFiles,
     readonly settings: ViSettings,
   ) {
-    this.moves = new VerticalMoves(this.buffer, () => this.settings.tabstop);
+    this.verticalMoves = new VerticalMoves(this.buffer, () => this.settings.tabstop);
   }
 
   load(text: string): void {
     this.buffer = new EditBuffer(text);
-    this.moves = new VerticalMoves(this.buffer, () => this.settings.tabstop);
+    this.verticalMoves = new VerticalMoves(this.buffer, () => this.settings.tabstop);
     this.marks.clear();
     this.top = { line: 0, row: 0 };
   }
@@ -111,7 +111,7 @@ export class ViSession {
    * Reads a register. The default is the unnamed register `"`, which also stands in for the clipboard registers `*` and
    * `+`.
    */
-  register(name: string | undefined): ViRegister | undefined {
+  getRegister(name: string | undefined): ViRegister | undefined {
     return this.registers.get(name === undefined || /[*+]/.test(name) ? '"' : name.toLowerCase());
   }
 

@@ -38,7 +38,7 @@ function readSubstitution(
   }
 
   const unescaped = source.replaceAll(`\\${delimiter}`, delimiter);
-  const pattern = unescaped === "" ? (vi.search?.text ?? "") : unescaped;
+  const pattern = unescaped === "" ? (vi.lastSearch?.text ?? "") : unescaped;
   if (pattern === "") throw new ViError("E35: No previous regular expression");
   const regex = viRegex(vi, casePrefix(flags) + pattern);
 
@@ -116,7 +116,7 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
   const { substitution, flags } = readSubstitution(vi, text);
   if (!/^[&gciIne ]*$/.test(flags)) throw new ViError("E488: Trailing characters");
   lastSubstitutions.set(vi, substitution);
-  vi.search = { regex: substitution.regex, text: substitution.pattern, isBackward: false };
+  vi.lastSearch = { regex: substitution.regex, text: substitution.pattern, isBackward: false };
 
   let count = 0;
   let changedLines = 0;

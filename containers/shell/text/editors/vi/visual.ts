@@ -5,8 +5,8 @@ import { nextCharIndex, previousCharIndex } from "../characters.js";
 import { readCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
 import { readMotion } from "./motions.js";
-import { objectAt } from "./objects.js";
-import { operate } from "./operate.js";
+import { findTextObject } from "./objects.js";
+import { applyOperator } from "./operate.js";
 import { cut, joinLines, linewiseRange, type ViRange, yank } from "./operators.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
@@ -38,9 +38,9 @@ const MODE_BY_KEY: ReadonlyMap<string, "VISUAL" | "VISUAL LINE"> = new Map([
 
 /** The selected range. After `$`, it includes the line break. */
 export function selectedRange(vi: ViSession): ViRange | undefined {
-  const { anchor, cursor, lines, mode } = vi;
-  if (!anchor) return undefined;
-  const [from, end] = inOrder(anchor, cursor);
+  const { visualAnchor, cursor, lines, mode } = vi;
+  if (!visualAnchor) return undefined;
+  const [from, end] = inOrder(visualAnchor, cursor);
   if (mode === "VISUAL LINE") return linewiseRange(vi, from.line, end.line);
   const text = lines[end.line];
   const includesLineBreak = end.column >= text.length && end.line + 1 < lines.length;
@@ -66,7 +66,7 @@ function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
 /** `p`: replaces the selection with a register, and stores the replaced text in the unnamed register. */
 function pasteOverSelection(vi: ViSession, range: ViRange, name: string | undefined): void {
   const { from, to, isLinewise } = range;
-  const register = vi.register(name);
+  const register = vi.getRegister(name);
   if (!register) {
     cut(vi, range, undefined);
     return;
@@ -90,8 +90,8 @@ function leaveVisualMode(vi: ViSession, range: ViRange): void {
   vi.marks.set("<", from);
   vi.marks.set(">", to);
   vi.mode = "";
-  if (!vi.anchor || !isBefore(vi.cursor, vi.anchor)) vi.cursor = from;
-  vi.anchor = undefined;
+  if (!vi.visualAnchor || !isBefore(vi.cursor, vi.visualAnchor)) vi.cursor = from;
+  vi.visualAnchor = undefined;
 }
 
 /**
@@ -113,7 +113,7 @@ function* applyToSelection(
   if (Object.hasOwn(OPERATORS, key)) {
     const forcesLinewise = /^[DXYCSR<>]$/.test(key);
     leaveVisualMode(vi, range);
-    return yield* operate(
+    return yield* applyOperator(
       vi,
       OPERATORS[key],
       forcesLinewise ? linewiseRange(vi, range.from.line, lastLine) : range,
@@ -164,9 +164,9 @@ function* readCommand(): ViSteps<{ readonly key: string; readonly count?: number
 
 /** Reads the rest of a text object such as `iw` or `ap`, and selects that object. */
 function* selectObject(vi: ViSession, key: "i" | "a"): ViSteps<void> {
-  const textObject = objectAt(vi, key === "a", (yield).name);
+  const textObject = findTextObject(vi, key === "a", (yield).name);
   if (!textObject) return;
-  vi.anchor = textObject.from;
+  vi.visualAnchor = textObject.from;
   vi.cursor = lastCharacterOf(vi, textObject);
   if (textObject.isLinewise) vi.mode = "VISUAL LINE";
 }
@@ -180,15 +180,15 @@ function* moveCursor(vi: ViSession, key: string, count: number | undefined): ViS
 }
 
 /** Runs visual mode, and returns whether the text changed. */
-export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
+export function* runVisualMode(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
   vi.mode = mode;
-  vi.anchor = vi.cursor;
+  vi.visualAnchor = vi.cursor;
   for (;;) {
     const { key, count, register } = yield* readCommand();
     const requestedMode = MODE_BY_KEY.get(key);
     if (key === "escape" || key === "^C" || requestedMode === vi.mode) break;
     if (requestedMode) vi.mode = requestedMode;
-    else if (key === "o") [vi.anchor, vi.cursor] = [vi.cursor, vi.anchor];
+    else if (key === "o") [vi.visualAnchor, vi.cursor] = [vi.cursor, vi.visualAnchor];
     else if (key === "i" || key === "a") yield* selectObject(vi, key);
     else {
       const changed = yield* applyToSelection(vi, key, count, register);
@@ -197,6 +197,6 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
     }
   }
   vi.mode = "";
-  vi.anchor = undefined;
+  vi.visualAnchor = undefined;
   return false;
 }

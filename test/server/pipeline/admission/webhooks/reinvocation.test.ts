@@ -103,7 +103,7 @@ describe("request deadline", () => {
       hooks.on("silent", () => ({ raw: undefined }));
       const over = () => new Error("too late");
       await expect(
-        made.create("configmaps/one", {}, { deadline: { until: performance.now() + 50, timeoutError: over } }),
+        made.create("configmaps/one", {}, { deadline: { expiresAt: performance.now() + 50, timeoutError: over } }),
       ).rejects.toThrow("too late");
       expect(made.has("configmaps/one")).toBe(false);
     },

@@ -192,7 +192,7 @@ describe("admission webhook requests", () => {
   it("bypasses webhooks for writes during server startup", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     hooks.on("v", () => ({ allowed: false }));
-    await made.create("configmaps/one", {}, { starting: true });
+    await made.create("configmaps/one", {}, { isBootstrap: true });
     expect(hooks.asked).toEqual([]);
   });
 });
