@@ -39,7 +39,7 @@ export function createClient(
   };
 }
 
-/** `starting` is set for the client that creates the server's bootstrap objects. */
+/** `isBootstrap` is set for the client that creates the server's bootstrap objects. */
 type StartPhase = Pick<RequestContext, "isBootstrap">;
 
 interface ClientContext {

@@ -19,7 +19,7 @@ import type { ShutdownStack } from "./shutdown-stack.js";
 import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 
-/** Builds the HTTP server's options. `ready` provides the state for /readyz. */
+/** Builds the HTTP server's options. `isReady` provides the state for /readyz. */
 export function httpServerOptions(plane: ControlPlane, port: () => number, isReady: () => boolean): HttpOptions {
   const { config, tokens, pods } = plane;
   const { options, host, log, serviceRanges } = config;

@@ -96,7 +96,8 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
 }
 
 /**
- * Loads or generates the cluster's credentials, and adds them to the settings. `saved` resolves once they are on disk.
+ * Loads or generates the cluster's credentials, and adds them to the settings. `whenSaved` resolves once they are on
+ * disk.
  */
 export async function withCredentials(
   settings: ClusterSettings,

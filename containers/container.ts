@@ -180,7 +180,9 @@ export interface ContainerConfig {
   readonly capabilities?: CapabilityChanges;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly noNewPrivileges?: boolean;
-  /** The PID namespace, shared by containers that use the same name. With `hasPauseProcess`, the pause process is PID 1. */
+  /**
+   * The PID namespace, shared by containers that use the same name. With `hasPauseProcess`, the pause process is PID 1.
+   */
   readonly pidNamespace?: { readonly name: string; readonly hasPauseProcess: boolean };
   /** Returns the current resource limits. */
   limits?(): Limits;
@@ -258,8 +260,8 @@ export interface RunningContainer {
    */
   exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
   /**
-   * Connects a client to the container's program until the program ends, stdin ends, or `end` is called. `exited`
-   * resolves to the program's exit code, or to 0 if the client detaches first.
+   * Connects a client to the container's program until the program ends, stdin ends, or `disconnect` is called.
+   * `exited` resolves to the program's exit code, or to 0 if the client detaches first.
    */
   attach(streams: ProcessStreams): ProcessSession;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */

@@ -43,8 +43,8 @@ export interface ContainersOptions extends VirtualNetworkOptions {
 }
 
 /**
- * The minimum quota for in-memory files, enough for one container's writable layer. The quota can exceed `memory`,
- * because file contents are stored outside the heap.
+ * The minimum quota for in-memory files, enough for one container's writable layer. The quota can exceed
+ * `memoryLimitBytes`, because file contents are stored outside the heap.
  */
 const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */

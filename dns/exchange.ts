@@ -84,8 +84,8 @@ class EncodedAnswerCache {
 
 /**
  * Creates the DNS message handler. It caches encoded responses under the query's bytes without the ID, so a repeated
- * query need not be parsed. An answer marked `fixed` is reused until the cluster's DNS data changes. An answer from the
- * `cache` plugin is reused until it expires. All other queries go through the plugins.
+ * query need not be parsed. An answer marked `isCacheable` is reused until the cluster's DNS data changes. An answer
+ * from the `cache` plugin is reused until it expires. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, serverLabel, random }: ExchangeOptions): DnsExchange {
   const cache = new EncodedAnswerCache();

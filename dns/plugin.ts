@@ -90,7 +90,9 @@ const ERROR_RCODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIM
 export const isBareError = ({ rcode, isFromUpstream }: DnsAnswer): boolean =>
   ERROR_RCODES.has(rcode) && !isFromUpstream;
 
-/** Returns a copy of the answer without `fixed` and `aging`, the two fields that let the response cache reuse it. */
+/**
+ * Returns a copy of the answer without `isCacheable` and `aging`, the two fields that let the response cache reuse it.
+ */
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, isCacheable: false, aging: undefined });
 
 /** Builds the nested request with which a plugin resolves a CNAME target. */

@@ -42,7 +42,7 @@ export interface KubeletOptions extends SimulationOptions {
   readonly terminations?: NodePodsOptions["terminations"];
 }
 
-/** The controller that runs all kubelets. Until it starts, `inside` finds no containers. */
+/** The controller that runs all kubelets. Until it starts, `containerAccess` finds no containers. */
 export interface Kubelet extends Controller {
   /** Access to the running containers. */
   readonly containerAccess: ContainerAccess;

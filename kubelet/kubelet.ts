@@ -1,7 +1,7 @@
 /**
  * Wires up the kubelet's managers (images, volumes, container runtimes, statuses and pod workers), and forwards API
- * changes to them. One set of managers serves all nodes. The option `inside` holds the container runtime and its
- * folders; without it, no programs run in containers. Source: pkg/kubelet/kubelet.go.
+ * changes to them. One set of managers serves all nodes. The option `programRuntime` holds the container runtime and
+ * its folders; without it, no programs run in containers. Source: pkg/kubelet/kubelet.go.
  */
 
 import {
@@ -57,7 +57,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
 }
 
 interface NodePods extends RunningController {
-  /** Runs the programs in containers. Undefined without the option `inside`. */
+  /** Runs the programs in containers. Undefined without the option `programRuntime`. */
   readonly runner: Runner | undefined;
 }
 

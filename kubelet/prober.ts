@@ -22,7 +22,7 @@ import { endContainer } from "./runtime-manager/stopping.js";
 
 /** The parts of a pod's view that probes need. */
 type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
-/** The Events to record after a probe. `silent` is set if the container's state has not changed. */
+/** The Events to record after a probe. `keepsStatus` is set if the container's state has not changed. */
 type ProbeEffects = ReturnType<Interrupt["apply"]>;
 
 const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;

@@ -74,7 +74,7 @@ function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: Comm
 
 /** Adds up the outcomes of a list's commands in order. */
 class ListOutcomeBuilder {
-  /** The outcome of the commands so far. Once `exits` is set, no further command runs. */
+  /** The outcome of the commands so far. Once `exitsScript` is set, no further command runs. */
   total = SUCCESS_OUTCOME;
   /** The time at which the last background command ends, in seconds from the start of the list. */
   private backgroundEndSeconds = 0;

@@ -3,8 +3,8 @@ import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
 /**
- * `shrink` skips entries above this size. They have less in common with other entries, and serializing them again would
- * delay requests.
+ * `dropBytes` skips entries above this size. They have less in common with other entries, and serializing them again
+ * would delay requests.
  */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
@@ -24,7 +24,7 @@ export class StoredEntry implements KeyValue {
    */
   #size = 0;
   #created: number;
-  /** The value itself, or the pack that holds it together with other entries. Undefined after `shrink`. */
+  /** The value itself, or the pack that holds it together with other entries. Undefined after `dropBytes`. */
   #bytes: Buffer | string | EntryBytes | undefined;
   /** The entry's position in its pack. */
   #index = 0;

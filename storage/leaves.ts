@@ -129,8 +129,8 @@ export class SortedLeaves {
   }
 
   /**
-   * Inserts or replaces an entry, using a new slot. A packed leaf is first converted to slots; `unpacked` is the number
-   * of converted entries.
+   * Inserts or replaces an entry, using a new slot. A packed leaf is first converted to slots; `unpackedCount` is the
+   * number of converted entries.
    */
   put(entry: KeyValue): { readonly isNew: boolean; readonly unpackedCount: number } {
     const index = this.#leafIndexForInsert(entry.key);

@@ -124,7 +124,10 @@ export class Checker {
     return ERROR;
   }
 
-  /** Returns the type of the variable that a name resolves to. Records the name in `names`, without a leading dot. */
+  /**
+   * Returns the type of the variable that a name resolves to. Records the name in `resolvedNames`, without a leading
+   * dot.
+   */
   private resolveVariable(expr: Expr, name: string): CelType | undefined {
     const found = this.findDeclaredType(name);
     if (found) this.resolvedNames.set(expr, withoutLeadingDot(name));

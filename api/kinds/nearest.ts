@@ -53,8 +53,8 @@ function maxTypoDistance({ length }: string): number {
 }
 
 /**
- * Returns the known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be
- * valid: `routes` is not a typo of `roles`.
+ * Returns the known word of which `word` is probably a typo. Stricter than `findClosestWord`, because an unknown word
+ * may be valid: `routes` is not a typo of `roles`.
  */
 export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
   findClosestWord(word, words, maxTypoDistance(word));

@@ -296,8 +296,8 @@ export function scaledBigInt(quantity: QuantityLike, scale: number): bigint {
 export const scaledValue = (quantity: QuantityLike, scale: number): number => Number(scaledBigInt(quantity, scale));
 
 /**
- * Like `scaledBigInt`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an arbitrary-precision
- * quantity wraps around, and any other becomes 0. Source: Quantity.ScaledValue.
+ * Like `scaledBigInt`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an
+ * arbitrary-precision quantity wraps around, and any other becomes 0. Source: Quantity.ScaledValue.
  */
 export function int64Value(quantity: QuantityLike, scale: number): bigint {
   const value = toQuantity(quantity);

@@ -12,7 +12,8 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
 }
 
 /**
- * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests `alternativeCommand`.
+ * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests
+ * `alternativeCommand`.
  */
 export async function assertMockube(api: ClusterApi, alternativeCommand: string): Promise<void> {
   if (!(await isMockube(api)))

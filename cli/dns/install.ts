@@ -118,8 +118,8 @@ export function findInstalled(
 }
 
 /**
- * Runs the `stop` commands, deletes mockube's files, then runs the `removed` commands. Returns one line per action.
- * Throws a UserError on failure.
+ * Runs the `preRemoveCommands` commands, deletes mockube's files, then runs the `postRemoveCommands` commands. Returns
+ * one line per action. Throws a UserError on failure.
  */
 export function removeResolverSetup(
   machine: ResolverMachine,

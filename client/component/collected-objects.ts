@@ -25,7 +25,7 @@ export class CollectedObjects {
     if (this.objects.size > MAX_OBJECTS) this.objects.delete(oldest);
   }
 
-  /** Returns the objects, oldest first. `times` counts how often an object of that name was deleted. */
+  /** Returns the objects, oldest first. `deletionCount` counts how often an object of that name was deleted. */
   list(): (CollectedObject & { readonly deletionCount: number })[] {
     return [...this.objects.values()];
   }

@@ -100,7 +100,7 @@ const isUnchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
   phraseValuesEqual(a.unblocks, b.unblocks) &&
   areSameObjects(a.waitsFor, b.waitsFor);
 
-/** Adapts a function that explains objects of one kind to `DecisionJournal.source`. */
+/** Adapts a function that explains objects of one kind to `DecisionJournal.registerSource`. */
 export const explainKind =
   <T extends ApiObject>(kind: string, objects: Informer<T>, explain: (object: T) => readonly DecisionStatement[]) =>
   (about: NamedObject): readonly DecisionStatement[] => {

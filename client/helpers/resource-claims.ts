@@ -18,8 +18,8 @@ export { DEVICE_CLASSES, RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS, RESOURCE_SLI
 export type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice };
 
 /**
- * The resolved claim of a pod's `resourceClaims` entry. `own` means that it was generated for the pod, "missing" that
- * it has not been generated yet, and "unneeded" that no claim is required.
+ * The resolved claim of a pod's `resourceClaims` entry. `isGenerated` means that it was generated for the pod,
+ * "missing" that it has not been generated yet, and "unneeded" that no claim is required.
  */
 type PodClaimReference = { readonly name: string; readonly isGenerated: boolean } | "missing" | "unneeded";
 

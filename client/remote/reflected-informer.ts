@@ -43,7 +43,7 @@ export class ReflectedInformer {
   readonly informer: RemoteInformer;
   /** The reflectors by namespace. One that watches all namespaces has the key "". */
   readonly #reflectors = new Map<string, Reflector>();
-  /** The informers that use this informer as their primary resource. See `InformerSelection.beside`. */
+  /** The informers that use this informer as their primary resource. See `InformerSelection.inNamespacesOf`. */
   readonly #dependents: ReflectedInformer[] = [];
   /**
    * The namespaces whose watches are about to close. Each has its own AbortController, because Node warns about more

@@ -49,7 +49,7 @@ export class Reflector {
    * Resolves after the initial list. Rejects if the server rejects that list, although the reflector keeps retrying.
    */
   readonly whenSynced: Promise<void>;
-  /** Resolves or rejects `synced`. */
+  /** Resolves or rejects `whenSynced`. */
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The resourceVersion to watch from. Undefined if a list is needed. */
   #resumeVersion: string | undefined;
@@ -67,7 +67,7 @@ export class Reflector {
     this.whenSynced = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    // Avoid an unhandled rejection if no caller awaits `synced`.
+    // Avoid an unhandled rejection if no caller awaits `whenSynced`.
     this.whenSynced.catch(() => {});
     void this.#run();
   }

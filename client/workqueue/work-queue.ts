@@ -26,7 +26,7 @@ const DELAY_MS_PER_POD = 0.03;
 export const canStartWork = (ctx: Pick<ControllerContext, "hasWriteBacklog">, startedCount: number): boolean =>
   startedCount < 2 || !ctx.hasWriteBacklog?.();
 
-/** Creates a `QueueOptions.sizeOf` callback, which looks up the key's object and passes it to `size`. */
+/** Creates a `QueueOptions.podCountOf` callback, which looks up the key's object and passes it to `size`. */
 export const podCountBy =
   <T extends ApiObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
   (key: string): number => {

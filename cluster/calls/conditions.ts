@@ -21,7 +21,10 @@ import type { ReplicationController, Service } from "../../api/kinds/schema/api/
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import { badRequest } from "../../server/errors.js";
 
-/** True if the object is in the desired state. Otherwise the reason, with `never` set if the state is unreachable. */
+/**
+ * True if the object is in the desired state. Otherwise the reason, with `isUnreachable` set if the state is
+ * unreachable.
+ */
 export type WaitVerdict = true | { readonly because: string; readonly isUnreachable?: true };
 type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T], WaitVerdict>;
 

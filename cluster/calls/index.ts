@@ -125,7 +125,8 @@ export interface ClusterMethods {
   readonly fetch: FetchCall;
   /**
    * Forwards a free port of 127.0.0.1 to a pod, or to one pod of a Service or workload, and resolves to that port. Pass
-   * the target's port by number or name. The local port stays open until the cluster stops, even if the pod is replaced.
+   * the target's port by number or name. The local port stays open until the cluster stops, even if the pod is
+   * replaced.
    *
    * @example
    * const port = await cluster.portForward("pod/web-0", 80);

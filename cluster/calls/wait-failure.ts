@@ -1,6 +1,6 @@
 /**
  * Builds the messages for pending and failed waits. An object's `verdict` is `true` if it has reached the goal.
- * Otherwise it holds the reason (`because`), and whether the failure is permanent (`never`).
+ * Otherwise it holds the reason (`because`), and whether the failure is permanent (`isUnreachable`).
  */
 import type { CallContext } from "./context.js";
 import { formatLastState } from "./last-state.js";

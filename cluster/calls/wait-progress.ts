@@ -49,7 +49,7 @@ export function trackState(
       return;
     }
     unsatisfied.add(name);
-    // `never` means that the object can no longer reach the goal.
+    // `isUnreachable` means that the object can no longer reach the goal.
     if (verdict.isUnreachable === true) hasFailed = true;
   };
   const forget = ({ metadata: { name = "" } }: ApiObject): void => {

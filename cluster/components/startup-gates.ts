@@ -17,8 +17,8 @@ interface DeferredComponents {
   /** Resolves when the components have started. Absent if they start with the cluster. */
   ensureStarted?(): Promise<void>;
   /**
-   * Set only for a large cluster. `whenAcceptingWork` resolves once components accept new work, before their initial sync
-   * ends.
+   * Set only for a large cluster. `whenAcceptingWork` resolves once components accept new work, before their initial
+   * sync ends.
    */
   readonly deferredStart?: { whenAcceptingWork(): Promise<void> } | undefined;
 }

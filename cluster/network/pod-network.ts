@@ -40,8 +40,8 @@ interface NetworkOptions {
 interface ClusterNetwork {
   /**
    * The network hooks for the container runtime. `ask` sends a DNS query. `route` resolves a Service address to its
-   * endpoints (`places`). `lets` checks NetworkPolicies. `host` finds the built-in TCP server at an address, and
-   * `answers` finds the built-in UDP server.
+   * endpoints (`endpoints`). `isAllowedByPolicy` checks NetworkPolicies. `findBuiltInTcpServer` finds the built-in TCP
+   * server at an address, and `findBuiltInUdpServer` finds the built-in UDP server.
    */
   readonly runtimeHooks: Required<
     Pick<ContainersOptions, "ask" | "route" | "findBuiltInTcpServer" | "isAllowedByPolicy" | "findBuiltInUdpServer">

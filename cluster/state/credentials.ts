@@ -56,7 +56,7 @@ export async function loadCredentials(
   const isFileUpToDate = credentials === stored?.credentials && !stored.needsMigration;
   const whenSaved =
     file === undefined || isFileUpToDate ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
-  // Avoid an unhandled rejection. The caller still gets the error when it awaits `saved`.
+  // Avoid an unhandled rejection. The caller still gets the error when it awaits `whenSaved`.
   whenSaved.catch(() => {});
   return { credentials, whenSaved };
 }

@@ -89,7 +89,7 @@ export function createManualTime(
    * a while, the clock jumps over periodic timers.
    */
   const advanceUntil = async (until: number, shouldContinue: () => boolean): Promise<void> => {
-    // Without `follow`, changes are not observed. The infinite time then prevents all jumps.
+    // Without `subscribeToChanges`, changes are not observed. The infinite time then prevents all jumps.
     let lastChangeAt = subscribeToChanges ? clock.now() : Number.POSITIVE_INFINITY;
     const watcher = subscribeToChanges?.(() => {
       lastChangeAt = clock.now();

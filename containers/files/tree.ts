@@ -238,8 +238,8 @@ export class FileTree {
   }
 
   /**
-   * Returns the tree after a chroot to a folder. Set `isNodeRoot` if the folder is the node's root, so that the new tree
-   * shares the node's mounts.
+   * Returns the tree after a chroot to a folder. Set `isNodeRoot` if the folder is the node's root, so that the new
+   * tree shares the node's mounts.
    */
   chroot({ path, node, mount: { volume, readOnly } }: MountedFolder, isNodeRoot = false): FileTree {
     if (path === "/") return this;

@@ -71,7 +71,10 @@ export function mayExistInRealImage(files: ProcessFiles, name: string): boolean 
   return isKnownProgramInMissingFolder(files, name) || Boolean(files.kind(INCOMPLETE_MARKER));
 }
 
-/** Finds the program of a command line. Throws like `locate`, and ENOEXEC for a file that is not a program. */
+/**
+ * Finds the program of a command line. Throws like `resolveExecutablePath`, and ENOEXEC for a file that is not a
+ * program.
+ */
 export const findExecutable = (
   files: ProcessFiles,
   env: ReadonlyMap<string, string>,
@@ -84,7 +87,7 @@ export function findExecutableOrStub(
   env: ReadonlyMap<string, string>,
   args: readonly string[],
 ): Executable {
-  // Save the observer that tracks this command's file accesses, because `unobserved` unsets it during the lookup.
+  // Save the observer that tracks this command's file accesses, because `runUnobserved` unsets it during the lookup.
   const { observer } = files;
   return runUnobserved(files, () => {
     try {

@@ -34,7 +34,9 @@ export class PidNamespaces {
 
   constructor(private readonly now: () => number) {}
 
-  /** Gets or creates a PID namespace. With `hasPauseProcess`, the whole pod shares it, and the pause process is PID 1. */
+  /**
+   * Gets or creates a PID namespace. With `hasPauseProcess`, the whole pod shares it, and the pause process is PID 1.
+   */
   getOrCreate({ name, hasPauseProcess }: { readonly name: string; readonly hasPauseProcess: boolean }): PidAllocator {
     if (this.byName.size >= this.pruneThreshold) this.pruneUnused();
     const pause = {

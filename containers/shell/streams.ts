@@ -182,7 +182,8 @@ export function readingError({ files }: Process, path: string, { code, message }
 }
 
 /**
- * Calls `consume` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were any.
+ * Calls `consume` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were
+ * any.
  */
 export async function eachInput(
   process: Process,

@@ -178,7 +178,7 @@ export class ProcessTrace implements FileObserver {
   private classifyFailure(): void {
     const { supervisor, knowledge, process, uncertainInput } = this;
     const { files } = process;
-    // Ignore files that have been created since. `unobserved` keeps these lookups out of the trace.
+    // Ignore files that have been created since. `runUnobserved` keeps these lookups out of the trace.
     const missingFiles = runUnobserved(files, () =>
       this.missingFiles.filter(({ path }) => files.kind(path) === undefined),
     );

@@ -48,7 +48,10 @@ export function daemonTolerations(spec: PodSpec): Toleration[] {
   return result;
 }
 
-/** Decides whether the node should get a pod (`run`), and whether an existing pod may remain there (`stay`). */
+/**
+ * Decides whether the node should get a pod (`shouldRun`), and whether an existing pod may remain there
+ * (`shouldContinueRunning`).
+ */
 export function nodeEligibility(
   set: DaemonSet,
   node: Node,

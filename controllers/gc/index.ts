@@ -1,7 +1,7 @@
 /**
  * The garbage collector. It watches the served resources and keeps a graph from owners to their dependents. An object
  * is queued when its owners change or disappear, or when it is being deleted with the orphan or foreground finalizer.
- * `decide` in plan.ts chooses an action, and this file performs it.
+ * `planGarbageCollection` in plan.ts chooses an action, and this file performs it.
  */
 import { groupOf } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";

@@ -100,8 +100,8 @@ export function planService(service: Service, listers: AddressListers): AddressF
 }
 
 /**
- * What to do with an IPAddress: delete it and record an Event (`remove`), check it again later (`againMs`), or nothing
- * (undefined).
+ * What to do with an IPAddress: delete it and record an Event (`removalReason`), check it again later (`againMs`), or
+ * nothing (undefined).
  */
 type AddressPlan = { readonly removalReason: AddressProblem } | { readonly againMs: number } | undefined;
 

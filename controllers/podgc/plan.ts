@@ -33,7 +33,7 @@ function byDeletionOrder(a: Pod, b: Pod): number {
 const isOutOfService = (node: Node | undefined): boolean =>
   node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((taint) => taint.key === OUT_OF_SERVICE);
 
-/** A pod to force-delete. `orphan` is true if its node no longer exists. */
+/** A pod to force-delete. `isOrphaned` is true if its node no longer exists. */
 export interface PodToCollect {
   readonly pod: Pod;
   readonly isOrphaned: boolean;
@@ -53,7 +53,7 @@ export interface PodGCInput {
   readonly now: number;
 }
 
-/** Selects the terminated pods to delete so that at most `threshold` remain. */
+/** Selects the terminated pods to delete so that at most `terminatedPodThreshold` remain. */
 function excessTerminatedPods({ pods, terminatedPodThreshold }: PodGCInput): Pod[] {
   const terminated = pods.filter(isTerminated);
   const excessCount = terminated.length - terminatedPodThreshold;

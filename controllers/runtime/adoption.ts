@@ -13,8 +13,8 @@ const INDEX = "controller";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
 /**
- * Adds the index for `listControlledBy` and `orphans`: by the UID of the managing controller, or by namespace for objects
- * without one.
+ * Adds the index for `listControlledBy` and `listOrphans`: by the UID of the managing controller, or by namespace for
+ * objects without one.
  */
 export function addControllerIndex<T extends ApiObject>(informer: Informer<T>): void {
   informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphanIndexKey(object.metadata.namespace ?? "")]);

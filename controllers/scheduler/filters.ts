@@ -224,8 +224,8 @@ function filterByPortsAndResources(state: CycleState, node: NodeInfo): Rejection
   if (info.ports.some((port) => isPortTaken(port, node.ports)))
     return resolvableRejection("NodePorts", "node(s) didn't have free ports for the requested pod ports");
 
-  // `lastFittingRequests` caches the last `requests` object that fit this node. Pods with equal requests usually share that
-  // object, so comparing references can skip the check.
+  // `lastFittingRequests` caches the last `requests` object that fit this node. Pods with equal requests usually share
+  // that object, so comparing references can skip the check.
   if (node.lastFittingRequests === info.requests) return undefined;
   const insufficient = fitResources(state, node);
   if (insufficient) return insufficient;

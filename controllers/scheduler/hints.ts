@@ -49,7 +49,9 @@ export interface HintResources {
   ResourceSlice: object;
 }
 
-/** A change of one object from `old` to `now`. An added object has no `old`, and a deleted object has no `now`. */
+/**
+ * A change of one object from `old` to `current`. An added object has no `old`, and a deleted object has no `current`.
+ */
 interface HintChange<T> {
   readonly current?: T;
   readonly old?: T;

@@ -85,8 +85,8 @@ function numFeasibleNodesToFind(nodeCount: number): number {
 }
 
 /**
- * Runs one scheduling cycle for a pod. The search begins at node index `start`. Pass the result's `next` to the
- * following cycle, so that searches rotate through a large cluster.
+ * Runs one scheduling cycle for a pod. The search begins at node index `start`. Pass the result's `nextStartIndex` to
+ * the following cycle, so that searches rotate through a large cluster.
  */
 export function planPod(
   info: PodInfo,

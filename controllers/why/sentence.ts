@@ -43,7 +43,7 @@ function formatClause(chain: DecisionChain, now: number, isFirst: boolean, trans
   const { about, state, because, rule } = chain;
   // Remove the full stop that a message from the API server may end with.
   const reason = translate(because).replace(/\.$/, "");
-  // `part` means that the reason describes a part of the object, such as its container.
+  // `isAboutPart` means that the reason describes a part of the object, such as its container.
   if (chain.isAboutPart && !isFirst) return say`${objectPhrase(about)}'s ${reason}${formatNextStep(chain, now)}`;
   const cause = chain.isAboutPart ? say`its ${reason}` : reason;
   return say`${objectPhrase(about)} ${state}: ${cause}${formatNextStep(chain, now)}${rule ? say` (${rule})` : ""}`;

@@ -1,6 +1,6 @@
 /**
- * Reuses encoded DNS responses. `prepare` records where the TTLs and address records are, so that `reuseAnswer` can
- * patch and shuffle them without encoding again.
+ * Reuses encoded DNS responses. `toReusableAnswer` records where the TTLs and address records are, so that
+ * `reuseAnswer` can patch and shuffle them without encoding again.
  */
 import { HEADER_SIZE } from "./reader.js";
 import { FLAG, TYPE } from "./records.js";
@@ -106,7 +106,7 @@ function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordR
 
 /**
  * Prepares an encoded answer for reuse, or returns undefined if it cannot be reused. `shuffle` allows reordering its
- * addresses, and `ages` allows changing its TTL.
+ * addresses, and `hasAgingTtl` allows changing its TTL.
  */
 export function toReusableAnswer(
   answer: Buffer,

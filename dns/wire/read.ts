@@ -16,8 +16,8 @@ export interface DnsHeader {
 }
 
 /**
- * An EDNS OPT record. `size` is the UDP payload size. The `ttl` field holds the extended response code, the version and
- * the DO bit.
+ * An EDNS OPT record. `udpPayloadSize` is the UDP payload size. The `ttl` field holds the extended response code, the
+ * version and the DO bit.
  */
 export interface Edns {
   readonly udpPayloadSize: number;

@@ -6,7 +6,7 @@ const MAX_POINTERS = 126;
 const POINTER_TAG = 0xc0;
 
 /**
- * Thrown when a part of the message is missing (`short`) or invalid. It does not extend Error, because capturing a
+ * Thrown when a part of the message is missing (`endsEarly`) or invalid. It does not extend Error, because capturing a
  * stack trace takes longer than parsing the message.
  */
 export class MalformedMessage {

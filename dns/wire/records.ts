@@ -141,7 +141,8 @@ export interface DnsAnswer {
    */
   readonly isCacheable?: boolean;
   /**
-   * Set by the `cache` plugin for an answer whose TTL counts down. `preventCaching` clears it together with `fixed`.
+   * Set by the `cache` plugin for an answer whose TTL counts down. `preventCaching` clears it together with
+   * `isCacheable`.
    */
   readonly aging?: Aging;
   /** Addresses are sent in another order each time (`loadbalance`). */

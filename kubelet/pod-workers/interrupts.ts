@@ -12,7 +12,7 @@ export interface Interrupt {
   readonly dueAt: number;
   /** Whether the interrupt recurs indefinitely, so that `settle()` must not wait for it. */
   readonly isRoutine?: boolean;
-  /** Updates the pod's runtime. The result has `silent` set if the status is unaffected. */
+  /** Updates the pod's runtime. The result has `keepsStatus` set if the status is unaffected. */
   apply(): { readonly events: PodEvent[]; readonly keepsStatus?: true };
 }
 

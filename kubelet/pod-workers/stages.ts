@@ -68,8 +68,8 @@ const STARTING: readonly PodStage[] = [
 ];
 
 /**
- * Finds the first stage that matches the pod. A stage with `yields` is passed over until its `notBefore` time. If every
- * matching stage is passed over, returns the one that is due soonest.
+ * Finds the first stage that matches the pod. A stage with `isNonBlocking` is passed over until its `notBefore` time.
+ * If every matching stage is passed over, returns the one that is due soonest.
  */
 export function findCurrentStage(view: PodView): PodStage | undefined {
   let soonestStage: PodStage | undefined;

@@ -72,7 +72,9 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
 
 const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try`, at });
 
-/** `because` states the container's waiting reason. `missingPullSecrets` lists the image pull secrets that do not exist. */
+/**
+ * `because` states the container's waiting reason. `missingPullSecrets` lists the image pull secrets that do not exist.
+ */
 function explainFailedPull(
   pull: NonNullable<ContainerRuntime["pullBackoff"]>,
   reason: string,
@@ -288,7 +290,7 @@ function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): De
     ? [blockingInit]
     : runtime.containers.filter((container) => container.role !== "init");
   const causes = containersToExplain.flatMap((container) => explainContainer(container, runtime, diagnostics) ?? []);
-  // `part` marks a cause that describes a container rather than the whole pod.
+  // `isAboutPart` marks a cause that describes a container rather than the whole pod.
   return causes.map((details) =>
     notReady(diagnostics.pod, { isAboutPart: true, since: runtime.stageStartedAt, ...details }),
   );

@@ -60,7 +60,7 @@ async function runHttpHook(
     return true;
   } catch {
     // If mockube does not fully simulate the pod's server, the real one might have answered. The hook then counts as
-    // successful. Passing undefined to `skipped` reports that the whole hook was skipped.
+    // successful. Passing undefined to `onSkipped` reports that the whole hook was skipped.
     const isResultUnknown =
       host === ip && (!containers.isListening(host) || container.program?.hasSkippedProgram === true);
     if (isResultUnknown) onSkipped(undefined);

@@ -56,7 +56,7 @@ export interface Stopping {
   readonly graceMs: number;
   /** Whether the container is still running its preStop hook or handling SIGTERM. */
   readonly isBusy: boolean;
-  /** When SIGTERM was sent, in milliseconds after `since`. Undefined until then. */
+  /** When SIGTERM was sent, in milliseconds after `requestedAt`. Undefined until then. */
   readonly sigtermAfterMs?: number;
 }
 

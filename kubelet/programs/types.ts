@@ -45,7 +45,7 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
   /** Issues service account tokens. If absent, pods get no tokens. */
   readonly issueToken?: IssueToken;
-  /** Set if `token` caches and renews tokens itself, so that the kubelet must not cache them. */
+  /** Set if `getToken` caches and renews tokens itself, so that the kubelet must not cache them. */
   readonly renewsTokens?: boolean;
   /**
    * Whether the remote files that the pod needs have arrived. If not, `wake` is called once they have. Default: true.

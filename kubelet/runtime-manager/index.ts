@@ -23,7 +23,7 @@ import { validateSeccompProfile } from "./seccomp.js";
 export interface RuntimeManagerOptions {
   readonly network: Pick<AddressAllocator, "allocate" | "nodeIP" | "release">;
   /**
-   * What is needed to run programs in containers. `place` has the cluster's DNS settings, folders and tokens. If
+   * What is needed to run programs in containers. `environment` has the cluster's DNS settings, folders and tokens. If
    * absent, no programs run.
    */
   readonly programRuntime?: ProgramOptions & { readonly environment: KubeletEnvironment };

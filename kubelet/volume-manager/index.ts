@@ -45,7 +45,7 @@ interface VolumeManagerOptions {
   createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
   /** Whether the volume's path refers to a dynamically provisioned disk. */
   isProvisionedPath?(volume: PersistentVolume, node: string): boolean;
-  /** Whether the API server is remote, in which case `lookup` covers only namespaces that have pods. */
+  /** Whether the API server is remote, in which case `configLookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
   /** Returns the kubelet's in-memory state for a pod, creating it if necessary. */
   runtimeOf(pod: Pod): Pick<PodRuntime, "areVolumesMounted" | "terminated">;

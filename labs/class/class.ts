@@ -152,7 +152,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
   const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
   const allLearners = await enrollAll(settings, learnerNames, ports.clusters, firstRound, link);
-  // `enrolled` has everyone. `started` and `learners` have only those whose cluster is running.
+  // `allLearners` has everyone. `started` and `learners` have only those whose cluster is running.
   const started = allLearners.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
   const failed = allLearners.flatMap(({ name, error }) => (error ? { name, error } : []));

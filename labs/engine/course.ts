@@ -90,8 +90,8 @@ export function solutions(session: LabSession): readonly { readonly title: strin
 }
 
 /**
- * Runs the solution of a step that the learner skips, because later steps build on it. In the result, `ran` holds the
- * commands, and is omitted if the step was already solved.
+ * Runs the solution of a step that the learner skips, because later steps build on it. In the result,
+ * `executedCommands` holds the commands, and is omitted if the step was already solved.
  */
 export async function solveStep(
   session: LabSession,

@@ -247,7 +247,7 @@ export class Aggregator {
 
   /**
    * Sends a GET request to an aggregated API as the HorizontalPodAutoscaler controller, and returns the JSON text.
-   * Errors use client-go's wording, with `about` as the name of the resource.
+   * Errors use client-go's wording, with `resourceDescription` as the name of the resource.
    */
   async read({ group, version, path, query, resourceDescription }: AggregatedApiRequest): Promise<string> {
     const escapedPath = escapePath(`/apis/${group}/${version}/${path}`);

@@ -2,8 +2,8 @@
  * Compiles a decoder for each struct in the generated schema. A decoder takes parsed JSON that preserves number
  * literals and duplicate keys (`ExactJson`), and returns the value as Go would serialize it.
  *
- * Callers first try fast mode, in which a type mismatch throws `RETRY_WITH_TRACKER` and unknown fields are only counted. With a
- * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
+ * Callers first try fast mode, in which a type mismatch throws `RETRY_WITH_TRACKER` and unknown fields are only
+ * counted. With a `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
 
 import type { FieldNames } from "../../api/kinds/releases/types.js";
@@ -22,7 +22,7 @@ export const RETRY_WITH_TRACKER = new Error("decode again with a track");
 export const fastDecodeState: {
   /** Whether to count the keys. */
   countsKeys: boolean;
-  /** The number of keys so far, if `counting` is set. */
+  /** The number of keys so far, if `countsKeys` is set. */
   keyCount: number;
   /** The number of unknown keys so far. */
   unknownKeyCount: number;

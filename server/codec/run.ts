@@ -25,7 +25,7 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
 }
 
 /**
- * Decodes in fast mode. Returns undefined if the caller must retry with error tracking. With `counting`, the decoder
+ * Decodes in fast mode. Returns undefined if the caller must retry with error tracking. With `countsKeys`, the decoder
  * also counts the keys that it sees, in `fastDecodeState`.
  */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {

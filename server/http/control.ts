@@ -18,7 +18,7 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, openStre
   socket.unshift(head);
   socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: mockube\r\n\r\n");
 
-  // `open` holds a function to end each open connection.
+  // `openStreams` holds a function to end each open connection.
   const stop = (): void => void socket.destroy();
   openStreams.add(stop);
   socket.on("close", () => openStreams.delete(stop));

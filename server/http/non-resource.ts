@@ -37,7 +37,8 @@ export interface NonResourceRequest {
 }
 
 /**
- * Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a 404.
+ * Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a
+ * 404.
  */
 export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
 

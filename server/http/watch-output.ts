@@ -17,7 +17,7 @@ export interface WatchOutput {
   onClose(run: () => void): void;
 }
 
-/** An output that can be paused. Between `hold` and `release`, events are buffered instead of sent. */
+/** An output that can be paused. Between `pause` and `resume`, events are buffered instead of sent. */
 export interface PausableOutput extends WatchOutput {
   pause(): void;
   resume(): void;

@@ -12,7 +12,7 @@ const MAX_ATTEMPTS = 100;
 
 /**
  * Thrown to abort a read or write that must wait for something asynchronous. The attempt is retried when the promise
- * from `until` resolves. If that promise rejects, the request fails.
+ * from `waitUntilReady` resolves. If that promise rejects, the request fails.
  *
  * The code that throws must cache the awaited result for the retry, as the conversion of custom objects does. Admission
  * plugins call `DecisionServices.callExternal` instead, which does the caching for them.
@@ -81,7 +81,7 @@ class WriteAttempts implements DecisionServices {
   readonly resourceHooks: Services["resourceHooks"];
   readonly authenticateToken: Services["authenticateToken"];
   readonly #services: Services;
-  /** The results of finished external calls, keyed by each call's `text`. */
+  /** The results of finished external calls, keyed by each call's `cacheKey`. */
   #results: Map<string, ExternalResult> | undefined;
   readonly #uids: string[] = [];
   readonly #randoms: number[] = [];

@@ -36,7 +36,10 @@ const CLEANUP_THRESHOLD = 1000;
 const DELETE_BATCH_SIZE = 512;
 /** The number of Events that are read or sorted in one step. */
 const SCAN_BATCH_SIZE = 1024;
-/** The `due` time of an Event that existed at startup. There may be thousands, so the real time is computed lazily. */
+/**
+ * The `expiresAt` time of an Event that existed at startup. There may be thousands, so the real time is computed
+ * lazily.
+ */
 const DUE_UNKNOWN = Number.NaN;
 
 /**

@@ -52,8 +52,8 @@ export function createVersionConverter(
   kind: Kind,
 ): Pick<WriteContext, "convert" | "hasVersion"> {
   const { kinds } = services;
-  // `hasVersion` recognizes a version of this kind that is no longer served. Such a version is assumed to have the current
-  // version's fields.
+  // `hasVersion` recognizes a version of this kind that is no longer served. Such a version is assumed to have the
+  // current version's fields.
   const hasVersion = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
   if (!kind.versions && !kinds.hasMultipleVersions(kind)) return { hasVersion };
   return {

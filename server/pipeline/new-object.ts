@@ -110,8 +110,8 @@ export function validateNewObject(
   const { kind, object } = attributes;
   const stored = canonicalize(kind, object);
   const name = stored.metadata.name ?? "";
-  // Keep `decoded` before the spread, for speed. If a literal starts with a spread and then adds a property, Node 20
-  // creates a new hidden class on every call.
+  // Keep `decodedObject` before the spread, for speed. If a literal starts with a spread and then adds a property, Node
+  // 20 creates a new hidden class on every call.
   services.admission.validate({ decodedObject: object, ...attributes, name, object: stored }, ctx, services);
   const next = kind.readBack ? readBackObject(kind, object) : stored;
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };

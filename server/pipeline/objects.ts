@@ -414,7 +414,7 @@ export const groupKindForInvalid = (kind: Kind): { readonly group: string; reado
 
 export const groupResourceOf = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
 
-// The most recent result of `timestamp` is cached, because many writes fall in the same second.
+// The most recent result of `formatTimestamp` is cached, because many writes fall in the same second.
 let cachedSecond = Number.NaN;
 let cachedTimestamp = "";
 

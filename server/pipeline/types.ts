@@ -75,8 +75,8 @@ export interface PipelineReplicas {
   /** Whether an object or patch that a client is about to send is large enough that a replica should write it. */
   isLargeObject(object: unknown): boolean;
   /**
-   * Runs a write in a replica. Resolves to the whole object if `needsFullResponse` is set, and otherwise to at least its type and
-   * metadata. Rejects with an ApiError.
+   * Runs a write in a replica. Resolves to the whole object if `needsFullResponse` is set, and otherwise to at least
+   * its type and metadata. Rejects with an ApiError.
    */
   write(write: OffloadedWrite): Promise<ApiObject>;
 }

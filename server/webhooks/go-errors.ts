@@ -38,8 +38,8 @@ export const formatSocketAddresses = (socket: {
 const formatAddress = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 /**
- * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and `socketAddresses`
- * has the local and remote addresses.
+ * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and
+ * `socketAddresses` has the local and remote addresses.
  */
 export function formatGoNetworkError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
   // If the host had several addresses, report the error of the first.

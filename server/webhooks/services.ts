@@ -26,8 +26,8 @@ export interface ServiceRouting {
   /** Whether simulated pods refuse connections. By default, callers get a SimulatedServiceError instead. */
   readonly refusesSimulatedPods?: boolean;
   /**
-   * Blocks all external addresses except `programs`, for clusters whose administrators must not reach the host's
-   * network.
+   * Blocks all external addresses except `externalServices`, for clusters whose administrators must not reach the
+   * host's network.
    */
   readonly blocksExternalAddresses?: boolean;
   /** Returns the runtime that connects to running pods, or undefined if the cluster runs no pods. */

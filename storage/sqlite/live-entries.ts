@@ -24,8 +24,8 @@ export interface LiveOptions {
    */
   readonly seldomReadPrefix?: string | undefined;
   /**
-   * Values are loaded at startup only if there are at most this many entries outside `seldomReadPrefix`. Default: 20,000,
-   * which take half a second to read and parse.
+   * Values are loaded at startup only if there are at most this many entries outside `seldomReadPrefix`. Default:
+   * 20,000, which take half a second to read and parse.
    */
   readonly readAtOnce?: number | undefined;
 }

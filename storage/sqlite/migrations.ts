@@ -1,6 +1,6 @@
 import type { Database } from "./driver.js";
 
-/** Migrates the schema from version `to - 1` to version `to`. */
+/** Migrates the schema from version `toVersion - 1` to version `toVersion`. */
 export interface Migration {
   readonly toVersion: number;
   /** Runs in one transaction with all other migrations, so that a file is migrated completely or not at all. */

@@ -46,7 +46,7 @@ export interface OpenOptions {
   onNotice?(notice: string): void;
   /** Called once if the open file or its WAL is found to be removed, moved or replaced. All later writes fail. */
   onLost?(error: StorageError): void;
-  /** Set if the caller has already taken the guard lock (guard.ts) through `claimStore`. */
+  /** Set if the caller has already taken the guard lock (guard.ts) through `lockStore`. */
   readonly isLockedByCaller?: boolean;
 }
 

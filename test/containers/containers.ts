@@ -22,7 +22,7 @@ export interface Page {
   readonly body: string;
 }
 
-/** `state`: a folder of the machine, for tests that mount folders. */
+/** `stateFolder`: a folder of the machine, for tests that mount folders. */
 export function cluster(state = "/nowhere", options = {}) {
   const clock = manualClock(START);
   const containers = createContainers({ clock, stateFolder: state, ask: async () => new Uint8Array(), ...options });

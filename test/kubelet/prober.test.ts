@@ -40,7 +40,7 @@ function probe({ type, probe, before = { started: true, ready: false }, failing,
   const runner =
     answer &&
     ({ canProbe: () => true, probe: (_, __, ___, done) => done(answer), stop: () => {} } as Partial<Runner> as Runner);
-  const behaviour = { ...createImageBehaviour("any"), failing: () => failing };
+  const behaviour = { ...createImageBehaviour("any"), probeFailureWindow: () => failing };
   const reasons: string[] = [];
   for (let now = START; now <= START + seconds * 1000; now += 1000)
     for (;;) {

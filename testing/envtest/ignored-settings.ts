@@ -55,8 +55,8 @@ function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVer
       return value.split(",").filter((cidr) => cidr.includes(":"));
   }
   if ([...APPLIED, IRRELEVANT].some((pattern) => pattern.test(name))) return [];
-  // Every other flag has a fixed value in mockube, usually its default from `DEFAULT_APISERVER_FLAGS`. Warn only if the user asked for a
-  // different value.
+  // Every other flag has a fixed value in mockube, usually its default from `DEFAULT_APISERVER_FLAGS`. Warn only if the
+  // user asked for a different value.
   const fixedValue = ALWAYS_ON.includes(name) ? "true" : DEFAULT_APISERVER_FLAGS[name];
   const isSwitch = fixedValue === "true" || fixedValue === "false";
   // The default of a list flag is written as `[a,b]`.

@@ -85,7 +85,10 @@ export async function play(
   await inFlight.untilAllComplete();
 }
 
-/** A failed create cancels the object's later requests, except in an audit log replay, where `follows` is undefined. */
+/**
+ * A failed create cancels the object's later requests, except in an audit log replay, where `requiresOwnObject` is
+ * undefined.
+ */
 async function sendUnlessCancelled(
   request: LoadRequest,
   options: LoadPlayerOptions,

@@ -7,7 +7,7 @@ import { CelError, type CelValue } from "./values.js";
 /** The cost limit of one evaluation. */
 export const PER_CALL_COST_LIMIT = 1_000_000;
 
-/** The result and cost of an evaluation. `exceeded` is set if the cost limit aborted it. */
+/** The result and cost of an evaluation. `isOverCostLimit` is set if the cost limit aborted it. */
 export type EvaluationResult =
   | { readonly value: CelValue; readonly cost: number }
   | { readonly error: string; readonly cost: number; readonly isOverCostLimit: boolean };

@@ -19,8 +19,8 @@ export class EvaluationFrame {
 }
 
 /**
- * Thrown to abort an evaluation, bypassing operators that absorb errors. `exceeded` is true if the cost limit was
- * reached.
+ * Thrown to abort an evaluation, bypassing operators that absorb errors. `isOverCostLimit` is true if the cost limit
+ * was reached.
  */
 export class EvaluationAborted {
   constructor(

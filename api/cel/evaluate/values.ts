@@ -1,14 +1,16 @@
 /**
  * The values of expressions, and the form of library functions.
  *
- * | CEL                 | here                                                                                                        |
- * | ------------------- | ----------------------------------------------------------------------------------------------------------- |
- * | int                 | a `number` that is a safe integer, beyond that a `bigint`; `intOf` makes either                              |
- * | string, bool, null  | JavaScript's                                                                                                |
- * | bytes               | `Uint8Array`                                                                                                |
- * | list                | an array. It is never modified: a list of an object is the object's own array                               |
- * | map, message        | a plain object, or a `CelMap` for keys that are not strings; `maps.ts` reads both                            |
- * | everything else     | a `SpecialValue`: `Double`, `Uint`, `Timestamp`, `CelDuration`, `Optional`, `TypeValue`, and library types   |
+ * | CEL                 | here
+ * | | ------------------- |
+ * ----------------------------------------------------------------------------------------------------------- | | int
+ * | a `number` that is a safe integer, beyond that a `bigint`; `intOf` makes either                              | |
+ * string, bool, null  | JavaScript's
+ * | | bytes               | `Uint8Array`
+ * | | list                | an array. It is never modified: a list of an object is the object's own array
+ * | | map, message        | a plain object, or a `CelMap` for keys that are not strings; `maps.ts` reads both
+ * | | everything else     | a `SpecialValue`: `Double`, `Uint`, `Timestamp`, `CelDuration`, `Optional`, `TypeValue`,
+ * and library types   |
  *
  * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure
  * this.
@@ -90,7 +92,7 @@ export class Uint extends SpecialValue {
 /** Nanoseconds since 1970. */
 export class Timestamp extends SpecialValue {
   readonly type = "google.protobuf.Timestamp";
-  /** `offset` is the original UTC offset in seconds east, which `string()` preserves. */
+  /** `utcOffsetSeconds` is the original UTC offset in seconds east, which `string()` preserves. */
   constructor(
     readonly ns: bigint,
     readonly utcOffsetSeconds = 0,

@@ -68,7 +68,7 @@ function sum(a: Quantity, b: Quantity): QuantityValue {
   return new QuantityValue(isBig ? { ...total, isArbitraryPrecision: true } : total, /* isSum */ true);
 }
 
-/** Negates a quantity, and keeps its `big` flag, which marks arbitrary precision. */
+/** Negates a quantity, and keeps its `isArbitraryPrecision` flag, which marks arbitrary precision. */
 const negative = (quantity: Quantity): Quantity =>
   quantity.isArbitraryPrecision
     ? { ...negateQuantity(quantity), isArbitraryPrecision: true }

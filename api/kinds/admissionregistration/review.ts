@@ -56,8 +56,8 @@ function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user
 }
 
 /**
- * Serializes the fields of an admission request, without the UID and the enclosing braces, which `serializeAdmissionReview` adds. The
- * result contains everything that can affect the response.
+ * Serializes the fields of an admission request, without the UID and the enclosing braces, which
+ * `serializeAdmissionReview` adds. The result contains everything that can affect the response.
  */
 export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
   `"kind":${typeText(request.kind)},` +

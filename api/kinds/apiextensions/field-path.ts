@@ -5,7 +5,7 @@
 import type { Structural } from "./structural.js";
 
 export interface FieldPath {
-  /** The path segments. `key` is true for a map key and false for a property. */
+  /** The path segments. `isMapKey` is true for a map key and false for a property. */
   readonly steps: readonly { readonly name: string; readonly isMapKey: boolean }[];
   /** The schema at the path; undefined below a map whose values have no schema. */
   readonly schema: Structural | undefined;

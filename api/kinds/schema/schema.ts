@@ -20,7 +20,9 @@ export interface CustomSchema {
   readonly structural?: Structural;
 }
 
-/** The schema of a kind's objects. Code that compiles a schema keeps the result with the schema: see `memoizePerSchema`. */
+/**
+ * The schema of a kind's objects. Code that compiles a schema keeps the result with the schema: see `memoizePerSchema`.
+ */
 export type KindSchema = BuiltInSchema | CustomSchema;
 
 const builtInSchemas = new Map<string, BuiltInSchema>();

@@ -168,8 +168,8 @@ class GoJsonSyntaxScanner {
 }
 
 /**
- * Returns Go's unmarshal error, or "" if the JSON is null or has the `wanted` type. `goType` is the Go type shown in the
- * error.
+ * Returns Go's unmarshal error, or "" if the JSON is null or has the `wanted` type. `goType` is the Go type shown in
+ * the error.
  */
 export function goJSONError(
   text: string,

@@ -41,8 +41,8 @@ const claimBlockers = (context: CheckContext, claim: CheckSubject): DecisionChai
     : findWaitChains(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
 
 /**
- * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `never` set if the failure is
- * permanent.
+ * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `isUnreachable` set if the failure
+ * is permanent.
  */
 export function readinessOf(context: CheckContext, subject: CheckSubject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")

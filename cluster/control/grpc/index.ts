@@ -61,7 +61,7 @@ const createMethodHandler =
       : toResponse(result);
   };
 
-/** Creates the gRPC server of the control API. `serving` reports whether the cluster is ready. */
+/** Creates the gRPC server of the control API. `isServing` reports whether the cluster is ready. */
 export function createControlGrpcServer(
   plane: ControlPlane,
   isServing: () => boolean,

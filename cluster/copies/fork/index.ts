@@ -56,7 +56,7 @@ function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlP
   return { store, folder };
 }
 
-/** Starts a fork's components once its API port is open. A failure is recorded in `plane.halted`, and not thrown. */
+/** Starts a fork's components once its API port is open. A failure is recorded in `plane.haltError`, and not thrown. */
 async function startForkComponents(plane: ControlPlane, listening: Promise<{ readonly port: number }>): Promise<void> {
   const { store, clock, controllerContext, shutdown } = plane;
   const { log, options } = plane.config;

@@ -74,8 +74,8 @@ async function discoverGroup(
 }
 
 /**
- * Lists the server's resources in discovery order, each in its preferred version. `unread` lists the group versions
- * that could not be read, for example because their API server is down.
+ * Lists the server's resources in discovery order, each in its preferred version. `readFailures` lists the group
+ * versions that could not be read, for example because their API server is down.
  */
 export async function discoverPreferredResources(
   client: JsonApiClient,

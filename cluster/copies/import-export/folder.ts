@@ -28,8 +28,8 @@ const PRIVATE_MODE = 0o600;
 
 /**
  * Makes a folder match `files`, which maps slash-separated paths to contents. Unchanged files are not rewritten. Other
- * files from earlier exports are removed, unless `stays` selects them. The user's own files are never touched: if one
- * would be overwritten, this throws before writing anything.
+ * files from earlier exports are removed, unless `shouldKeep` selects them. The user's own files are never touched: if
+ * one would be overwritten, this throws before writing anything.
  */
 export async function syncExportFolder(
   folder: string,

@@ -5,7 +5,7 @@ import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
-/** Takes a snapshot synchronously. Call `end` to release it. */
+/** Takes a snapshot synchronously. Call `release` to release it. */
 export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
   pods?.flush();
   const store = origin.fork();

@@ -11,7 +11,7 @@ interface SkippingOptions {
   readonly store: Pick<Store, "watch" | "revision">;
   /** Persists the new time before any timer fires at that time. */
   readonly persistTime?: (now: number) => Promise<void>;
-  /** Called if `keep` fails. The clock still skips. */
+  /** Called if `persistTime` fails. The clock still skips. */
   onError(error: unknown): void;
 }
 

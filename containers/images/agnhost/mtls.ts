@@ -44,8 +44,8 @@ const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
   parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
 
 /**
- * Verifies a peer's certificate chain as Go does, and returns an error message if it is invalid. OpenSSL cannot do this,
- * because it fails to build chains for pod certificates, which have empty subjects.
+ * Verifies a peer's certificate chain as Go does, and returns an error message if it is invalid. OpenSSL cannot do
+ * this, because it fails to build chains for pod certificates, which have empty subjects.
  */
 function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
   const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);

@@ -211,7 +211,7 @@ export function handleLocation(context: NginxRequest): LocationResult {
     location?.directives.find(({ name }) => name === "return");
   if (returnDirective) return { ...handleReturn(context, returnDirective, defaultType), location };
   const proxyPass = location?.directives.find(({ name }) => name === "proxy_pass");
-  // This status is never sent. The caller sees `pass`, and proxies the request instead.
+  // This status is never sent. The caller sees `proxyPass`, and proxies the request instead.
   if (proxyPass) return { status: 502, location, proxyPass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
   const [tryFilesDirective] = effectiveDirectives(site, location, "try_files");

@@ -27,7 +27,7 @@ const EMPTY_PASSWORD = "";
 /** A privilege that no specific grant matches, so only the table's owner or a user with ALL passes the check. */
 const OWNER_OR_ALL = "";
 
-/** The offset with which `tokens.key` returns the token that was just consumed. */
+/** The offset with which `tokens.peekKeyword` returns the token that was just consumed. */
 const PREVIOUS_TOKEN = -1;
 
 export const SUPERUSER = { "*.*": ["ALL"] };

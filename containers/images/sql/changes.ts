@@ -125,7 +125,10 @@ function autoIncrementOf({ database, name, columns }: SqlTable, rowCount?: numbe
   return columns.some((column) => column.isAutoIncrement) ? { table: `${database}.${name}`, rowCount } : undefined;
 }
 
-/** Parses an optional RETURNING clause, and builds the plan for `sql`. `records` is the number of rows after VALUES. */
+/**
+ * Parses an optional RETURNING clause, and builds the plan for `sql`. `valuesRowCount` is the number of rows after
+ * VALUES.
+ */
 function planWithReturning(
   context: SqlContext,
   commandTag: string,

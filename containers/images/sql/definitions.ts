@@ -166,7 +166,7 @@ class TableBuilder {
   private readCheck(explicitName: string | undefined): void {
     const { context, table } = this;
     const { tokens } = context;
-    // Let the condition refer to this table's columns, and collect those that it reads in `scope.used`.
+    // Let the condition refer to this table's columns, and collect those that it reads in `scope.unaggregatedColumns`.
     context.scope.sources[0] = { ...tableAsSource(table), sql: sqliteName(table) };
     context.scope.unaggregatedColumns.length = 0;
     context.scope.isStrict = true;

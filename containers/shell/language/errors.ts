@@ -22,7 +22,9 @@ export class ShellSyntaxError extends Error {
   }
 }
 
-/** A runtime error that ends the script. In bash it aborts only the current line, unless its status is `FATAL_STATUS`. */
+/**
+ * A runtime error that ends the script. In bash it aborts only the current line, unless its status is `FATAL_STATUS`.
+ */
 export class ShellError extends Error {
   /** The built-in command that has failed. */
   command: string | undefined;

@@ -127,8 +127,8 @@ function* expandAssignedValue(shell: Shell, { name, value, isAppend }: Assignmen
 }
 
 /**
- * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAppend` means `+=`. A variable with `isAssociative`
- * is an associative array. Throws ShellError.
+ * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAppend` means `+=`. A variable with
+ * `isAssociative` is an associative array. Throws ShellError.
  */
 function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items } = assignment;

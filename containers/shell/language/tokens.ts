@@ -6,7 +6,7 @@ import { ShellSyntaxError } from "./errors.js";
 import { createWord, ShellScanner } from "./scanner.js";
 import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
-/** `from` is the token's offset in the script. */
+/** `offset` is the token's offset in the script. */
 export type ShellToken =
   | { readonly kind: "word"; readonly word: ShellWord; readonly offset: number }
   /** A "sign" is a control operator such as `&&`, a line break (`newline`), or the end of the input (`end`). */

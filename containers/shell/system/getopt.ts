@@ -3,7 +3,8 @@ import type { Program } from "../../program.js";
 import { type CommandOptionRule, parseOptionSpec, readOptions, UsageError } from "../options.js";
 
 /**
- * Option rules by name. A rule's `takes` is "" for no argument, ":" for a required one and "::" for an optional one.
+ * Option rules by name. A rule's `valueSpec` is "" for no argument, ":" for a required one and "::" for an optional
+ * one.
  */
 type OptionNames = ReadonlyMap<string, CommandOptionRule>;
 

@@ -135,7 +135,7 @@ export function requireInput(process: Process, path: string): ReturnType<typeof 
 
 /**
  * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Returns them as `lines`, and the
- * remaining operands as `words`. Throws UsageError.
+ * remaining operands as `operands`. Throws UsageError.
  */
 export async function readProgram(
   process: Process,

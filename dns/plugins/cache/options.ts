@@ -31,11 +31,12 @@ export interface CacheOptions {
   readonly failureTtl: number;
   /**
    * Refreshes a popular answer when `percentage` of its TTL is left. An answer is popular after `amount` queries that
-   * are at most `within` milliseconds apart. An `amount` of 0 disables prefetching.
+   * are at most `windowMs` milliseconds apart. An `amount` of 0 disables prefetching.
    */
   readonly prefetch: { readonly amount: number; readonly windowMs: number; readonly percentage: number };
   /**
-   * Serves expired answers for `maxStaleMs` milliseconds, where 0 disables this. With `verify`, a refresh is attempted first.
+   * Serves expired answers for `maxStaleMs` milliseconds, where 0 disables this. With `verify`, a refresh is attempted
+   * first.
    */
   readonly serveStale: { readonly maxStaleMs: number; readonly verify: boolean };
   /** Sends the original TTL, not the remaining one. */

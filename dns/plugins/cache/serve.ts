@@ -32,7 +32,9 @@ interface DnsCacheQuery {
   readonly dnssecOk: boolean;
 }
 
-/** The plugin's metrics. `entries` reports the sizes of the two caches. Each other method increments a counter. */
+/**
+ * The plugin's metrics. `setEntryCounts` reports the sizes of the two caches. Each other method increments a counter.
+ */
 export interface CacheCounters {
   countRequest(): void;
   countHit(type: "success" | "denial"): void;

@@ -29,7 +29,7 @@ function countsThreadsPerNamespace(kernelRelease: string): boolean {
 
 /**
  * Builds the command that runs kubectl in the sandbox, preserving the working directory. Each program in the list runs
- * the next one. `owner` and `learner` are the PIDs of the processes that hold the namespaces.
+ * the next one. `ownerPid` and `learnerPid` are the PIDs of the processes that hold the namespaces.
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,

@@ -39,7 +39,7 @@ async function open(
   const namespaces = await openNamespaces(tools, options);
   const broker = createSocketBroker(tools, namespaces.ownerPid);
   try {
-    // `owner` is the PID of a process in the sandbox. No command has run yet, so the path cannot contain a learner's
+    // `ownerPid` is the PID of a process in the sandbox. No command has run yet, so the path cannot contain a learner's
     // symlink.
     if (checkKubeconfig) writeFileSync(`/proc/${namespaces.ownerPid}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
 

@@ -180,7 +180,7 @@ export class YamlParser {
     return undefined;
   }
 
-  /** Expands a tag token, whose `text` is the handle, such as `!!`, and whose `rest` is the suffix. */
+  /** Expands a tag token, whose `text` is the handle, such as `!!`, and whose `tagSuffix` is the suffix. */
   private resolveTag(token: YamlToken): string {
     if (token.text === "") return token.tagSuffix;
     const prefix = this.tagPrefixes.get(token.text);

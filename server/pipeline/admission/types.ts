@@ -15,7 +15,7 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   readonly operation: AdmissionOperation;
   readonly kind: Kind;
   readonly subresource: string;
-  /** The type of `object` and `old`, if it is not `kind`. */
+  /** The type of `object` and `oldObject`, if it is not `kind`. */
   readonly objectType?: ObjectType;
   readonly namespace: string;
   /** Empty if the name will be generated. */

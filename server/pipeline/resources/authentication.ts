@@ -35,7 +35,7 @@ const tokenReview: ResourceHook<TokenReview> = {
   review(object, _target, _ctx, services) {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
-    // `text` identifies a call within one request. This is the only call of its kind, so it can be empty.
+    // `cacheKey` identifies a call within one request. This is the only call of its kind, so it can be empty.
     const [status] = services.callExternal([{ cacheKey: "", run: () => review(services, token, audiences) }]);
     // As upstream, merge the result into the status that the client sent.
     return { ...object, status: { user: {}, ...object.status, ...status } };

@@ -12,7 +12,10 @@ const status = (name: string, healthy: boolean, message: string): ComponentStatu
   conditions: [{ type: "Healthy", status: healthy ? "True" : "False", message }],
 });
 
-/** Reports component health. etcd is always healthy, and the other components are healthy if `controllersEnabled` is true. */
+/**
+ * Reports component health. etcd is always healthy, and the other components are healthy if `controllersEnabled` is
+ * true.
+ */
 export const componentStatuses = (controllersEnabled: boolean): ResourceHook => ({
   listComputed: () =>
     [

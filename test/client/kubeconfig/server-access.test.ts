@@ -63,7 +63,7 @@ describe("readKubeconfig", () => {
     [
       "reads the impersonation fields",
       { user: "token: t, as: bob, as-uid: i, as-groups: [a, b], as-user-extra: {k: [v, w]}" },
-      { ...ACCESS, as: { user: "bob", uid: "i", groups: ["a", "b"], extra: { k: ["v", "w"] } } },
+      { ...ACCESS, impersonate: { user: "bob", uid: "i", groups: ["a", "b"], extra: { k: ["v", "w"] } } },
     ],
     ["reads basic auth", { user: "username: jane" }, { url: "https://h:1", login: { username: "jane", password: "" } }],
     [

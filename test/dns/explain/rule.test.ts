@@ -23,7 +23,7 @@ const zone = put(
 /** Why the zone answers so. */
 function why(text: string, more: Partial<DnsAnswer> = {}): string {
   const asked = question(text);
-  const found = { ...answer(asked, zone), by: "kubernetes", ...more };
+  const found = { ...answer(asked, zone), answeredBy: "kubernetes", ...more };
   const { rule, target: place } = explainAnswer(asked.labels.join("."), asked.type, found, zone, "cluster.local");
   return `${rule}${place ? ` [${place.namespace}/${place.service}${place.endpoint ? ` ${place.endpoint}` : ""}]` : ""}`;
 }

@@ -1,7 +1,7 @@
 /**
  * The items of sqlite.org/howtocorrupt.html that can apply to a store. copy-check.test.ts has 1.2 (backups during a
- * transaction), 1.3 and 1.4 (missing or mispaired journals at the start), and test/crash has 8.2 (journal mode switches).
- * The others concern hardware, other operating systems, C code or fixed bugs.
+ * transaction), 1.3 and 1.4 (missing or mispaired journals at the start), and test/crash has 8.2 (journal mode
+ * switches). The others concern hardware, other operating systems, C code or fixed bugs.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -21,8 +21,8 @@ import {
 const BUDGET = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
 /**
- * An upper bound on one expression's cost. It is higher than `PER_CALL_COST_LIMIT`, because evaluation stops only after a step
- * has already exceeded that limit.
+ * An upper bound on one expression's cost. It is higher than `PER_CALL_COST_LIMIT`, because evaluation stops only after
+ * a step has already exceeded that limit.
  */
 const MAX_EXPRESSION_COST = 1.5 * PER_CALL_COST_LIMIT;
 

@@ -46,8 +46,8 @@ function pruneResource(object: ApiObject, schema: Structural | undefined, walk: 
 }
 
 /**
- * Prunes a value. With `preservesUnknown`, unknown fields are preserved here and in nested lists, until a schema declares
- * properties again.
+ * Prunes a value. With `preservesUnknown`, unknown fields are preserved here and in nested lists, until a schema
+ * declares properties again.
  */
 function pruneValue(
   value: unknown,

@@ -19,7 +19,7 @@ export type ScriptNode =
   | { readonly kind: "assign"; readonly target: ScriptNode; readonly value: ScriptNode }
   /** `x++` or `x--`. */
   | { readonly kind: "postfix"; readonly operator: string; readonly target: ScriptNode }
-  /** A function, whose parameters are `names`. */
+  /** A function, whose parameters are `params`. */
   | { readonly kind: "function"; readonly params: readonly string[]; readonly body: ScriptStatement };
 
 export type ScriptStatement =

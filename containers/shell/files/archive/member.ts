@@ -116,7 +116,7 @@ export const encodeHeader = (member: TarMember): Buffer =>
     encodeHeaderBlock(member, TYPE_FLAG_BY_KIND[member.kind]),
   ]);
 
-/** A raw header, before extended headers are applied. `flag` is the tar type flag. */
+/** A raw header, before extended headers are applied. `typeFlag` is the tar type flag. */
 export interface MemberHeader extends Omit<TarMember, "kind"> {
   readonly typeFlag: string;
 }

@@ -127,7 +127,7 @@ function splitLine(line: string, count: number, separators: string): string[] {
   return fields.map((field) => field.replaceAll("\0", ""));
 }
 
-/** Parses the arguments of `read`. The operands, in `rest`, are variable names. Throws ShellError. */
+/** Parses the arguments of `read`. The operands, in `operands`, are variable names. Throws ShellError. */
 function parseReadOptions(shell: Shell, args: readonly string[]): CommandOptions {
   const { isDash, isBash } = shell;
   // In dash, `read` has only -r and -p.

@@ -27,9 +27,9 @@ const IGNORED_OPTIONS =
   /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/;
 
 /**
- * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. In the result, `next` is the index of
- * the first other argument. `extraFlags` collects the flags that the caller must handle: those listed in `callerFlags`,
- * and an `-o` without a name. Throws ShellError.
+ * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. In the result, `nextIndex` is the index
+ * of the first other argument. `extraFlags` collects the flags that the caller must handle: those listed in
+ * `callerFlags`, and an `-o` without a name. Throws ShellError.
  */
 export function setOptions(
   shell: Shell,

@@ -19,7 +19,7 @@ promptvars sourcepath",
 const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
-/** Whether a `shopt` option is on. `extras` holds the names of the options that differ from their defaults. */
+/** Whether a `shopt` option is on. `shoptOptions` holds the names of the options that differ from their defaults. */
 const isShoptOn = ({ shoptOptions }: Shell, name: string): boolean =>
   DEFAULT_ON.has(name) ? !shoptOptions.has(name) : shoptOptions.has(name);
 

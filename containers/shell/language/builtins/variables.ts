@@ -1,7 +1,7 @@
 /**
  * The builtins that manage variables: `export`, `readonly`, `unset`, `declare`, `local` and `let`. A variable with
- * `items` is an array, which is associative if it has `isAssociative`. An error with three messages has one each for dash,
- * ash and bash.
+ * `items` is an array, which is associative if it has `isAssociative`. An error with three messages has one each for
+ * dash, ash and bash.
  */
 import { evaluateArithmetic } from "../arithmetic.js";
 import { ShellError } from "../errors.js";

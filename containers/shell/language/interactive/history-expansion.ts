@@ -107,8 +107,8 @@ function expandReference(
 }
 
 /**
- * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the oldest
- * history entry.
+ * Applies history expansion, or returns undefined if there is nothing to expand. `firstNumber` is the number of the
+ * oldest history entry.
  */
 export function expandHistoryEvents(
   line: string,

@@ -32,7 +32,7 @@ export interface Substitution {
   readonly file?: string;
 }
 
-/** A command that can jump. `to` is the index of the target command. */
+/** A command that can jump. `targetIndex` is the index of the target command. */
 export interface Jump {
   readonly name: "{" | "b" | "t" | "T";
   targetIndex: number;

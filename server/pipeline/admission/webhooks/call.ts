@@ -51,7 +51,7 @@ export type WebhookOutcome =
 const DEFAULT_TIMEOUT_SECONDS = 10;
 const REVIEW = builtInSchema("io.k8s.api.admission.v1.AdmissionReview");
 
-/** The objects of a request, converted to `type`. */
+/** The objects of a request, converted to `objectType`. */
 export interface VersionedAttributes {
   readonly objectType: ObjectType;
   readonly object: ApiObject | undefined;

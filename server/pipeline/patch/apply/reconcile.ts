@@ -15,7 +15,10 @@ export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
   return union(recursiveDifference(set, paths), paths);
 }
 
-/** Collects partially owned paths that have become atomic. `isOwnedWhole` means that the path is owned without any children. */
+/**
+ * Collects partially owned paths that have become atomic. `isOwnedWhole` means that the path is owned without any
+ * children.
+ */
 function collectNewlyAtomic(
   type: MergeType,
   set: FieldSet | undefined,

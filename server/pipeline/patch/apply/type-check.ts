@@ -15,7 +15,7 @@ const isKeyedList = ({ atomic, keys }: ListType): boolean => !atomic && keys.len
 /** Whether a key field can be absent from a list item: Go omits the field when it is unset, and it has no default. */
 function isOptionalKey(itemType: MergeType, key: string): boolean {
   const field = itemType.map?.fields.get(key);
-  // `view` converts a field's value to what Go would serialize.
+  // `normalize` converts a field's value to what Go would serialize.
   return field?.normalize !== undefined && field.normalize(undefined) === undefined && field.default === undefined;
 }
 

@@ -20,7 +20,7 @@ export interface MergeType {
   readonly scalar?: MergeScalar;
   readonly list?: ListType;
   readonly map?: MapType;
-  /** Whether this is a Go struct, whose fields are normalized by `view`. */
+  /** Whether this is a Go struct, whose fields are normalized by `normalize`. */
   readonly go?: true;
 }
 
@@ -100,8 +100,8 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
 const getStructCache = memoizePerSchema((_release: Release) => new Map<string, MergeType>());
 
 /**
- * Returns the merge type of a named struct. Compiled types are immutable and shared by a release's clusters. Throws for an
- * unknown name.
+ * Returns the merge type of a named struct. Compiled types are immutable and shared by a release's clusters. Throws for
+ * an unknown name.
  */
 export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeType {
   const structs = getStructCache(release);

@@ -19,7 +19,7 @@ import type { MergeType } from "./types.js";
 import { withErrorContext } from "./versions.js";
 import { removeItems, toFieldSet } from "./walks.js";
 
-/** Excludes the fields at and below `reset` from ownership. */
+/** Excludes the fields at and below `resetFields` from ownership. */
 export interface FieldFilter {
   readonly resetFields?: FieldSet;
 }

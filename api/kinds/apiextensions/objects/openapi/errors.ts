@@ -17,8 +17,8 @@ import { canonicalJson, printValue } from "../go-text.js";
 import type { SchemaViolation } from "./report.js";
 
 /**
- * Creates a violation. In this file, `name` is the path of the invalid field within the validated value. `error` builds
- * the field error once the full path is known.
+ * Creates a violation. In this file, `name` is the path of the invalid field within the validated value. `toFieldError`
+ * builds the field error once the full path is known.
  */
 const violation = (name: string, message: string, toFieldError: (field: string) => FieldError): SchemaViolation => ({
   name,

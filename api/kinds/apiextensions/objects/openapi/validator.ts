@@ -102,7 +102,7 @@ class SchemaValidator {
   }
 
   /**
-   * Runs the checks that apply to the value's type. The additions to `report.matches` do not affect validity: that
+   * Runs the checks that apply to the value's type. The additions to `report.matchCount` do not affect validity: that
    * score only decides which failed `anyOf` or `oneOf` alternative is reported.
    */
   private check(value: unknown, path: string, report: SchemaReport, oldValue: CorrelatedValue | undefined): void {
