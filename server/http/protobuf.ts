@@ -1,10 +1,7 @@
 import { loadOnce } from "../codec/lazy.js";
 import type { MediaType } from "./negotiate.js";
 
-/**
- * The encoder for protobuf answers. It is loaded at the first request that needs it, so that it does not slow down the
- * start.
- */
+/** The encoder for protobuf responses. To keep startup fast, it is loaded on first use. */
 export type ProtobufResponseEncoder = typeof import("../codec/protobuf/response.js");
 
 /** Loads the protobuf encoder. Returns undefined for other media types. */

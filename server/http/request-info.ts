@@ -21,19 +21,31 @@ export type ParsedPath =
 
 const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 
+/** The lookbehind keeps matching linear: only the first slash of a run can start a match. */
+const TRAILING_SLASHES = /(?<!\/)\/+$/;
+
+/** Splits a path into its percent-decoded segments, ignoring trailing slashes. */
+function splitPath(pathname: string): string[] {
+  const relativePath = pathname.slice(1);
+  const trimmedPath = pathname.endsWith("/") ? relativePath.replace(TRAILING_SLASHES, "") : relativePath;
+  const segments = trimmedPath.split("/");
+  return pathname.includes("%") ? segments.map(decodeURIComponent) : segments;
+}
+
 /** Parses the path of a URL, without its query. Throws URIError on a malformed escape. */
 export function parsePath(pathname: string): ParsedPath {
-  // A path that starts with two slashes is never a resource path. Trailing slashes, however, are ignored.
+  // A path that starts with two slashes is never a resource path.
   if (pathname.startsWith("//")) return { type: "other", parts: [""] };
-  const rawParts = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split(
-    "/",
-  );
-  const parts = pathname.includes("%") ? rawParts.map(decodeURIComponent) : rawParts;
+  const parts = splitPath(pathname);
+
+  // The prefix is `api/<version>` for the core group, and `apis/<group>/<version>` for the others.
   const isCoreGroup = parts[0] === "api";
   const prefixLength = isCoreGroup ? 2 : 3;
   if ((!isCoreGroup && parts[0] !== "apis") || parts.length <= prefixLength) return { type: "other", parts };
   const group = isCoreGroup ? "" : parts[1];
   const version = parts[prefixLength - 1];
+
+  // The rest is `[watch/][namespaces/<namespace>/]<resource>[/<name>[/<subresource>[/<trailing path>]]]`.
   let tail = parts.slice(prefixLength);
   const isLegacyWatch = tail[0] === "watch" && tail.length > 1;
   if (isLegacyWatch) tail = tail.slice(1);

@@ -29,7 +29,7 @@ export const tlsSettings = ({ key, cert, clientCas }: TlsOptions): object => ({
   cert,
   requestCert: true,
   rejectUnauthorized: false,
-  // without a list, Node would send the names of all authorities that it knows
+  // Without an explicit list, Node would advertise the names of all its built-in CAs.
   ca: clientCas().pem || [],
   ALPNProtocols: ["http/1.1"],
 });
@@ -69,12 +69,16 @@ class CertificateChainCache {
       return (this.#intermediatesByFingerprint.get(fingerprint256) ?? []).map((raw) => new X509Certificate(raw));
     const intermediates: X509Certificate[] = [];
     for (let next = certificate.issuerCertificate; next; next = next.issuerCertificate) intermediates.push(next);
+
+    // Delete any earlier entry first, so that the map stays ordered from the oldest handshake to the newest.
     this.#intermediatesByFingerprint.delete(fingerprint256);
     if (intermediates.length === 0) return intermediates;
     const raw = intermediates.map((other) => other.raw);
     this.#intermediatesByFingerprint.set(fingerprint256, raw);
-    if (this.#intermediatesByFingerprint.size > CertificateChainCache.#MAX_ENTRIES)
-      this.#intermediatesByFingerprint.delete(this.#intermediatesByFingerprint.keys().next().value as string);
+    if (this.#intermediatesByFingerprint.size > CertificateChainCache.#MAX_ENTRIES) {
+      const [oldestFingerprint] = this.#intermediatesByFingerprint.keys();
+      this.#intermediatesByFingerprint.delete(oldestFingerprint);
+    }
     return intermediates;
   }
 }

@@ -22,6 +22,7 @@ export function getWebSocketConnection(request: IncomingMessage): UpgradeConnect
 }
 
 export function isWebSocketRequest({ upgrade, connection }: IncomingHttpHeaders): boolean {
+  // The Connection header is a comma-separated list, such as "keep-alive, Upgrade".
   return upgrade?.toLowerCase() === "websocket" && /(^|[\s,])upgrade($|[\s,])/i.test(connection ?? "");
 }
 

@@ -43,7 +43,8 @@ export class Warnings {
   constructor(private readonly reply: FastifyReply) {}
 
   add(text: string): void {
-    if (text === "" || this.texts.has(text) || (this.truncating && this.writtenCharacters >= TRUNCATE_TOTAL)) return;
+    const isFull = this.truncating && this.writtenCharacters >= TRUNCATE_TOTAL;
+    if (text === "" || this.texts.has(text) || isFull) return;
     this.texts.add(text);
     const runes = [...text].length;
     if (!this.truncating && this.writtenCharacters + runes > TRUNCATE_TOTAL) {

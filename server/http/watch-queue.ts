@@ -60,8 +60,9 @@ export class WatchQueue {
     const batch: WatchBatch = { events: events[Symbol.iterator](), bytes: 0 };
     this.#waiting.push(batch);
     if (!this.#isPaused) this.#send();
-    // measure only events that stay queued, because measuring may require serializing them
-    if (this.#waiting.at(-1) !== batch || !Array.isArray(events)) return;
+    // Measure only events that stay queued, because measuring may require serializing them.
+    const isStillQueued = this.#waiting.at(-1) === batch;
+    if (!isStillQueued || !Array.isArray(events)) return;
     batch.bytes = events.reduce((sum, event) => sum + eventSize(event), 0);
     this.#bytes += batch.bytes;
   }

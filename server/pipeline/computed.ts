@@ -12,7 +12,6 @@ import type { RequestTarget, Services, VerbResponse } from "./types.js";
  * Computes the objects of a virtual resource, and wraps them as store entries. Such objects are never stored, so they
  * have no resourceVersion and are not paginated.
  */
-
 function computeEntries(
   kind: Kind,
   query: ComputedQuery,

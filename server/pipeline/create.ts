@@ -30,11 +30,12 @@ export async function create(
   if (hook?.create) return hook.create(wipeSystemFields(input, target), target, ctx, services);
   if (hook?.review) return createReview(services, ctx, target, input, hook.review);
   const { name, generateName } = input.metadata;
-  if (!name && generateName && kind.generatesNoSuffix) return createNamed(services, ctx, target, input, generateName);
-  if (!name && generateName)
+  if (!name && generateName) {
+    if (kind.generatesNoSuffix) return createNamed(services, ctx, target, input, generateName);
     return createWithGeneratedName(services, kind, generateName, (generatedName) =>
       createNamed(services, ctx, target, input, generatedName),
     );
+  }
   return createNamed(services, ctx, target, input, name || (kind.namelessGetsUid ? services.uid() : ""));
 }
 

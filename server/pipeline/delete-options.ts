@@ -1,10 +1,7 @@
 import { type FieldError, invalid as invalidField, notSupported } from "../../api/machinery/field.js";
 import type { DeleteParameters } from "./delete.js";
 
-/**
- * Validates the `dryRun` option, whose only allowed value is "All".
- */
-
+/** Validates the `dryRun` option, whose only allowed value is "All". */
 export const validateDryRun = (values: readonly string[]): FieldError[] =>
   values.some((value) => value !== "All") ? [notSupported("dryRun", values, ["All"])] : [];
 

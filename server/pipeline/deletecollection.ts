@@ -47,6 +47,7 @@ async function removeAll(
   options: DeleteParameters,
 ): Promise<void> {
   for (const { key } of entries) {
+    // A storage key ends in `<namespace>/<name>`, or only `<name>` for a cluster-scoped object.
     const path = key.split("/");
     const target = {
       kind,

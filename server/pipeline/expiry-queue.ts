@@ -16,8 +16,12 @@ const BLOCK_SIZE = 512;
  */
 const BLOCKS_PER_CLEANUP = 2;
 
+/** A block's items as parallel arrays, the form in which they are compressed. JSON turns NaN into null. */
+type ExpiryColumns = [keys: string[], revisions: number[], expiryTimes: (number | null)[]];
+
 /** A run of consecutive queue items, which can be compressed while they wait. */
 class ExpiryBlock {
+  /** The items or, once compression has finished, their compressed bytes as a Latin-1 string. */
   #items: readonly ExpiryItem[] | string;
 
   constructor(items: readonly ExpiryItem[]) {
@@ -26,18 +30,15 @@ class ExpiryBlock {
 
   get items(): readonly ExpiryItem[] {
     if (typeof this.#items !== "string") return this.#items;
-    const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#items, "latin1")).toString()) as [
-      string[],
-      number[],
-      (number | null)[],
-    ];
-    return keys.map((key, i) => ({ key, revision: revisions[i], expiresAt: dues[i] ?? Number.NaN }));
+    const json = inflateRawSync(Buffer.from(this.#items, "latin1")).toString();
+    const [keys, revisions, expiryTimes] = JSON.parse(json) as ExpiryColumns;
+    return keys.map((key, i) => ({ key, revision: revisions[i], expiresAt: expiryTimes[i] ?? Number.NaN }));
   }
 
   /** Compresses the block in Node's thread pool. */
   compress(): void {
     const { items } = this;
-    const columns = [
+    const columns: ExpiryColumns = [
       items.map(({ key }) => key),
       items.map(({ revision }) => revision),
       items.map(({ expiresAt }) => expiresAt),
@@ -107,11 +108,16 @@ export class ExpiryQueue {
       return kept;
     };
     if (this.#cleanupIndex < this.#blocks.length) {
-      const kept = keepLive(this.#blocks.splice(this.#cleanupIndex, BLOCKS_PER_CLEANUP).flatMap(({ items }) => items));
-      for (let i = 0; i < kept.length; i += BLOCK_SIZE)
-        this.#blocks.splice(this.#cleanupIndex++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
+      const removedBlocks = this.#blocks.splice(this.#cleanupIndex, BLOCKS_PER_CLEANUP);
+      const kept = keepLive(removedBlocks.flatMap(({ items }) => items));
+      for (let i = 0; i < kept.length; i += BLOCK_SIZE) {
+        this.#blocks.splice(this.#cleanupIndex, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
+        this.#cleanupIndex++;
+      }
       return;
     }
+
+    // All blocks have been visited. Finish the cycle with the two uncompressed ends.
     this.#cleanupIndex = 0;
     this.#front = keepLive(this.#front.slice(this.#next));
     this.#next = 0;

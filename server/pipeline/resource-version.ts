@@ -4,6 +4,7 @@ import { parseBoundedBigInt } from "../../api/machinery/int64.js";
 /** Validates a resourceVersion, and returns Go's error message if it is invalid. Source: strconv.ParseUint. */
 export function validateResourceVersion(text: string): string | undefined {
   if (!/^\d+$/.test(text)) return `strconv.ParseUint: parsing ${quote(text)}: invalid syntax`;
+  // A number of up to 19 digits always fits in 64 bits.
   if (text.length > 19 && parseBoundedBigInt(text) > MAX_UINT64)
     return `strconv.ParseUint: parsing ${quote(text)}: value out of range`;
   return undefined;

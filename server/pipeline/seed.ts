@@ -23,7 +23,10 @@ export const seedMetadata = (services: Services, name: string, rest: Partial<Obj
   ...rest,
 });
 
-/** Builds a managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. */
+/**
+ * Builds a managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. If `statusOperation`
+ * is given, the entry records that operation on the status subresource.
+ */
 export function seedManagedFieldsEntry(
   services: Services,
   manager: string,

@@ -58,10 +58,12 @@ export function parseSelectors(labelSelector: string, fieldSelector: string): [S
  * Whether a field selector can use this field. Kinds that define selectable fields support metadata.namespace only if
  * they are namespaced.
  */
-const isSupported = (kind: Kind, field: string): boolean =>
-  field === "metadata.name" ||
-  (field === "metadata.namespace" && !kind.rejectsNamespaceSelector && (kind.namespaced || !kind.selectable)) ||
-  Object.hasOwn(kind.selectable ?? {}, field);
+function isSupported(kind: Kind, field: string): boolean {
+  if (field === "metadata.name") return true;
+  const supportsNamespace = !kind.rejectsNamespaceSelector && (kind.namespaced || !kind.selectable);
+  if (field === "metadata.namespace" && supportsNamespace) return true;
+  return Object.hasOwn(kind.selectable ?? {}, field);
+}
 
 /**
  * Returns the error for an unsupported field. Kinds without selectable fields use the message of

@@ -29,6 +29,7 @@ export function dialError(location: ProxyLocation, { code = "", message }: Proxy
 
 /** Returns Go's error message for a malformed HTTP status line. Source: net/http ReadResponse. */
 function describeMalformed(line: string): string {
+  // Split at the first run of spaces: "HTTP/1.1 200 OK" gives "HTTP/1.1" and "200 OK".
   const [protocol = "", rest] = line.split(/ +(.*)/s);
   if (rest === undefined) return `malformed HTTP response ${quote(line)}`;
   const code = rest.split(" ")[0] ?? "";
@@ -39,8 +40,11 @@ function describeMalformed(line: string): string {
 
 /** Formats the error of a connection without a valid response. */
 export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
-  if (code.startsWith("HPE_"))
-    return `net/http: HTTP/1.x transport connection broken: ${describeMalformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
+  // The error codes of Node's HTTP parser start with HPE_.
+  if (code.startsWith("HPE_")) {
+    const statusLine = rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "";
+    return `net/http: HTTP/1.x transport connection broken: ${describeMalformed(statusLine)}`;
+  }
   if (code === "EPROTO" || code.startsWith("ERR_SSL")) return "http: server gave HTTP response to HTTPS client";
   return code === "ECONNRESET" ? "EOF" : message;
 }

@@ -57,6 +57,7 @@ interface ProxyRequest {
 interface UpgradedResponse {
   readonly response: IncomingMessage;
   readonly connection: Duplex;
+  /** The bytes that the server sent after the response headers. */
   readonly head: Buffer;
 }
 

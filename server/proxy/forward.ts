@@ -55,19 +55,23 @@ export async function forward(
       `error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`,
     );
   };
+
   transport.addHeaders?.(headers);
   const connection = await transport.connect().catch(throwUnreachable);
   const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, addsGzip });
   reply.raw.once("close", () => exchange.request.destroy());
   sendBody(exchange, hasBody ? raw : undefined, request.body);
+
   const timer =
     transport.timeoutMs &&
     setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
   const response = (await exchange.response
     .catch(throwUnreachable)
     .finally(() => clearTimeout(timer))) as IncomingMessage;
+
   const { statusCode = 0 } = response;
-  if (transport.rejectsRedirects && statusCode >= 300 && statusCode < 400 && response.headers.location) {
+  const isRedirect = statusCode >= 300 && statusCode < 400 && Boolean(response.headers.location);
+  if (transport.rejectsRedirects && isRedirect) {
     response.destroy();
     return void reply.code(502).header("content-type", "text/plain; charset=utf-8").send(REDIRECTED);
   }

@@ -26,11 +26,13 @@ export async function serveProxy(call: PodCall, resource: string, subpath: strin
   const { services, namespace, name, request, reply } = call;
   const location = resolveProxyLocation(services, resource, namespace, name);
   if (!/^\d*$/.test(location.port)) return sendKubeletError(call, 500, PANIC);
+
   const path = normalizeProxyPath(subpath);
   const transport = createTransport(call.streamingRuntime, location);
   const connection = getUpgradeConnection(request.raw);
   // As upstream, an upgrade request is forwarded without its query string.
   if (connection) return proxyUpgrade(call, transport, connection, escapePath(path) || "/");
+
   const queryStart = request.url.indexOf("?");
   const query = queryStart < 0 ? "" : request.url.slice(queryStart);
   const pathname = decodeURIComponent(queryStart < 0 ? request.url : request.url.slice(0, queryStart));

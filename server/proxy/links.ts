@@ -18,16 +18,19 @@ export interface ProxyOrigin {
 /** Characters that must be percent-encoded in a fragment. */
 const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 
+/** Formats the `//user@host` part of a URL. */
+function formatAuthority({ scheme, user, host }: GoURL): string {
+  if (user !== undefined) return `//${user}@${host}`;
+  return host || scheme ? `//${host}` : "";
+}
+
 /**
  * Serializes a URL as Go does. The fragment and a trailing `?` are taken from `input`, the URL's original text. Source:
  * net/url String.
  */
 function formatUrl(url: GoURL, input: string): string {
   const [head = "", ...fragment] = input.split("#");
-  let authority: string;
-  if (url.host || url.user !== undefined) authority = `//${url.user === undefined ? "" : `${url.user}@`}${url.host}`;
-  else if (url.scheme) authority = "//";
-  else authority = "";
+  const authority = formatAuthority(url);
   const urlPath = escapedPath(url);
   // A colon in the first segment of a relative path would be read as a scheme.
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
@@ -37,7 +40,9 @@ function formatUrl(url: GoURL, input: string): string {
   return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${encodedFragment && `#${encodedFragment}`}`;
 }
 
-/** Rewrites a URL to go through the proxy, unless it points to another host. Returns an error object for an invalid URL. */
+/**
+ * Rewrites a URL to go through the proxy, unless it points to another host. Returns an error object for an invalid URL.
+ */
 export function rewriteUrl(
   text: string,
   { host, requestHost, prefix }: ProxyOrigin,

@@ -15,10 +15,10 @@ export interface SchemeNamePort {
  */
 export function splitSchemeNamePort(id: string): SchemeNamePort | undefined {
   const parts = id.split(":");
+  if (parts.length > 3) return undefined;
   const [scheme = "", name = "", port = ""] = parts.length === 3 ? parts : ["", ...parts];
-  return parts.length <= 3 && name !== "" && ["", "http", "https"].includes(scheme)
-    ? { scheme, name, port }
-    : undefined;
+  if (name === "" || !["", "http", "https"].includes(scheme)) return undefined;
+  return { scheme, name, port };
 }
 
 /**

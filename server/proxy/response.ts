@@ -32,6 +32,7 @@ export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, or
     body = response.pipe(createGunzip());
     response.on("error", (error) => body.destroy(error));
   }
+
   const [location] = headers.get("Location") ?? [];
   if (location) {
     const link = rewriteUrl(Buffer.from(location, "latin1").toString(), origin);
@@ -39,6 +40,7 @@ export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, or
     headers.set("Location", [link]);
     return { ...base, body };
   }
+
   const encoding = headers.get("Content-Encoding")?.[0] ?? "";
   if (!canRewrite(headers.get("Content-Type")?.[0] ?? "", encoding)) return { ...base, body };
   headers.delete("Content-Length");

@@ -30,6 +30,7 @@ export async function proxyUpgrade(
   const connection = await transport.connect().catch(throwBackendError);
   const exchange = sendProxyRequest(connection, { method: request.method, target, headers });
   exchange.request.end();
+
   const result = await exchange.response.catch(throwBackendError);
   const response = "response" in result ? result.response : result;
   const { statusCode = 0 } = response;
@@ -37,6 +38,7 @@ export async function proxyUpgrade(
     connection.destroy();
     throw bareInternalError(`invalid upgrade response: status code ${statusCode}`);
   }
+
   reply.hijack();
   reply.raw.detachSocket(socket);
   const stop = (): void => {
@@ -48,6 +50,7 @@ export async function proxyUpgrade(
     openStreams.delete(stop);
     connection.destroy();
   });
+
   // If the backend switched protocols, pipe both directions. Otherwise, relay its error response.
   if ("response" in result) {
     socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), result.head]));
@@ -59,6 +62,7 @@ export async function proxyUpgrade(
 }
 
 const serializeResponseHead = ({ statusCode, statusMessage }: IncomingMessage, raw: readonly string[]): Buffer => {
+  // In Node's raw headers, names and values alternate.
   const lines = raw.flatMap((name, i) => (i % 2 === 0 ? [`${name}: ${raw[i + 1]}\r\n`] : []));
   return Buffer.from(`HTTP/1.1 ${statusCode} ${statusMessage}\r\n${lines.join("")}\r\n`, "latin1");
 };
@@ -74,7 +78,7 @@ function withoutFraming(raw: readonly string[]): string[] {
   return [...headers].flatMap(([name, values]) => values.flatMap((value) => [name, value]));
 }
 
-/** Pipes data both ways until one side ends. `sent` is data already received from the client. */
+/** Pipes data both ways until one side ends. `receivedBytes` is data that was already read from the client. */
 export function pipeConnections(socket: Duplex, sent: Buffer, connection: Duplex): void {
   if (sent.length > 0) connection.write(sent);
   connection.on("error", () => socket.destroy());

@@ -15,6 +15,9 @@ type OriginMethod = keyof ReplicaOrigin;
 type OriginArguments<N extends OriginMethod> = Parameters<ReplicaOrigin[N]>;
 type OriginResult<N extends OriginMethod> = Awaited<ReturnType<ReplicaOrigin[N]>>;
 
+/** The ID of a message that is not matched to a pending asynchronous call. The IDs of such calls start at 1. */
+const NO_CALL_ID = 0;
+
 interface PendingReplicaCall {
   resolve(value: unknown): void;
   reject(error: unknown): void;
@@ -41,7 +44,7 @@ export class ReplicaChannel {
   callSync<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
     // Clear the shared flag, then sleep until it is set again. The main thread sets it after posting the result.
     Atomics.store(this.#signal, 0, 0);
-    this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);
+    this.#port.postMessage({ id: NO_CALL_ID, name, args, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
     const { value, error } = (receiveMessageOnPort(this.#syncPort) as { message: ReplicaResult }).message;
     if (error) throw deserializeError(error);
@@ -58,7 +61,7 @@ export class ReplicaChannel {
 
   /** Calls a function without waiting for a result. */
   notify<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): void {
-    this.#port.postMessage({ id: 0, name, args } satisfies ReplicaCall);
+    this.#port.postMessage({ id: NO_CALL_ID, name, args } satisfies ReplicaCall);
   }
 
   /**
@@ -86,11 +89,11 @@ export class ReplicaChannel {
       // Transfer the body instead of copying it, if it has its ArrayBuffer to itself. That is the case for large
       // responses.
       this.#port.postMessage(
-        { id: 0, value } satisfies ReplicaResult,
+        { id: NO_CALL_ID, value } satisfies ReplicaResult,
         buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : [],
       );
     } catch (error) {
-      this.#port.postMessage({ id: 0, error: serializeError(error) } satisfies ReplicaResult);
+      this.#port.postMessage({ id: NO_CALL_ID, error: serializeError(error) } satisfies ReplicaResult);
     }
   }
 }

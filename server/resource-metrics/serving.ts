@@ -14,11 +14,9 @@ function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "is
   if (!entry) return false;
   const { spec, status } = decodeEntry(entry, apiService);
   if (servers.isExternal(spec)) return false;
-  return (
-    !spec?.service ||
-    (status?.conditions ?? []).some(
-      (c: { type: string; status: string }) => c.type === "Available" && c.status === "True",
-    )
+  if (!spec?.service) return true;
+  return (status?.conditions ?? []).some(
+    (condition: { type: string; status: string }) => condition.type === "Available" && condition.status === "True",
   );
 }
 

@@ -6,8 +6,8 @@ const findContainerStatus = (
   name: string,
 ): ContainerStatus | undefined =>
   [containerStatuses, initContainerStatuses, ephemeralContainerStatuses]
-    .map((all) => all?.find((status) => status.name === name))
-    .find((found) => found);
+    .flatMap((statuses) => statuses ?? [])
+    .find((status) => status.name === name);
 
 export const isRunning = (pod: Pod, container: string): boolean =>
   findContainerStatus(pod.status ?? {}, container)?.state?.running !== undefined;

@@ -28,11 +28,10 @@ export function resolveContainer(pod: Pod, requested: string): string {
     if (!names.includes(requested)) throw badRequest(`container ${requested} is not valid for pod ${name}`);
     return requested;
   }
-  const [only, ...others] = pod.spec?.containers ?? [];
-  if (only && others.length === 0) return only.name;
-  throw badRequest(
-    `a container name must be specified for pod ${name}${only ? `, choose one of: [${names.join(" ")}]` : ""}`,
-  );
+  const containers = pod.spec?.containers ?? [];
+  if (containers.length === 1) return containers[0].name;
+  const choices = containers.length > 0 ? `, choose one of: [${names.join(" ")}]` : "";
+  throw badRequest(`a container name must be specified for pod ${name}${choices}`);
 }
 
 /**

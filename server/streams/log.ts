@@ -3,7 +3,7 @@
  * pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
  */
 import { badRequest } from "../errors.js";
-import { getWebSocketConnection } from "../http/upgrade.js";
+import { getWebSocketConnection, type UpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
 import { splitChunks } from "./chunks.js";
 import { validateContainerLogStatus } from "./containers.js";
@@ -26,12 +26,17 @@ export async function sendLog(call: PodCall): Promise<void> {
   checkNode(services, node);
   const reason = validateContainerLogStatus(pod, container, options.previous === true);
   if (reason) throw badRequest(reason);
+
   const target = { namespace, pod: name, uid: pod.metadata?.uid ?? "", container };
   const log = await call.streamingRuntime.logs(target, { ...options, container }).catch((error) => {
     throw toLogError(error, name);
   });
   const connection = getWebSocketConnection(request.raw);
-  if (!connection) return sendBody(call, log);
+  return connection ? sendOverWebSocket(call, connection, log) : sendBody(call, log);
+}
+
+async function sendOverWebSocket(call: PodCall, connection: UpgradeConnection, log: LogStream): Promise<void> {
+  const { reply } = call;
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, ["", "binary.k8s.io", "base64.binary.k8s.io"]);
   if (!opened) return log.end();
@@ -42,6 +47,7 @@ export async function sendLog(call: PodCall): Promise<void> {
     call.openStreams.delete(stop);
     log.end();
   });
+
   const encode = protocol.startsWith("base64.")
     ? (bytes: Uint8Array) => Buffer.from(bytes).toString("base64")
     : (bytes: Uint8Array) => bytes;

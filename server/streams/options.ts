@@ -6,12 +6,15 @@ import { EMPTY_PATH, type FieldError, forbidden, invalid as invalidField } from 
 import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../http/query.js";
 
+const ZERO_TIME = "0001-01-01T00:00:00Z";
+
 /** Parses a time parameter. An empty string is Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
 function parseTimeParameter(query: URLSearchParams, name: string): string | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
+  if (text === "" || text === "null") return ZERO_TIME;
   try {
-    return (text === "" || text === "null" ? null : canonicalTime(text)) ?? "0001-01-01T00:00:00Z";
+    return canonicalTime(text) ?? ZERO_TIME;
   } catch (error) {
     if (error instanceof TimeError) throw badRequest(error.message);
     throw error;
@@ -72,13 +75,13 @@ export const parseExecOptions = (query: URLSearchParams): ExecParameters => ({
 
 /** Parses the `ports` of PodPortForwardOptions. Source: metav1.Convert_Slice_string_To_Slice_int32. */
 export function parsePorts(query: URLSearchParams): number[] {
-  return query.getAll("ports").flatMap((text) =>
-    text.split(",").map((port) => {
-      const parseError = (reason: string) =>
-        badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${reason}`);
-      if (!/^\d+$/.test(port)) throw parseError("invalid syntax");
-      if (Number(port) > 65_535) throw parseError("value out of range");
-      return Number(port);
-    }),
-  );
+  return query.getAll("ports").flatMap((text) => text.split(",").map(parsePort));
+}
+
+function parsePort(port: string): number {
+  const parseError = (reason: string) =>
+    badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${reason}`);
+  if (!/^\d+$/.test(port)) throw parseError("invalid syntax");
+  if (Number(port) > 65_535) throw parseError("value out of range");
+  return Number(port);
 }

@@ -38,18 +38,19 @@ export function formatOutcome(
   version: StreamVersion,
   command: readonly string[],
 ): string | undefined {
+  const sendsStatus = version >= 4;
   if ("error" in outcome) {
     const { error } = outcome;
-    if (version < 4) return `Internal error occurred: ${error}`;
+    if (!sendsStatus) return `Internal error occurred: ${error}`;
     return statusJson(internalErrorStatus(version === 5 ? `Internal error occurred: ${error}` : error));
   }
   const { code } = outcome;
-  if (code === 0) return version < 4 ? undefined : statusJson({ status: "Success" });
+  if (code === 0) return sendsStatus ? statusJson({ status: "Success" }) : undefined;
   const fields = exitCodeStatus(
     code,
     version === 5
       ? `command terminated with exit code ${code}`
       : `error executing command [${command.join(" ")}], exit code ${code}`,
   );
-  return version < 4 ? fields.message : statusJson(fields);
+  return sendsStatus ? statusJson(fields) : fields.message;
 }

@@ -26,6 +26,7 @@ export async function forwardChannels(
   const stop = (): void => socket.terminate();
   openStreams.add(stop);
   socket.on("close", () => openStreams.delete(stop));
+
   const channels = new Channels(opened, 2 * ports.length, clock);
   const forward = async (port: number, index: number): Promise<void> => {
     const dataChannel = 2 * index;

@@ -36,9 +36,8 @@ export class PortStreams implements SpdyHandler {
   accepts(headers: SpdyHeaders): boolean {
     const port = headers.get("port") ?? "";
     const type = headers.get("streamtype");
-    return (
-      /^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535 && (type === "data" || type === "error")
-    );
+    const isValidPort = /^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535;
+    return isValidPort && (type === "data" || type === "error");
   }
 
   onStream(stream: SpdyStream): void {

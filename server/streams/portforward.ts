@@ -81,5 +81,6 @@ function forwardStreams(
   const stop = (): void => void wire.destroy();
   openStreams.add(stop);
   wire.on("close", () => openStreams.delete(stop));
+  // The connection starts serving as soon as it is constructed.
   new SpdyConnection(wire, streams, clock);
 }

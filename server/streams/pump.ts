@@ -22,12 +22,13 @@ export function pump(
       clock.clearTimeout(timer);
       timer = clock.setTimeout(() => (hadActivity ? restartIdleTimer() : port.destroy()), IDLE_TIMEOUT_MS);
     };
-    let failure: Error | undefined;
     const markActivity = (): void => {
       hadActivity = true;
     };
     source.on("data", markActivity).on("end", restartIdleTimer);
     port.on("data", markActivity).on("end", restartIdleTimer);
+
+    let failure: Error | undefined;
     port.on("error", (error) => {
       failure = error;
     });
@@ -42,6 +43,7 @@ export function pump(
       // destroy the connection only if the client's stream was aborted, so that a normal end can drain
       if (!source.readableEnded) port.destroy();
     });
+
     source.pipe(port);
     port.pipe(sink);
     if (source.destroyed) port.destroy();

@@ -54,6 +54,7 @@ export async function runSession(
     isClosed = true;
     session?.disconnect();
   });
+
   let outcome: CommandOutcome;
   try {
     session = await start(client.streams);
@@ -64,6 +65,7 @@ export async function runSession(
     outcome = { error: `${errorPrefix}: ${publicMessage(error)}` };
   }
   if (isClosed) return;
+
   const { stdin, stdout, stderr } = client.streams;
   // also wait for the initial terminal size, because the client reports an error if it cannot send it
   await Promise.all([endAndFlush(stdout), endAndFlush(stderr), terminal ? terminal.firstSize : drain(stdin, clock)]);

@@ -43,6 +43,7 @@ export function acceptSpdyClient(
       clock.clearTimeout(timer);
       resolve(undefined);
     });
+
     const spdy = new SpdyConnection(
       socket,
       {
@@ -63,6 +64,7 @@ export function acceptSpdyClient(
       },
       clock,
     );
+
     const streamIfNeeded = (type: StreamType): SpdyStream | undefined => (needed[type] ? streams.get(type) : undefined);
     const client: StreamClient = {
       get streams() {
@@ -70,8 +72,10 @@ export function acceptSpdyClient(
       },
       onResize: (run) => void streamIfNeeded("resize")?.on("data", createResizeDecoder(run)),
       onClose: (run) => void closeListeners.push(run),
-      finish: (outcome) =>
-        void streams.get("error")?.end(formatOutcome(outcome, version, command) ?? "", () => spdy.close()),
+      finish(outcome) {
+        const errorStream = streams.get("error");
+        errorStream?.end(formatOutcome(outcome, version, command) ?? "", () => spdy.close());
+      },
     };
   });
 }

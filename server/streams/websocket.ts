@@ -42,6 +42,7 @@ export async function openWebSocket(
     socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");
     return undefined;
   }
+
   const server = new WebSocketServer({
     noServer: true,
     clientTracking: false,
@@ -58,7 +59,8 @@ export async function openWebSocket(
   // If the handshake was invalid, `ws` has already sent an error response.
   if (!opened) return undefined;
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
-  return { socket: opened.on("error", () => {}), messages: new MessageWriter(opened, socket), protocol };
+  opened.on("error", () => {});
+  return { socket: opened, messages: new MessageWriter(opened, socket), protocol };
 }
 
 /** Wraps a WebSocket as a duplex byte stream. */

@@ -36,11 +36,9 @@ const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
 function cleanPath(path: string): string {
   // In latin1, each character is one byte, so percent-decoding and escaping work byte by byte.
   const bytes = Buffer.from(path).toString("latin1");
-  const decoded = posix.join(
-    "/",
-    bytes.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
-  );
-  const escaped = decoded.replace(
+  const decoded = bytes.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  const normalized = posix.join("/", decoded);
+  const escaped = normalized.replace(
     ESCAPED,
     (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`,
   );
@@ -55,6 +53,7 @@ export function webhookUrl({ url = "", service }: WebhookAddress, timeoutSeconds
       host: `${service.name}.${service.namespace}.svc:${service.port ?? 443}`,
       path: cleanPath(service.path ?? "") + query,
     };
+  // Split `<protocol>//<host><path>`, keeping the original spelling of each part.
   const [, protocol = "", host = "", path = ""] = /^([^/]*)\/\/([^/]*)(.*)$/.exec(url) ?? [];
   return { protocol, host, path: cleanPath(path) + query };
 }

@@ -33,11 +33,8 @@ export function createWebhookConverter(
     const id = uid();
     const review = serializeConversionReview(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
     try {
-      return convertedObjects(
-        await parseWebhookResponse(await client.post(clientConfig ?? {}, review, TIMEOUT_SECONDS)),
-        version,
-        id,
-      );
+      const responseText = await client.post(clientConfig ?? {}, review, TIMEOUT_SECONDS);
+      return convertedObjects(await parseWebhookResponse(responseText), version, id);
     } catch (error) {
       if (!(error instanceof WebhookError || error instanceof ConversionReviewError)) throw error;
       // Unlike an admission webhook, a conversion webhook cannot be skipped if its pods are only simulated. Fail with

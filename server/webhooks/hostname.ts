@@ -21,12 +21,10 @@ export function verifyHostname(host: string, subjectAltNames = "", commonName = 
   const isAddress = isIP(host) !== 0;
   const validNames = namesOfType(isAddress ? "IP Address:" : "DNS:");
   const normalizedHost = isAddress ? canonicalIp(host) : host.toLowerCase().replace(/\.$/, "");
-  if (
-    validNames.some((name) =>
-      isAddress ? canonicalIp(name) === normalizedHost : matchesPattern(name.toLowerCase(), normalizedHost),
-    )
-  )
-    return undefined;
+  const matchesHost = (name: string): boolean =>
+    isAddress ? canonicalIp(name) === normalizedHost : matchesPattern(name.toLowerCase(), normalizedHost);
+  if (validNames.some(matchesHost)) return undefined;
+
   if (names.length === 0 && matchesPattern(commonName.toLowerCase(), normalizedHost))
     return "x509: certificate relies on legacy Common Name field, use SANs instead";
   if (validNames.length > 0) return `x509: certificate is valid for ${validNames.join(", ")}, not ${host}`;

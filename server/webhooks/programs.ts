@@ -12,13 +12,17 @@ export interface ProgramAddress {
  */
 export const SERVED_AT_ANNOTATION = "mockube.dev/served-at";
 
+/** Matches `[<IPv6 address>]:<port>` or `<name>:<port>`. */
+const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/;
+const HOST_NAME_OR_IPV4 = /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i;
+
 /** Parses `127.0.0.1:9443`, `[::1]:9443` or `localhost:9443`; undefined for other text. */
 export function parseProgramAddress(text: string): ProgramAddress | undefined {
-  const [, ipv6Address, name = "", port = ""] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text) ?? [];
-  const host = ipv6Address ?? name;
-  const isValidHost =
-    ipv6Address === undefined ? /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i.test(name) : isIP(ipv6Address) === 6;
-  return isValidHost && Number(port) > 0 && Number(port) < 65536 ? { host, port: Number(port) } : undefined;
+  const [, ipv6Address, name = "", portText = ""] = HOST_AND_PORT.exec(text) ?? [];
+  const port = Number(portText);
+  const isValidHost = ipv6Address === undefined ? HOST_NAME_OR_IPV4.test(name) : isIP(ipv6Address) === 6;
+  const isValidPort = port > 0 && port < 65536;
+  return isValidHost && isValidPort ? { host: ipv6Address ?? name, port } : undefined;
 }
 
 export const isLoopbackAddress = ({ host }: ProgramAddress): boolean =>

@@ -33,31 +33,19 @@ function buildOperation(
   for (const { code, description, payload } of route.responses)
     responses[code] = { description, content: content(route.produces, schemas.schemaFor(payload)) };
   responses["401"] = { description: "Unauthorized" };
-  return {
-    tags: [tag],
-    description: route.description,
-    operationId: id,
-    ...(ownParams.length ? { parameters: ownParams.map(buildParameter) } : {}),
-    ...(route.body
-      ? {
-          requestBody: {
-            content: content(route.consumes, schemas.schemaFor(route.body.payload)),
-            ...(route.body.required ? { required: true } : {}),
-          },
-        }
-      : {}),
-    responses,
-    ...(route.action ? { "x-kubernetes-action": route.action } : {}),
-    ...(route.gvk
-      ? {
-          "x-kubernetes-group-version-kind": {
-            group: route.gvk.group,
-            version: route.gvk.version,
-            kind: route.gvk.kind,
-          },
-        }
-      : {}),
-  };
+  const { body, action, gvk } = route;
+  const operation: OpenApiDocument = { tags: [tag], description: route.description, operationId: id };
+  if (ownParams.length > 0) operation.parameters = ownParams.map(buildParameter);
+  if (body) {
+    operation.requestBody = {
+      content: content(route.consumes, schemas.schemaFor(body.payload)),
+      ...(body.required ? { required: true } : {}),
+    };
+  }
+  operation.responses = responses;
+  if (action) operation["x-kubernetes-action"] = action;
+  if (gvk) operation["x-kubernetes-group-version-kind"] = { group: gvk.group, version: gvk.version, kind: gvk.kind };
+  return operation;
 }
 
 /**

@@ -44,6 +44,12 @@ const DEFAULT_SECONDS = 30;
 
 const record: ProfileRecorder = async (ended) => (await import("./record.js")).recordCpu(ended);
 
+/** Parses the `seconds` parameter. Anything but a positive integer of up to six digits selects the default. */
+function parseSeconds(text: string): number {
+  const isValid = /^\d{1,6}$/.test(text) && Number(text) > 0;
+  return isValid ? Number(text) : DEFAULT_SECONDS;
+}
+
 /** Serves the paths below /debug. Only one profile is recorded at a time. */
 export function pprofHandler(recorder: ProfileRecorder = record): (call: NonResourceRequest) => Promise<void> {
   let busy = false;
@@ -57,8 +63,7 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
       );
     reply.header("x-content-type-options", "nosniff");
     busy = true;
-    const input = query.get("seconds") ?? "";
-    const seconds = (/^\d{1,6}$/.test(input) && Number(input)) || DEFAULT_SECONDS;
+    const seconds = parseSeconds(query.get("seconds") ?? "");
     let timer: NodeJS.Timeout | undefined;
     const ended = new Promise<void>((resolve) => {
       // Use a real timer rather than the cluster's clock, because the profile measures real CPU time.

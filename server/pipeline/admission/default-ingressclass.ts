@@ -15,7 +15,8 @@ export const defaultIngressClass: AdmissionPlugin = {
   admit(attributes, _ctx, services) {
     if (!isWriteOf(attributes, INGRESSES)) return;
     const { object } = attributes;
-    if ((object.spec?.ingressClassName ?? undefined) !== undefined) return;
+    const className = object.spec?.ingressClassName;
+    if (className !== undefined && className !== null) return;
     if (object.metadata.annotations?.["kubernetes.io/ingress.class"] !== undefined) return;
     const found = newestClass(lookupObjects(services, INGRESS_CLASSES).filter(isDefaultIngressClass));
     if (!found) return;

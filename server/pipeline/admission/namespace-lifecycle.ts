@@ -14,20 +14,22 @@ const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 export const namespaceLifecycle: AdmissionPlugin = {
   name: "NamespaceLifecycle",
   admit(attributes, _ctx, services) {
-    if (
-      attributes.operation === "DELETE" &&
-      attributes.kind.group === "" &&
-      attributes.kind.resource === "namespaces" &&
-      IMMORTAL.has(attributes.name)
-    )
-      throw forbidden(groupResourceOf(attributes.kind), attributes.name, "this namespace may not be deleted");
-    // a missing namespace name is reported by validation
-    if (!attributes.namespace || !attributes.kind.namespaced || attributes.operation === "DELETE") return;
-    if (attributes.operation === "UPDATE" && services.kinds.release.features.UpdatesInMissingNamespace) return;
-    if (attributes.kind.group === "authorization.k8s.io" && attributes.kind.kind === "LocalSubjectAccessReview") return;
+    const { kind, name, operation } = attributes;
+    if (operation === "DELETE") {
+      const isNamespace = kind.group === "" && kind.resource === "namespaces";
+      if (isNamespace && IMMORTAL.has(name))
+        throw forbidden(groupResourceOf(kind), name, "this namespace may not be deleted");
+      return;
+    }
+
+    // If a namespaced object names no namespace, validation reports the error.
+    if (!attributes.namespace || !kind.namespaced) return;
+    if (operation === "UPDATE" && services.kinds.release.features.UpdatesInMissingNamespace) return;
+    if (kind.group === "authorization.k8s.io" && kind.kind === "LocalSubjectAccessReview") return;
+
     const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
     if (!namespace) throw notFound({ group: "", resource: "namespaces" }, attributes.namespace);
-    if (attributes.operation !== "CREATE" || namespace.status?.phase !== "Terminating") return;
+    if (operation !== "CREATE" || namespace.status?.phase !== "Terminating") return;
     const message = `unable to create new content in namespace ${attributes.namespace} because it is being terminated`;
     const cause = {
       reason: "NamespaceTerminating",

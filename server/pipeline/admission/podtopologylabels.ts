@@ -32,6 +32,7 @@ export const podTopologyLabels: AdmissionPlugin = {
   },
 };
 
+/** A Binding is written to the `binding` subresource of `pods`. */
 const POD_BINDINGS = typedResource<Binding>("", "pods");
 
 function assignedNode(attributes: AdmissionAttributes): string | undefined {

@@ -39,12 +39,14 @@ export interface AdmissionPlugin {
   readonly operations?: readonly AdmissionOperation[];
   /** Whether this plugin has any configured webhooks or policies. */
   hasWebhooks?(): boolean;
+  /** The mutating phase, which may edit `attributes.object` in place. */
   admit?(
     attributes: AdmissionAttributes,
     ctx: RequestContext,
     services: DecisionServices,
     rounds: ReinvocationContext,
   ): void;
+  /** The validating phase, which runs after all mutations. */
   validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }
 

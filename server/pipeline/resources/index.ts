@@ -17,9 +17,11 @@ import { DEFAULT_SERVICE_RANGES, type ServiceRanges, servicesHook } from "./serv
 import type { ResourceHook, ResourceHooks } from "./types.js";
 
 interface ResourceOptions {
+  /** The ranges from which Services get their cluster IPs and node ports. */
   readonly ranges?: ServiceRanges;
   /** Whether controllers run with the API server; default: yes. */
   readonly controllers?: boolean;
+  /** Issues the tokens of the `serviceaccounts/token` subresource. */
   readonly tokens?: TokenIssuer;
   /** The data source for metrics.k8s.io, which is not served without one. */
   readonly usage?: UsageSource;

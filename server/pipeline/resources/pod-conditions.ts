@@ -13,9 +13,6 @@ export function withPodCondition(
   const index = conditions.findIndex((c) => c.type === condition.type);
   if (index < 0) return [...conditions, next];
   const previous = conditions[index];
-  return conditions.map((condition, i) =>
-    i === index
-      ? { ...next, lastTransitionTime: previous.status === next.status ? previous.lastTransitionTime : now }
-      : condition,
-  );
+  const lastTransitionTime = previous.status === next.status ? previous.lastTransitionTime : now;
+  return conditions.with(index, { ...next, lastTransitionTime });
 }

@@ -41,12 +41,13 @@ export class SpdyStream extends Duplex {
     this.transport.resumeFor(this);
   }
 
-  override _write(bytes: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
+  override _write(bytes: Buffer, encoding: string, done: (error?: Error | null) => void): void {
     // Split a large write into frames, and send each frame after the previous one is written.
     const rest = bytes.subarray(COPY_BUFFER_BYTES);
-    const next =
-      rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;
-    this.transport.send(this.id, bytes.subarray(0, COPY_BUFFER_BYTES), false, next);
+    this.transport.send(this.id, bytes.subarray(0, COPY_BUFFER_BYTES), false, (error) => {
+      if (error || rest.length === 0) done(error);
+      else this._write(rest, encoding, done);
+    });
   }
 
   override _final(done: (error?: Error | null) => void): void {
@@ -55,7 +56,8 @@ export class SpdyStream extends Duplex {
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.transport.resumeFor(this);
-    this.transport.forget(this, !(this.hasReceivedFin && this.writableFinished));
+    const hasEndedNormally = this.hasReceivedFin && this.writableFinished;
+    this.transport.forget(this, !hasEndedNormally);
     done(error);
   }
 }

@@ -17,6 +17,7 @@ export const orReference = (type: FieldType, reference: string): FieldType => ({
   pick: (value) => (has(value, "$ref") ? { field: 2, type: messageType(reference) } : { field: 1, type }),
 });
 
+/** Defines a oneof that holds either a value of `type` in field 1, or a boolean in field 2. */
 export const orBool = (type: FieldType): FieldType => ({
   pick: (value) => (typeof value === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }),
 });

@@ -1,11 +1,10 @@
 import type { FieldType, Messages } from "./encode.js";
 import { messageType, operationFields, orBool, orReference, repeated, validationFields } from "./fields.js";
 
-/** The messages of openapi.v3 that mockube's documents contain. Source: gnostic-models openapiv3/OpenAPIv3.proto. */
-
 const orRef = (name: string): FieldType => orReference(messageType(name), "Reference");
 
 const schema = orRef("Schema");
+/** The encoding of a schema's `items`: an ItemsItem message, which holds the schema in field 1. */
 const itemsItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
 /**
  * The encoding of a schema's `default`. Only scalars are supported: an object becomes an empty message, as upstream.
@@ -18,6 +17,10 @@ const defaultType: FieldType = {
   },
 };
 
+/**
+ * The messages of openapi.v3 that mockube's documents contain. Each field is `[field number, type]`. Source:
+ * gnostic-models openapiv3/OpenAPIv3.proto.
+ */
 export const V3_MESSAGES: Messages = {
   Document: {
     fields: {

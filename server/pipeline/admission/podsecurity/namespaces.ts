@@ -31,13 +31,15 @@ export function validateNamespace(
   // Invalid labels are rejected, unless this is an update and the namespace already had the same errors.
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
     throw invalid(groupKindForInvalid(attributes.kind), name, errors);
+
   if (before && !isEnforcementStricter(policy, before.policy)) return;
   if (rules.exemptNamespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);
     if (ignored !== undefined)
       ctx.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored`);
-  } else if (before && !ctx.trusted)
+  } else if (before && !ctx.trusted) {
     for (const warning of evaluatePodsInNamespace(rules, name, policy.enforce, ctx, services)) ctx.warn(warning);
+  }
 }
 
 const hasSameErrors = (errors: NamespacePolicy["errors"], old: NamespacePolicy["errors"]): boolean =>

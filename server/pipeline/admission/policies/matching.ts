@@ -14,11 +14,12 @@ import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } f
 import type { MatchConstraints } from "./policies.js";
 
 /** The resources of admission policies and their bindings. No policy applies to requests for these. */
-const EXEMPT = new Set(
-  ["validating", "mutating"].flatMap((kind) =>
-    ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`),
-  ),
-);
+const EXEMPT = new Set([
+  "admissionregistration.k8s.io/validatingadmissionpolicies",
+  "admissionregistration.k8s.io/validatingadmissionpolicybindings",
+  "admissionregistration.k8s.io/mutatingadmissionpolicies",
+  "admissionregistration.k8s.io/mutatingadmissionpolicybindings",
+]);
 
 /** Prepares a request for policy matching, or returns undefined if its resource is exempt. */
 export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>

@@ -54,6 +54,6 @@ function findParams(
     const param = lookupObject(services, kind, name, namespace);
     return param ? [param] : [];
   }
-  const selected = labelSelectorAsSelector(selector);
-  return lookupObjects(services, kind, namespace).filter(({ metadata }) => selected.matches(metadata.labels));
+  const labelSelector = labelSelectorAsSelector(selector);
+  return lookupObjects(services, kind, namespace).filter(({ metadata }) => labelSelector.matches(metadata.labels));
 }

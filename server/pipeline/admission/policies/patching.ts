@@ -13,7 +13,7 @@ import { DecodeError } from "../../../codec/errors.js";
 import { decodeForRelease } from "../../../codec/run.js";
 import { internalError } from "../../../errors.js";
 import { canonicalize } from "../../objects.js";
-import { mergeConfiguration, Unfit } from "../../patch/apply/index.js";
+import { ApplyConfigurationError, mergeConfiguration } from "../../patch/apply/index.js";
 import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/json-patch.js";
 import type { DecisionServices } from "../../types.js";
 import type { ObjectType } from "../types.js";
@@ -58,7 +58,7 @@ function applyConfiguration(
     const patched = mergeConfiguration(schema, object, { ...configuration, apiVersion: apiVersionOf(type), kind });
     return schema.builtIn ? decodeLoosely(schema, patched) : patched;
   } catch (error) {
-    if (error instanceof Unfit) throw patchError(error.message);
+    if (error instanceof ApplyConfigurationError) throw patchError(error.message);
     throw error instanceof DecodeError ? new MutationError(error.message) : error;
   }
 }

@@ -36,7 +36,10 @@ interface PolicySpec {
   readonly failurePolicy?: string;
 }
 
-/** A policy without its bindings, shared by all clusters that have the same stored version. */
+/**
+ * A policy without its bindings, shared by all clusters that have the same stored version. `S` is the type of its spec,
+ * and `E` is the type of its compiled expressions.
+ */
 class PolicyDefinition<S extends PolicySpec, E> {
   readonly constraints: MatchConstraints;
   #evaluator: E | undefined;

@@ -14,11 +14,12 @@ export function matchesConditions(
   services: DecisionServices,
   versioned: VersionedAttributes,
 ): boolean {
+  if (!conditions) return true;
   const { kind } = request.attributes;
-  const result =
-    conditions?.evaluate(createMatchConditionScope(new RequestCelValues(request, ctx, services, versioned), kind)) ??
-    true;
+  const values = new RequestCelValues(request, ctx, services, versioned);
+  const result = conditions.evaluate(createMatchConditionScope(values, kind));
   if (typeof result === "boolean") return result;
+  // Evaluation failed, and `result` is the error message.
   if (isOptional) return false;
   throw forbidden(groupResourceOf(kind), request.name, result);
 }

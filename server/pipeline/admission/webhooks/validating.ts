@@ -33,6 +33,8 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
       if (activeHooks.length === 0 || ctx.isBootstrap) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
       if (!request) return;
+
+      // Convert the object only once for each API version that webhooks ask for.
       const versions = new Map<string, VersionedAttributes>();
       const matching = activeHooks.flatMap((hook) => {
         const matchedKind = matchWebhook(hook, request, attributes.object, services);
@@ -41,14 +43,14 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
         const key = `${type.group}/${type.version}`;
         const versioned = versions.get(key) ?? toVersionedAttributes(services, attributes, type);
         versions.set(key, versioned);
-        return matchesConditions(hook, request, ctx, services, versioned)
-          ? [{ hook, question: createAdmissionRequest(request, ctx, matchedKind, versioned) }]
-          : [];
+        if (!matchesConditions(hook, request, ctx, services, versioned)) return [];
+        return [{ hook, admissionRequest: createAdmissionRequest(request, ctx, matchedKind, versioned) }];
       });
       if (matching.length === 0) return;
+
       for (const { hook } of matching) checkDryRun(hook, ctx);
       const outcomes = services.callExternal(
-        matching.map(({ hook, question }) => prepareWebhookCall(hook, question, ctx, caller)),
+        matching.map(({ hook, admissionRequest }) => prepareWebhookCall(hook, admissionRequest, ctx, caller)),
       );
       const errors = outcomes.map((outcome, i) => outcomeToError(matching[i]?.hook, outcome, i, ctx));
       for (const error of errors) if (error) throw error;
@@ -56,6 +58,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
   };
 }
 
+/** Records the warnings and audit annotations of a webhook call. Returns an error if the request must be rejected. */
 function outcomeToError(
   hook: WebhookAccessor,
   outcome: WebhookOutcome,

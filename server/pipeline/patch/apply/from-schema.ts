@@ -75,9 +75,11 @@ function toMapType({ props, properties, additional }: Structural, preservesUnkno
     fields.set(name, { name, type: typeOfNode(member, preservesUnknown), default: member.props.default });
   let itemType: MergeType | undefined;
   if (typeof additional === "object") itemType = typeOfNode(additional, preservesUnknown);
-  // without `additionalProperties`, any key is allowed if unknown fields are preserved or none are declared
-  else if (additional || (props.additionalProperties === undefined && (preservesUnknown || fields.size === 0)))
-    itemType = DEDUCED;
+  else {
+    // Without `additionalProperties`, any key is allowed if unknown fields are preserved or no field is declared.
+    const isImplicitlyOpen = props.additionalProperties === undefined && (preservesUnknown || fields.size === 0);
+    if (additional || isImplicitlyOpen) itemType = DEDUCED;
+  }
   return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, elementType: itemType };
 }
 

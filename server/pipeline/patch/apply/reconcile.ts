@@ -33,12 +33,12 @@ function collectNewlyAtomic(
       return;
     }
     const { fields, elementType } = type.map;
-    descend(
-      set,
-      (element) => (element.startsWith("f:") ? fields.get(element.slice(2))?.type : undefined) ?? elementType,
-      path,
-      atomicPaths,
-    );
+    const typeAt = (element: string): MergeType | undefined => {
+      // The path element of a field is `f:<name>`.
+      const field = element.startsWith("f:") ? fields.get(element.slice("f:".length)) : undefined;
+      return field?.type ?? elementType;
+    };
+    descend(set, typeAt, path, atomicPaths);
   } else if (type.list && !type.scalar) {
     if (!isOwnedWhole && type.list.atomic) {
       atomicPaths.push(path.slice());
@@ -49,6 +49,7 @@ function collectNewlyAtomic(
   }
 }
 
+/** Runs `collectNewlyAtomic` on each path element directly below `set`. */
 function descend(
   set: FieldSet | undefined,
   typeAt: (element: string) => MergeType | undefined,
