@@ -29,12 +29,12 @@ function formatAuthority({ scheme, user, host }: GoURL): string {
  * net/url String.
  */
 function formatUrl(url: GoURL, input: string): string {
-  const [head = "", ...fragment] = input.split("#");
+  const [beforeFragment = "", ...fragment] = input.split("#");
   const authority = formatAuthority(url);
   const urlPath = escapedPath(url);
   // A colon in the first segment of a relative path would be read as a scheme.
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
-  const query = url.query || head.endsWith("?") ? `?${url.query}` : "";
+  const query = url.query || beforeFragment.endsWith("?") ? `?${url.query}` : "";
   const encodedFragment = fragment.join("#").replace(FRAGMENT, percentEncode);
   const scheme = url.scheme ? `${url.scheme}:` : "";
   return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${encodedFragment && `#${encodedFragment}`}`;

@@ -79,11 +79,11 @@ function withoutFraming(raw: readonly string[]): string[] {
 }
 
 /** Pipes data both ways until one side ends. `receivedBytes` is data that was already read from the client. */
-export function pipeConnections(socket: Duplex, sent: Buffer, connection: Duplex): void {
-  if (sent.length > 0) connection.write(sent);
-  connection.on("error", () => socket.destroy());
-  connection.on("close", () => socket.end());
-  socket.on("end", () => connection.end());
-  connection.pipe(socket);
-  socket.pipe(connection);
+export function pipeConnections(client: Duplex, receivedBytes: Buffer, connection: Duplex): void {
+  if (receivedBytes.length > 0) connection.write(receivedBytes);
+  connection.on("error", () => client.destroy());
+  connection.on("close", () => client.end());
+  client.on("end", () => connection.end());
+  connection.pipe(client);
+  client.pipe(connection);
 }

@@ -16,7 +16,7 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 
-const cache = new WeakMap<KeyValue, boolean>();
+const isLargeByEntry = new WeakMap<KeyValue, boolean>();
 
 /** Whether a write would delay other requests noticeably: its body has many values, or the changed object is large. */
 export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: () => KeyValue | undefined): boolean {
@@ -27,10 +27,10 @@ export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: ()
 /** Whether a stored object is so large that changing it on the main thread would noticeably delay other requests. */
 export function isLargeEntry(entry: KeyValue | undefined): boolean {
   if (!entry || entrySize(entry) < COUNT_THRESHOLD) return false;
-  let large = cache.get(entry);
+  let large = isLargeByEntry.get(entry);
   if (large === undefined) {
     large = isLargeText(entry.bytes);
-    cache.set(entry, large);
+    isLargeByEntry.set(entry, large);
   }
   return large;
 }

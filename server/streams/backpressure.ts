@@ -15,8 +15,8 @@ const PING_MS = 5000;
  * has disconnected, so the client is pinged during the pause.
  */
 export class Backpressure {
-  private readonly full = new Set<object>();
-  private timer: unknown;
+  private readonly fullReaders = new Set<object>();
+  private pingTimer: unknown;
 
   constructor(
     private readonly source: PausableSource,
@@ -24,26 +24,26 @@ export class Backpressure {
   ) {}
 
   pauseFor(reader: object): void {
-    this.full.add(reader);
-    if (this.full.size > 1 || this.timer !== undefined) return;
+    this.fullReaders.add(reader);
+    if (this.fullReaders.size > 1 || this.pingTimer !== undefined) return;
     this.source.pause();
     this.schedulePing();
   }
 
   resumeFor(reader: object): void {
-    if (!this.full.delete(reader) || this.full.size > 0) return;
+    if (!this.fullReaders.delete(reader) || this.fullReaders.size > 0) return;
     this.stop();
     this.source.resume();
   }
 
   /** Called when the connection has ended. */
   stop(): void {
-    this.clock.clearTimeout(this.timer);
-    this.timer = undefined;
+    this.clock.clearTimeout(this.pingTimer);
+    this.pingTimer = undefined;
   }
 
   private schedulePing(): void {
-    this.timer = this.clock.setTimeout(() => {
+    this.pingTimer = this.clock.setTimeout(() => {
       this.source.ping();
       this.schedulePing();
     }, PING_MS);

@@ -19,7 +19,7 @@ export const isRunning = (pod: Pod, container: string): boolean =>
 export const hasSandbox = ({ status }: Pod): boolean =>
   status?.podIP !== undefined && status.phase !== "Succeeded" && status.phase !== "Failed";
 
-const WAITING: Readonly<Record<string, string>> = {
+const MESSAGE_BY_WAITING_REASON: Readonly<Record<string, string>> = {
   ErrImagePull: "image can't be pulled",
   ImagePullBackOff: "trying and failing to pull image",
 };
@@ -30,11 +30,11 @@ export function validateContainerLogStatus(pod: Pod, container: string, previous
   const status = findContainerStatus(pod.status ?? {}, container);
   if (!status) return `${description} is not available`;
   const { waiting, running, terminated } = status.state ?? {};
-  const last = status.lastState?.terminated;
-  if (previous) return last?.containerID ? undefined : `previous terminated ${description} not found`;
-  if (running || terminated?.containerID || last?.containerID) return undefined;
-  if (terminated || last) return `${description} is terminated`;
+  const lastTermination = status.lastState?.terminated;
+  if (previous) return lastTermination?.containerID ? undefined : `previous terminated ${description} not found`;
+  if (running || terminated?.containerID || lastTermination?.containerID) return undefined;
+  if (terminated || lastTermination) return `${description} is terminated`;
   return waiting
-    ? `${description} is waiting to start: ${WAITING[waiting.reason ?? ""] ?? waiting.reason ?? ""}`
+    ? `${description} is waiting to start: ${MESSAGE_BY_WAITING_REASON[waiting.reason ?? ""] ?? waiting.reason ?? ""}`
     : `${description} is waiting to start - no logs yet`;
 }

@@ -10,7 +10,7 @@ const IDLE_TIMEOUT_MS = 1000;
  */
 export function pump(
   client: { readonly source: Readable; readonly sink: Writable },
-  port: Duplex,
+  podConnection: Duplex,
   clock: WireClock,
 ): Promise<void> {
   const { source, sink } = client;
@@ -20,32 +20,32 @@ export function pump(
     const restartIdleTimer = (): void => {
       hadActivity = false;
       clock.clearTimeout(timer);
-      timer = clock.setTimeout(() => (hadActivity ? restartIdleTimer() : port.destroy()), IDLE_TIMEOUT_MS);
+      timer = clock.setTimeout(() => (hadActivity ? restartIdleTimer() : podConnection.destroy()), IDLE_TIMEOUT_MS);
     };
     const markActivity = (): void => {
       hadActivity = true;
     };
     source.on("data", markActivity).on("end", restartIdleTimer);
-    port.on("data", markActivity).on("end", restartIdleTimer);
+    podConnection.on("data", markActivity).on("end", restartIdleTimer);
 
     let failure: Error | undefined;
-    port.on("error", (error) => {
+    podConnection.on("error", (error) => {
       failure = error;
     });
-    port.on("close", () => {
+    podConnection.on("close", () => {
       clock.clearTimeout(timer);
-      source.unpipe(port);
+      source.unpipe(podConnection);
       source.resume();
       if (failure) reject(failure);
       else resolve();
     });
     source.on("close", () => {
       // destroy the connection only if the client's stream was aborted, so that a normal end can drain
-      if (!source.readableEnded) port.destroy();
+      if (!source.readableEnded) podConnection.destroy();
     });
 
-    source.pipe(port);
-    port.pipe(sink);
-    if (source.destroyed) port.destroy();
+    source.pipe(podConnection);
+    podConnection.pipe(sink);
+    if (source.destroyed) podConnection.destroy();
   });
 }

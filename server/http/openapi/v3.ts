@@ -10,7 +10,7 @@ const SECURITY: OpenApiDocument = {
   BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" },
 };
 
-const content = (types: readonly string[], schema: OpenApiDocument): OpenApiDocument =>
+const buildContent = (types: readonly string[], schema: OpenApiDocument): OpenApiDocument =>
   Object.fromEntries([...types].sort().map((type) => [type, { schema }]));
 
 function buildParameter(param: Param): OpenApiDocument {
@@ -31,14 +31,14 @@ function buildOperation(
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
   for (const { code, description, payload } of route.responses)
-    responses[code] = { description, content: content(route.produces, schemas.schemaFor(payload)) };
+    responses[code] = { description, content: buildContent(route.produces, schemas.schemaFor(payload)) };
   responses["401"] = { description: "Unauthorized" };
   const { body, action, gvk } = route;
   const operation: OpenApiDocument = { tags: [tag], description: route.description, operationId: id };
   if (ownParams.length > 0) operation.parameters = ownParams.map(buildParameter);
   if (body) {
     operation.requestBody = {
-      content: content(route.consumes, schemas.schemaFor(body.payload)),
+      content: buildContent(route.consumes, schemas.schemaFor(body.payload)),
       ...(body.required ? { required: true } : {}),
     };
   }
@@ -55,17 +55,17 @@ function buildOperation(
 export function buildDocumentV3(
   routes: readonly OpenApiOperation[],
   schemas: OpenApiSchemaBuilder,
-  custom = false,
+  isCustomResource = false,
 ): OpenApiDocument {
   const paths = buildPaths(routes, (route, ownParams) => buildOperation(route, ownParams, schemas), buildParameter);
   const definitions = schemas.toDocument();
   return {
     openapi: "3.0.0",
-    info: custom ? CUSTOM_INFO : buildInfo(schemas),
+    info: isCustomResource ? CUSTOM_INFO : buildInfo(schemas),
     paths,
     components: {
       ...(Object.keys(definitions).length ? { schemas: definitions } : {}),
-      ...(custom ? {} : { securitySchemes: SECURITY }),
+      ...(isCustomResource ? {} : { securitySchemes: SECURITY }),
     },
   };
 }

@@ -52,17 +52,17 @@ function parseSeconds(text: string): number {
 
 /** Serves the paths below /debug. Only one profile is recorded at a time. */
 export function pprofHandler(recorder: ProfileRecorder = record): (call: NonResourceRequest) => Promise<void> {
-  let busy = false;
+  let isRecording = false;
 
-  const profile = async ({ reply, query }: NonResourceRequest): Promise<void> => {
-    if (busy)
+  const serveProfile = async ({ reply, query }: NonResourceRequest): Promise<void> => {
+    if (isRecording)
       return sendPlainText(
         reply.header("x-go-pprof", "1"),
         500,
         "Could not enable CPU profiling: cpu profiling already in use",
       );
     reply.header("x-content-type-options", "nosniff");
-    busy = true;
+    isRecording = true;
     const seconds = parseSeconds(query.get("seconds") ?? "");
     let timer: NodeJS.Timeout | undefined;
     const ended = new Promise<void>((resolve) => {
@@ -78,7 +78,7 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
         .send(bytes);
     } finally {
       clearTimeout(timer);
-      busy = false;
+      isRecording = false;
     }
   };
 
@@ -101,7 +101,7 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
           .send(INDEX);
         return;
       case "profile":
-        return profile(call);
+        return serveProfile(call);
       case "symbol":
         return sendPlainText(reply, 200, "num_symbols: 1");
       default:

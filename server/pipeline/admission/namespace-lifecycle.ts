@@ -5,7 +5,7 @@ import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
-const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
+const UNDELETABLE_NAMESPACES = new Set(["default", "kube-system", "kube-public"]);
 
 /**
  * Protects the system namespaces from deletion. Rejects writes in a missing namespace, and creations in a terminating
@@ -17,7 +17,7 @@ export const namespaceLifecycle: AdmissionPlugin = {
     const { kind, name, operation } = attributes;
     if (operation === "DELETE") {
       const isNamespace = kind.group === "" && kind.resource === "namespaces";
-      if (isNamespace && IMMORTAL.has(name))
+      if (isNamespace && UNDELETABLE_NAMESPACES.has(name))
         throw forbidden(groupResourceOf(kind), name, "this namespace may not be deleted");
       return;
     }

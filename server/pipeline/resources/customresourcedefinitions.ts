@@ -9,12 +9,12 @@ import type { ResourceHook } from "./types.js";
  */
 export const customResourceDefinitions: ResourceHook<CustomResourceDefinition> = {
   beginDelete(current, options, _ctx, services) {
-    const prefix = services.kinds.release.features.CorrectedValidationErrors ? "precondition failed" : undefined;
+    const messagePrefix = services.kinds.release.features.CorrectedValidationErrors ? "precondition failed" : undefined;
     checkPreconditions(
       { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" },
       current,
       options,
-      prefix,
+      messagePrefix,
     );
     const objectToStore = markedForDeletion(current, services.now());
     return objectToStore && { objectToStore };

@@ -44,10 +44,11 @@ export class PortOperation {
   /** Allocates this port; returns the error if that is not possible. */
   allocate(port: number): string | undefined {
     const [first, last] = this.range;
-    const outside = port < first || port > last;
-    if (outside && !this.dryRun)
+    const isOutOfRange = port < first || port > last;
+    if (isOutOfRange && !this.dryRun)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
-    if ((!outside && this.taken.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
+    if ((!isOutOfRange && this.taken.has(port)) || this.allocated.has(port))
+      return "provided port is already allocated";
     this.take(port);
     return undefined;
   }

@@ -7,14 +7,14 @@ type Fields = MessageType["fields"];
 export const repeated = (type: FieldType): FieldType => ({ list: type });
 export const messageType = (name: string): FieldType => ({ message: name });
 
-const has = (value: unknown, key: string): boolean => typeof value === "object" && value !== null && key in value;
+const hasKey = (value: unknown, key: string): boolean => typeof value === "object" && value !== null && key in value;
 
 /**
  * Defines a oneof that holds either a value of `type` in field 1, or a `$ref` in field 2. `reference` names the message
  * type of the `$ref`.
  */
 export const orReference = (type: FieldType, reference: string): FieldType => ({
-  pick: (value) => (has(value, "$ref") ? { field: 2, type: messageType(reference) } : { field: 1, type }),
+  pick: (value) => (hasKey(value, "$ref") ? { field: 2, type: messageType(reference) } : { field: 1, type }),
 });
 
 /** Defines a oneof that holds either a value of `type` in field 1, or a boolean in field 2. */

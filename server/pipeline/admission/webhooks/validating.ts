@@ -52,14 +52,14 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
       const outcomes = services.callExternal(
         matching.map(({ hook, admissionRequest }) => prepareWebhookCall(hook, admissionRequest, ctx, caller)),
       );
-      const errors = outcomes.map((outcome, i) => outcomeToError(matching[i]?.hook, outcome, i, ctx));
+      const errors = outcomes.map((outcome, i) => handleOutcome(matching[i]?.hook, outcome, i, ctx));
       for (const error of errors) if (error) throw error;
     },
   };
 }
 
 /** Records the warnings and audit annotations of a webhook call. Returns an error if the request must be rejected. */
-function outcomeToError(
+function handleOutcome(
   hook: WebhookAccessor,
   outcome: WebhookOutcome,
   index: number,

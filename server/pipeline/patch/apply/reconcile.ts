@@ -57,12 +57,12 @@ function descend(
   atomicPaths: string[][],
 ): void {
   if (!set) return;
-  const visit = (element: string, member: boolean): void => {
+  const visit = (element: string, isOwned: boolean): void => {
     const type = typeAt(element);
     if (!type) return;
     const child = set.children.get(element);
     path.push(element);
-    collectNewlyAtomic(type, child, path, member && !child, atomicPaths);
+    collectNewlyAtomic(type, child, path, isOwned && !child, atomicPaths);
     path.pop();
   };
   for (const element of set.children.keys()) if (!set.members.has(element)) visit(element, false);
