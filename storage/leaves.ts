@@ -46,12 +46,12 @@ const LEAF_FILL = 384;
 const LINEAR_SEARCH_LIMIT = 8;
 
 /**
- * Builds a new list of leaves from the old ones, which must be added in order. Each run of eligible entries becomes
- * packed leaves.
+ * Rebuilds a list of leaves to save memory. Call `add` with each existing leaf in key order, then `finish` for the new
+ * list. Consecutive entries that can be packed (see `asPackedEntry`) move to packed leaves; others keep their slots.
  */
 class LeafRepacker {
   readonly #leaves: (Leaf | LazyKeyRange)[] = [];
-  /** The current run of eligible entries, which can span several of the old leaves. */
+  /** Consecutive entries that are waiting to be packed together. They may come from several calls to `add`. */
   #run: PackedEntry[] = [];
 
   constructor(private readonly onPacked: (key: string) => void) {}

@@ -85,8 +85,8 @@ export function createWorkQueue(
   const metrics = (ctx.queueMetrics ?? new WorkQueueMetrics()).forQueue(options.name);
 
   /**
-   * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
-   * `batchDelayMs`, the entire batch counts as one.
+   * The keys that need a reconcile, each with the time at which it was added. So that `settle()` waits for them, the
+   * queue calls `ctx.activity.begin()` for each added key or, if `batchDelayMs` is set, for each scheduled batch.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();

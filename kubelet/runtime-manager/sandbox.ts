@@ -3,20 +3,26 @@
  * kuberuntime_manager.go SyncPod.
  */
 import { sandboxID } from "../identity.js";
+import type { PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 
 /** How long the kubelet waits before it tries again to create a sandbox. Source: pod_workers.go backOffPeriod. */
 const BACK_OFF_MS = 10_000;
 
+/** How long creating a sandbox takes at each simulation speed (the `pace` option). At "instant", it takes no time. */
+const CREATION_TIME_MS: PacedDuration = { brisk: 300, real: 800 };
+
+/** In each callback, `runtime` is the kubelet's mutable state for the pod. */
 export const SANDBOX_STAGE: PodStage = {
   name: "sandbox ready",
   match: ({ runtime }) => runtime.areVolumesMounted && !runtime.sandbox && !runtime.terminated,
-  duration: () => ({ brisk: 300, real: 800 }),
+  duration: () => CREATION_TIME_MS,
   notBefore: ({ runtime }) => runtime.sandboxRetryAt ?? 0,
+  // After a failure, the retries may go on forever. Marking them as routine keeps `settle()` from waiting for them.
   isRoutine: ({ runtime }) => runtime.sandboxRetryAt !== undefined,
-  apply: ({ pod, runtime, runtimes, now }) => {
-    const fault = runtimes.checkSandbox(pod);
-    const ip = fault === undefined ? runtimes.allocateAddress(pod) : undefined;
+  apply: ({ pod, runtime, runtimes: runtimeManager, now }) => {
+    const fault = runtimeManager.checkSandbox(pod);
+    const ip = fault === undefined ? runtimeManager.allocateAddress(pod) : undefined;
     if (ip === undefined) {
       runtime.sandboxRetryAt = now + BACK_OFF_MS;
       runtime.sandboxFault = fault;

@@ -147,7 +147,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
     expect(text(files.read(`/data/${name}`))).toBe("first");
   });
 
-  it("does not replace a file whose name is an alias of an escaped one", () => {
+  it("refuses a rename if the new name, once escaped for the host, collides with another file's name", () => {
     const { files } = on(host);
     const alias = `/data/${escapeName("X").toLowerCase()}`;
     for (const path of [alias, "/data/x"]) files.write(path, path);

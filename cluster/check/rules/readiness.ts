@@ -138,12 +138,18 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
   const podCause = pod && findPodCause(context, pod);
   const podField = podCause?.field ?? schedulingField(chain, pod);
 
+  // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
+  // trying and may still become ready.
+  const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
   // The pod cause takes precedence over these defaults.
-  const defaultCode = verdict.isUnreachable && ref.kind !== "Deployment" ? "Failed" : "NotReady";
+  const defaultCode = hasFailedPermanently ? "Failed" : "NotReady";
   const defaultMessage = (): Phrase =>
     verbatim(chain ? formatSentence(chain, context.now(), translate) : verdict.because);
 
+  // `mockube why` prints an object's chains as its "reasons", and omits findings that only repeat them. Two messages
+  // add information: that of a pod cause, and that of a CronJob's failed Job, which describes another object.
   const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.isUnreachable;
+  const repeatsReasons = !podCause?.message && !isCronJobWithFailedJob;
   return [
     {
       severity: "error",
@@ -152,7 +158,7 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
       field: workloadField(subject, chain, podField),
       message: podCause?.message ?? defaultMessage(),
       fix: podCause?.fix ?? fixFromChain(chain),
-      repeatsReasons: !podCause?.message && !isCronJobWithFailedJob,
+      repeatsReasons,
       failedContainer: podCause?.failedContainer,
     },
   ];
@@ -169,6 +175,7 @@ export const checkClaim: CheckRule = (context, subject, translate) => {
       field: typeof chain.rule === "string" && chain.rule.startsWith("spec.") ? chain.rule : "spec.storageClassName",
       message: verbatim(formatSentence(chain, context.now(), translate)),
       fix: fixFromChain(chain),
+      // `mockube why` already prints this chain.
       repeatsReasons: true,
     },
   ];

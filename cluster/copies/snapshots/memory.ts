@@ -13,7 +13,7 @@ export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
     async put(summary) {
       snapshots.set(summary, takeSnapshot(plane));
     },
-    // Ending an opened snapshot must not release its data, because it may be restored again.
+    // The caller's `release()` does nothing, so the snapshot can be restored again. Only `remove` and shutdown free it.
     open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), release: async () => {} }),
     async remove(summary) {
       const snapshot = snapshots.get(summary);

@@ -43,10 +43,10 @@ const RESERVED: ReadonlySet<string> = new Set([
 const NON_DASH_RESERVED: ReadonlySet<string> = new Set(["[[", "function", "time"]);
 /** Words of bash's grammar that mockube lacks. */
 const UNSIMULATED_KEYWORDS: ReadonlySet<string> = new Set(["coproc", "select"]);
-const SIGNS = /&&|\|\||;;|[;&|()]/y;
+const CONTROL_OPERATORS = /&&|\|\||;;|[;&|()]/y;
 /** dash's redirections: an optional file descriptor, then the operator. */
 const DASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>)/y;
-const BASH_SIGNS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
+const BASH_CONTROL_OPERATORS = /&&|\|\||\|&|;;&|;;|;&|[;&|()]/y;
 /** Captures a file descriptor or a `{variable}`, then the operator. `&>` and `&>>` are in a fourth group. */
 const BASH_REDIRECTION = /(?:(\d+)|\{([A-Za-z_]\w*)\})?(<<<|<<-|<<|<&|<>|<|>>|>&|>\||>)|(&>>?)/y;
 const ASH_REDIRECTION = /(\d+)?(<<-|<<|<&|<>|<|>>|>&|>\||>|&>>?)/y;
@@ -55,6 +55,12 @@ const REDIRECTIONS: Readonly<Record<Dialect, RegExp>> = {
   ash: ASH_REDIRECTION,
   bash: BASH_REDIRECTION,
 };
+
+// Values for a syntax error's `isUnfinished`.
+/** The input ended in the middle of a command, so more input could make it valid. */
+const UNFINISHED_INPUT = true;
+/** The input is invalid, whatever follows. */
+const INVALID_INPUT = false;
 
 interface ShellLanguage {
   readonly dialect: Dialect;
@@ -82,6 +88,7 @@ export abstract class ShellLexer extends ShellScanner {
     this.line = firstLine;
   }
 
+  /** Whether words may contain extended glob groups such as `@(a|b)`: inside `[[ ]]`, or after `shopt -s extglob`. */
   protected override get hasGroups(): boolean {
     return this.isInDoubleBrackets || this.language.shoptOptions?.has("extglob") === true;
   }
@@ -106,6 +113,7 @@ export abstract class ShellLexer extends ShellScanner {
     return token;
   }
 
+  /** Whether the next token is the given control operator, such as `&&`, "newline" or "end". */
   protected isSign(sign: string): boolean {
     const token = this.peek();
     return token.kind === "sign" && token.sign === sign;
@@ -156,8 +164,10 @@ export abstract class ShellLexer extends ShellScanner {
       };
     }
 
-    const sign = isProcessSubstitution ? undefined : this.match(isBash ? BASH_SIGNS : SIGNS);
-    if (sign) return { kind: "sign", sign, offset };
+    const controlOperator = isProcessSubstitution
+      ? undefined
+      : this.match(isBash ? BASH_CONTROL_OPERATORS : CONTROL_OPERATORS);
+    if (controlOperator) return { kind: "sign", sign: controlOperator, offset };
     return { kind: "word", word: this.readWord(), offset };
   }
 
@@ -179,7 +189,7 @@ export abstract class ShellLexer extends ShellScanner {
   protected rejectUnsimulated(): void {
     const literal = this.isBash ? this.literalText() : undefined;
     if (literal !== undefined && UNSIMULATED_KEYWORDS.has(literal))
-      throw this.syntaxError(notSimulatedMessage(literal), false, notSimulatedMessage(literal));
+      throw this.syntaxError(notSimulatedMessage(literal), INVALID_INPUT, notSimulatedMessage(literal));
   }
 
   protected accept(word: string): boolean {
@@ -219,10 +229,13 @@ export abstract class ShellLexer extends ShellScanner {
       bashMessage,
     ] as const;
 
-    // Bash reports an unexpected EOF on the line after the last.
-    if (isEnd) return new ShellSyntaxError(messages, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
+    if (isEnd) {
+      // Bash reports an unexpected EOF on the line after the last.
+      const reportedLine = this.isBash && !this.text.endsWith("\n") ? line + 1 : line;
+      return new ShellSyntaxError(messages, reportedLine, UNFINISHED_INPUT);
+    }
     const start = this.text.lastIndexOf("\n", token.offset - 1) + 1;
-    return new ShellSyntaxError(messages, line, false, this.text.slice(start).split("\n", 1)[0]);
+    return new ShellSyntaxError(messages, line, INVALID_INPUT, this.text.slice(start).split("\n", 1)[0]);
   }
 
   protected skipNewlines(): void {
@@ -247,19 +260,19 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   /** Reads lines up to the delimiter. `stripsTabs` stands for `<<-`, which removes leading tabs. */
-  private readHereDocText(delimiter: string, isIndented: boolean): string {
+  private readHereDocText(delimiter: string, stripsTabs: boolean): string {
     let text = "";
     while (this.position < this.text.length) {
       const newlineIndex = this.text.indexOf("\n", this.position);
       let line = this.text.slice(this.position, newlineIndex < 0 ? this.text.length : newlineIndex);
       this.position = newlineIndex < 0 ? this.text.length : newlineIndex + 1;
       this.line++;
-      if (isIndented) line = line.replace(/^\t+/, "");
+      if (stripsTabs) line = line.replace(/^\t+/, "");
       if (line === delimiter) return text;
       text += newlineIndex < 0 ? line : `${line}\n`;
     }
     // If no more text can follow, the end of the script also ends the here-document, as in real shells.
-    if (this.mayHaveMoreInput) throw this.syntaxError("end of file unexpected", true);
+    if (this.mayHaveMoreInput) throw this.syntaxError("end of file unexpected", UNFINISHED_INPUT);
     return text;
   }
 

@@ -35,7 +35,7 @@ const HEADLESS = service({}, { clusterIP: "None" });
 const budget = (spec: object, name = "shop") =>
   manifest("policy/v1", "PodDisruptionBudget", name, { spec: { selector: { matchLabels: { app: "shop" } }, ...spec } });
 
-describe("the rules of check", () => {
+describe("the rules of `mockube check`", () => {
   it.each<[string, Manifest[], string, string]>([
     [
       "a missing ConfigMap",
@@ -203,7 +203,7 @@ describe("the rules of check", () => {
     expect(await problems(await forkWith(objects))).toEqual([]);
   });
 
-  it("report budgets that overlap", async () => {
+  it("report each of two PodDisruptionBudgets that select the same pods", async () => {
     const cluster = await forkWith([
       deployment(),
       budget({ maxUnavailable: 1 }, "a"),

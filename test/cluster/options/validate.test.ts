@@ -102,7 +102,7 @@ describe("options of startCluster", () => {
       'startCluster has no option "requests.kep". It has keep, objects, controllers, calls. Did you mean "keep"?',
     ],
     ["a string as onProgress", { onProgress: "x" }, 'onProgress must be a function, not "x"'],
-  ])("rejects %s without a warning", async (_name, options, text) => {
+  ])("throws a TypeError for %s, and does not also warn", async (_name, options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
     expect(told()).toEqual([]);
   });

@@ -154,7 +154,7 @@ describe("a statically provisioned PV", () => {
     expect(await read("inline")).toBe("outer");
   });
 
-  it("keeps the separate folder that an earlier release gave it", async () => {
+  it("keeps using the data in volumes/<PV name> from an earlier mockube release, even if PVs share an NFS path", async () => {
     const state = temporaryState();
     const before = await VolumeScenario.start({ state });
     await before.apply(...staticPair("a", nfs("/srv")), ...staticPair("b", nfs("/srv")));

@@ -40,7 +40,7 @@ describe("an update of a mounted ConfigMap", () => {
     expect(shown(all)).toEqual(["blue"]);
   });
 
-  it("is seen at the pod's next sync at pace real", async () => {
+  it("reaches the container only at the pod's next periodic sync when the pace option is 'real'", async () => {
     const all = await mounting("real");
     await paint(all, "blue");
     await all.w.pass(20_000);

@@ -360,11 +360,11 @@ describe("lifecycle hooks", () => {
 
   it.each<[string, string[], number, [string | undefined, string, number]]>([
     ["ends at once", ["polite"], 0, ["asked to go\n", "Succeeded", 0]],
-    ["needs a second", ["polite", "0", "1"], 1_000, ["asked to go\n", "Succeeded", 0]],
-    ["needs longer than that", ["polite", "0", "9"], 2_000, ["asked to go\n", "Failed", 137]],
+    ["needs 1 s to exit", ["polite", "0", "1"], 1_000, ["asked to go\n", "Succeeded", 0]],
+    ["needs 9 s to exit", ["polite", "0", "9"], 2_000, ["asked to go\n", "Failed", 137]],
     ["ignores TERM", ["forever"], 0, [undefined, "Failed", 137]],
   ])(
-    "allows 2 s after a preStop hook that uses up the grace period, for a program that %s",
+    "a program that %s is stopped within 2 s after its preStop hook uses up the grace period",
     async (_what, command, ms, expected) => {
       const all = await run({ command, lifecycle: { preStop: { exec: { command: ["nap", "60"] } } } });
       await remove(all, 3);

@@ -68,7 +68,7 @@ describe("a lab in progress after mockube has moved", () => {
     expect((await findByReference("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
     await expect(findByReference("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
   });
-  it("is found by its path in this installation from before the lessons moved to labs/lessons", async () => {
+  it("is still found by its former path, labs/<name>, now that it is in labs/lessons/<name>", async () => {
     const oldPath = path.join(ROOT, "labs/volumes");
     expect((await findByReference(oldPath)).folder).toBe(path.join(LABS, "volumes"));
     expect((await findLab(oldPath)).folder).toBe(path.join(LABS, "volumes"));

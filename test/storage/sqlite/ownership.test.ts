@@ -163,17 +163,20 @@ describe.each(findDrivers())("a store on $name", (sqlite) => {
     await expect(put(store, "/c")).rejects.toThrow("was overwritten");
   });
 
-  it.each(["closed", "killed", "emptied"])("changes no file when the lock of a %s store is tested", async (state) => {
-    const store = open();
-    await put(store, "/a");
-    if (state === "closed") await store.close();
-    const copy = copyFolder();
-    if (state === "emptied") fs.truncateSync(copy);
-    const before = hashFiles(path.dirname(copy));
-    expect(isStoreLocked(copy, sqlite)).toBe(false);
-    expect(hashFiles(path.dirname(copy))).toEqual(before);
-    expect(keysIn(copy)).toEqual(state === "emptied" ? [] : ["/a"]);
-  });
+  it.each(["closed", "killed", "emptied"])(
+    "isStoreLocked does not modify the files of a store that was %s",
+    async (state) => {
+      const store = open();
+      await put(store, "/a");
+      if (state === "closed") await store.close();
+      const copy = copyFolder();
+      if (state === "emptied") fs.truncateSync(copy);
+      const before = hashFiles(path.dirname(copy));
+      expect(isStoreLocked(copy, sqlite)).toBe(false);
+      expect(hashFiles(path.dirname(copy))).toEqual(before);
+      expect(keysIn(copy)).toEqual(state === "emptied" ? [] : ["/a"]);
+    },
+  );
 
   it("cannot be opened while it is claimed for deletion", async () => {
     await open().close();

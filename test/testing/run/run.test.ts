@@ -187,7 +187,7 @@ describe("mockube run", () => {
     expect(simulated?.status?.containerStatuses?.[0].lastState?.terminated?.exitCode).toBe(7);
   });
 
-  it("restarts a wrapped process on a rollout, which waits while the readiness probe fails", async () => {
+  it("a rollout restarts a process launched through sh -c, and waits while its readiness probe fails", async () => {
     const { cluster, api } = wired;
     const { podOf } = await install("rolling", { isRooted: true });
     const process = run(

@@ -114,7 +114,7 @@ describe("access control of the web UI", () => {
     ["accepts any host name on 0.0.0.0", "0.0.0.0", "box.example:6480", true],
     ["rejects an empty Host header", "127.0.0.1", "", false],
   ])("%s", (_name, host, asked, is) => expect(isAllowedHost(host, asked)).toBe(is));
-  it("uses a token that the API server rejects", async () => {
+  it("the UI's token does not grant access to the API server", async () => {
     expect(await codeOf("/api/v1/nodes", { ...cluster, token })).toBe(401);
   });
   it("rejects cross-origin requests, even with the token", async () => {

@@ -1,6 +1,7 @@
 /**
- * Applies configurations without field ownership. Source: apiserver pkg/admission/plugin/policy/mutating/patch/smd.go
- * ApplyStructuredMergeDiff.
+ * Merges the ApplyConfiguration (a partial object) of a MutatingAdmissionPolicy into the object being admitted. It uses
+ * the merge rules of server-side apply, but does not track field ownership or report conflicts. Source: apiserver
+ * pkg/admission/plugin/policy/mutating/patch/smd.go ApplyStructuredMergeDiff.
  */
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
@@ -38,17 +39,23 @@ export function mergeConfiguration(
   configuration: Readonly<Record<string, unknown>>,
 ): ApiObject {
   const type = getMergeType(schema);
-  const baseType = withoutGoNormalization(type);
-  const errors = validate(baseType, configuration, false);
+  // Kubernetes holds built-in objects in Go structs, whose JSON has zero values for missing required fields and lacks
+  // empty `omitempty` fields. "Go normalization" reproduces that. It must not affect the configuration, in which
+  // exactly the fields that the policy wrote count, so validation and merging use a type without it.
+  const configurationType = withoutGoNormalization(type);
+  const allowDuplicateListItems = false;
+  const errors = validate(configurationType, configuration, allowDuplicateListItems);
   if (errors.length > 0)
     throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(errors)}`);
-  const atomicPaths = findAtomicPaths(baseType, configuration, "");
+  const atomicPaths = findAtomicPaths(configurationType, configuration, "");
   if (atomicPaths.length > 0)
     throw new ApplyConfigurationError(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomicPaths.join(", ")}`,
     );
   try {
-    return merge(baseType, type.go ? normalizeAsGo(type, object) : object, configuration) as ApiObject;
+    // Unlike the configuration, a built-in object (`type.go`) is a Go struct in Kubernetes, so normalize it first.
+    const normalizedObject = type.go ? normalizeAsGo(type, object) : object;
+    return merge(configurationType, normalizedObject, configuration) as ApiObject;
   } catch (error) {
     throw error instanceof MergeError
       ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.errors)}`)

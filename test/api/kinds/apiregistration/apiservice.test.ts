@@ -203,7 +203,7 @@ describe("APIService availability", () => {
     ).toBeUndefined();
   });
 
-  it("is True when the server responds, even without endpoints for an external server", () => {
+  it("sets Available=True if the Service has a ready endpoint or points outside the cluster", () => {
     const passed = {
       conditions: [
         {

@@ -108,7 +108,7 @@ describe("the PKCS#10 parser", () => {
     expect(fault(body)).toBeDefined();
   });
 
-  it("finds every block", () => {
+  it("returns every PEM block in the input, ignoring the text between blocks", () => {
     const both = base64(
       `${Buffer.from(pem(EC), "base64")}text\n${Buffer.from(pem(CERTIFICATE, "X", "A: b\n\n"), "base64")}`,
     );

@@ -111,7 +111,7 @@ describe("row-based replication", () => {
     expect(await b.sql("SELECT n FROM e.u; SHOW TABLES FROM d")).toBe("1\nkeyless");
   });
 
-  it("serves only replicas that have the purged part of the log", async () => {
+  it("after a binary log purge, an up-to-date replica continues and a new replica gets an error", async () => {
     const { a, b, member, follow, settle } = await pair();
     for (let i = 0; i < 11; i++) {
       await a.sql(`UPDATE d.keyless SET a = repeat('${i % 2}', 1000000)`);

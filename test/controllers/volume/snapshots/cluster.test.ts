@@ -271,7 +271,7 @@ describe("volume snapshots", () => {
 });
 
 describe("volume snapshots in other cluster setups", () => {
-  it("starts when a user installs the CRDs, and deletes snapshots with the CRDs", async () => {
+  it("snapshots work once a user installs their CRDs, and are deleted when the CRDs are deleted", async () => {
     const at = new SnapshotScenario(await start({ environment: "eks" }));
     await at.apply(storage("disk", "ebs.csi.aws.com"), claim("src", "1Gi"), claim("early", "1Gi", from("s")));
     expect((await at.events("early")).at(-1)).toContain(

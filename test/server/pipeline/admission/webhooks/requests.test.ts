@@ -154,7 +154,7 @@ describe("admission webhook requests", () => {
     ]);
   });
 
-  it("skips webhook configurations, and calls each webhook once per request", async () => {
+  it("a match-all webhook is called once for a ConfigMap, and never for a webhook configuration", async () => {
     await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
     await hooks.configure("mutating", "a", { path: "m", rules: EVERYTHING });
     // the world's store decides every write twice
