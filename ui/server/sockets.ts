@@ -13,6 +13,9 @@ const MAX_MESSAGE_BYTES = 1024 * 1024;
 export function acceptSockets(server: Server, host: string, siteOf: SiteFinder): () => void {
   let sockets: WebSocketServer | undefined;
   server.on("upgrade", async (request, connection, head) => {
+    // Node removes its own error listener on an upgrade. Without one, a connection reset would crash the process.
+    connection.on("error", () => {});
+
     // The page sends its token as a second WebSocket subprotocol.
     const [protocol, token = ""] = (request.headers["sec-websocket-protocol"] ?? "").split(/, */);
     const { terminals } = siteOf(percentDecode(token), request.socket.remoteAddress ?? "") ?? {};
@@ -20,7 +23,6 @@ export function acceptSockets(server: Server, host: string, siteOf: SiteFinder):
     const isTerminalRequest = protocol === SOCKET_PROTOCOL && request.url === "/terminal";
     if (!terminals || !isTerminalRequest || !isSameOrigin) return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
 
-    connection.on("error", () => {});
     const { WebSocketServer } = await import("ws");
     sockets ??= new WebSocketServer({
       noServer: true,
