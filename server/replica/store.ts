@@ -153,7 +153,10 @@ function cachePut<T>(cache: Map<string, T>, key: string, value: T): T {
   return value;
 }
 
-/** Records the keys and prefixes that a write attempt reads. */
+/**
+ * Records the keys and prefixes that a write attempt reads. The main thread can commit between two reads of the same
+ * data. Only the first read is recorded, so that such a change makes the attempt's commit fail.
+ */
 class RecordingView implements StoreView {
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Map<string, string>();
@@ -162,13 +165,13 @@ class RecordingView implements StoreView {
 
   get(key: string): KeyValue | undefined {
     const entry = this.store.get(key);
-    this.#keys.set(key, entry?.revision ?? 0);
+    if (!this.#keys.has(key)) this.#keys.set(key, entry?.revision ?? 0);
     return entry;
   }
 
   list(prefix: string): ListResult {
     const result = this.store.list(prefix);
-    this.#prefixes.set(prefix, listFingerprint(result.entries));
+    if (!this.#prefixes.has(prefix)) this.#prefixes.set(prefix, listFingerprint(result.entries));
     return result;
   }
 
