@@ -3,6 +3,7 @@
  * pkg/controller/namespace/deletion/namespaced_resources_deleter.go deleteAllContentForGroupVersionResource.
  */
 
+import type { ApiObject } from "../../api/kinds/object.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { parseJson } from "../codec/json.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
@@ -28,17 +29,31 @@ const bodyOrThrow = ({ status, contentType, body }: AggregatedResponse): Buffer 
 };
 
 const isDeletable = ({ scope, verbs = [] }: DeletableResource): boolean =>
-  scope === "Namespaced" && ["deletecollection", "list"].every((verb) => verbs.includes(verb));
+  scope === "Namespaced" && verbs.includes("list") && (verbs.includes("deletecollection") || verbs.includes("delete"));
 
-/** Deletes all objects at a collection's path, and returns how many still exist afterwards. */
-async function deleteCollection(transport: ProxyTransport, path: string): Promise<number> {
-  bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
+async function listItems(transport: ProxyTransport, path: string): Promise<readonly ApiObject[]> {
   const list = bodyOrThrow(await send(transport, "GET", path, "application/json"));
-  const { items } = parseJson(list.toString()) as { readonly items?: readonly object[] };
-  return items?.length ?? 0;
+  const { items } = parseJson(list.toString()) as { readonly items?: readonly ApiObject[] };
+  return items ?? [];
 }
 
-/** Deletes the namespace's objects of every resource that supports the verbs `list` and `deletecollection`. */
+/** Deletes a collection's objects one by one, ignoring NotFound and MethodNotAllowed. Source: deleteEachItem. */
+async function deleteEachItem(transport: ProxyTransport, path: string): Promise<void> {
+  for (const { metadata } of await listItems(transport, path)) {
+    const itemPath = `${path}/${encodeURIComponent(metadata.name ?? "")}`;
+    const response = await send(transport, "DELETE", itemPath, "application/json");
+    if (response.status !== 404 && response.status !== 405) bodyOrThrow(response);
+  }
+}
+
+/** Deletes all objects at a collection's path, and returns how many still exist afterwards. */
+async function deleteCollection(transport: ProxyTransport, path: string, verbs: readonly string[]): Promise<number> {
+  if (verbs.includes("deletecollection")) bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
+  else await deleteEachItem(transport, path);
+  return (await listItems(transport, path)).length;
+}
+
+/** Deletes the namespace's objects of every resource that can be listed and deleted. */
 export async function deleteNamespaceContent(
   transport: ProxyTransport,
   group: string,
@@ -48,10 +63,10 @@ export async function deleteNamespaceContent(
   const remaining = new Map<string, number>();
   const errors: string[] = [];
   await Promise.all(
-    (resources as readonly DeletableResource[]).filter(isDeletable).map(async ({ resource = "" }) => {
+    (resources as readonly DeletableResource[]).filter(isDeletable).map(async ({ resource = "", verbs = [] }) => {
       const path = `/apis/${group}/${version}/namespaces/${namespace}/${resource}`;
       try {
-        const remainingCount = await deleteCollection(transport, path);
+        const remainingCount = await deleteCollection(transport, path, verbs);
         if (remainingCount) remaining.set(`${resource}.${group}`, remainingCount);
       } catch (error) {
         errors.push(publicMessage(error));
