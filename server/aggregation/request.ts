@@ -39,9 +39,11 @@ export async function send(
   accept?: string,
 ): Promise<AggregatedResponse> {
   let closeConnection = (): void => {};
+  let hasTimedOut = false;
   let timer: NodeJS.Timeout | undefined;
   const timedOut = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
+      hasTimedOut = true;
       reject(new Error("context deadline exceeded (Client.Timeout exceeded while awaiting headers)"));
       closeConnection();
     }, TIMEOUT_MS);
@@ -49,6 +51,10 @@ export async function send(
 
   const exchange = async (): Promise<AggregatedResponse> => {
     const connection = await transport.connect();
+    if (hasTimedOut) {
+      connection.destroy();
+      return timedOut;
+    }
     closeConnection = () => connection.destroy();
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
