@@ -75,7 +75,11 @@ class APIServiceMonitor {
         delete: (object) => aggregatedNames.delete(object.metadata.name ?? ""),
       }),
     );
-    return toRunningController(...cleanups, queue.stop);
+    // Read `cleanups` only when stopping, because `watchBackends` adds to it later.
+    const stopWatching = (): void => {
+      for (const cleanup of cleanups) cleanup();
+    };
+    return toRunningController(stopWatching, queue.stop);
   }
 
   private async reconcile(name: string): Promise<ReconcileResult> {
