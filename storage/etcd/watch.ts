@@ -71,8 +71,11 @@ const watchHandler =
     };
 
     /** Uses the ID that the client asks for, unless it is unset or taken. */
-    const allocateWatchId = (requested: bigint): bigint =>
-      requested > 0n && !watches.has(requested) ? requested : nextWatchId++;
+    const allocateWatchId = (requested: bigint): bigint => {
+      if (requested > 0n && !watches.has(requested)) return requested;
+      while (watches.has(nextWatchId)) nextWatchId++;
+      return nextWatchId++;
+    };
 
     const createWatch = (request: WatchCreateRequest): void => {
       const watchId = allocateWatchId(request.watchId);

@@ -177,6 +177,15 @@ describe("etcd's API: watches", () => {
     call.end();
     expect(await answers.next()).toMatchObject({ done: true });
   });
+  it("skips the IDs that the client chose when it assigns a watch ID", async () => {
+    const call = etcd.talk("Watch/Watch");
+    for (const watchId of [1n, 0n, 0n])
+      call.write({ requestUnion: { case: "createRequest", value: { ...below("ids/"), watchId } } });
+    call.end();
+    const assignedIds: bigint[] = [];
+    for await (const { watchId } of call) assignedIds.push(watchId);
+    expect(assignedIds).toEqual([1n, 0n, 2n]);
+  });
 });
 
 describe("etcd's API: backup and restore", () => {
