@@ -114,7 +114,9 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
   await refresh();
 
   let timer: Timer;
+  let isStopped = false;
   const scheduleRefresh = (): void => {
+    if (isStopped) return;
     timer = clock.setTimeout(() => void refresh().then(scheduleRefresh), CLIENT_CA_REFRESH_MS, "periodic");
   };
   scheduleRefresh();
@@ -129,6 +131,9 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
     authenticator,
     authorizer: webhookAuthorizer(client, now),
     clientCas: () => clientCas,
-    stop: () => clock.clearTimeout(timer),
+    stop() {
+      isStopped = true;
+      clock.clearTimeout(timer);
+    },
   };
 }

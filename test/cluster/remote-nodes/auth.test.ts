@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
-import { expect, it } from "vitest";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, it, vi } from "vitest";
 import { silentLog } from "../../../client/component/context.js";
 import { createClient } from "../../../client/index.js";
 import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
@@ -60,6 +61,18 @@ it("warns about invalid client CAs, but not about a network error while fetching
   expect(warnings).toEqual([]);
   await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));
   expect(warnings).toEqual(["cannot update the client CAs"]);
+});
+
+it("stops refreshing the client CAs if it is stopped during a refresh", async () => {
+  const { clock } = await world();
+  const get = vi.fn(async () => ({}));
+  const auth = await createKubeletAuth({ resource: () => ({ get }) } as never, clock, silentLog);
+  clock.advance(60_000);
+  expect(get).toHaveBeenCalledTimes(2);
+  auth.stop();
+  await nextTurn();
+  clock.advance(60_000);
+  expect(get).toHaveBeenCalledTimes(2);
 });
 
 it("caches a bounded number of results and no failures", async () => {
