@@ -135,7 +135,11 @@ class SharingMember {
     const { leases: client } = this.options;
     const metadata = { labels: { [MEMBER_LABEL]: "member" } };
     if (!memberLease.has(memberName)) await memberLease.acquire(memberName, metadata);
-    else if (memberLease.dueForRenewal().length > 0) await memberLease.renew(memberName, metadata);
+    else if (memberLease.dueForRenewal().length > 0) {
+      const isStillHeld = await memberLease.renew(memberName, metadata);
+      // Forget a lost Lease, so that the next call acquires it again.
+      if (!isStillHeld) memberLease.forget(memberName);
+    }
 
     // Delete expired membership Leases. Otherwise a newly started process would count dead members as alive for a full
     // lease duration.

@@ -227,3 +227,15 @@ it("a process stops its nodes also if it cannot release their Leases", async () 
   await x.sharing.stop();
   expect(x.runs.size).toBe(0);
 });
+
+it("a process takes back its membership Lease after the holder was changed", async () => {
+  await clusterWith(1);
+  await join("x").sharing.firstRun;
+  const leases = createClient(made.services).resource<NodeLease>(LEASES);
+  await leases.modify("kube-node-lease", "mockube-process-x", (lease) => ({
+    ...lease,
+    spec: { ...lease.spec, holderIdentity: "other" },
+  }));
+  await pass(120);
+  expect((await leases.get("kube-node-lease", "mockube-process-x")).spec?.holderIdentity).toBe("x");
+});
