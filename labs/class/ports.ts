@@ -40,18 +40,20 @@ export async function assignPorts(
   if (pagePort === 0) return { pages: 0, clusters: learners.map(({ id }) => savedPortsById.get(id) ?? 0) };
 
   const reservedPorts = new Set(savedPortsById.values());
+  const isAvailable = async (port: number): Promise<boolean> => !reservedPorts.has(port) && isFree(host, port);
   const clusters: number[] = [];
   let nextPort = pagePort + 1;
   for (const { id } of learners) {
     const savedPort = savedPortsById.get(id);
-    const isNewLearner = savedPort === undefined;
-    if (isNewLearner) {
-      while (reservedPorts.has(nextPort) || !(await isFree(host, nextPort))) nextPort++;
+    if (savedPort !== undefined) {
+      clusters.push(savedPort);
+      continue;
     }
+    while (nextPort <= MAX_PORT && !(await isAvailable(nextPort))) nextPort++;
     if (nextPort > MAX_PORT)
       throw new UserError(`there are not enough free ports above ${pagePort}: choose a lower --port`);
-    clusters.push(savedPort ?? nextPort);
-    if (isNewLearner) nextPort++;
+    clusters.push(nextPort);
+    nextPort++;
   }
   return { pages: pagePort, clusters };
 }
