@@ -347,8 +347,9 @@ export function labelSelectorAsSelector(selector: LabelSelector | null | undefin
   for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
     requirements.push(newRequirement(key, "=", [value]));
   for (const requirement of selector.matchExpressions ?? []) {
+    if (!Object.hasOwn(OBJECT_OPERATORS, requirement.operator))
+      throw new SelectorError(`${quote(requirement.operator)} is not a valid label selector operator`);
     const operator = OBJECT_OPERATORS[requirement.operator];
-    if (!operator) throw new SelectorError(`${quote(requirement.operator)} is not a valid label selector operator`);
     requirements.push(newRequirement(requirement.key, operator, requirement.values ?? []));
   }
   return requirements.length === 0 ? EVERYTHING : createSelector(requirements);

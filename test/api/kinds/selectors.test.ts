@@ -59,6 +59,12 @@ describe("label selectors", () => {
     expect(failure(() => parseLabelSelector(text))).toBe(message);
   });
 
+  it.each(["constructor", "__proto__"])("rejects the operator %s", (operator) => {
+    expect(() => labelSelectorAsSelector({ matchExpressions: [{ key: "a", operator }] })).toThrow(
+      `"${operator}" is not a valid label selector operator`,
+    );
+  });
+
   it("matches nothing for a missing selector, and everything for an empty one", () => {
     expect(labelSelectorAsSelector(undefined).matches({})).toBe(false);
     expect(labelSelectorAsSelector({}).matches({})).toBe(true);
