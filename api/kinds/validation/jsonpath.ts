@@ -101,7 +101,7 @@ function skipSubscript(text: string): string {
 }
 
 /** Returns the index of the `)` that ends a filter. Any `)` does, except inside the filter's first quoted string. */
-function findFilterEnd(text: string): number {
+export function findFilterEnd(text: string): number {
   let quote = "";
   let isQuoteClosed = false;
   for (let i = 0; i < text.length && text[i] !== "\n"; i++) {

@@ -5,7 +5,7 @@
  */
 
 import { formatGoValue, isInt } from "../../go-fmt.js";
-import { jsonPathError } from "../../validation/jsonpath.js";
+import { findFilterEnd, jsonPathError } from "../../validation/jsonpath.js";
 import { hasDefinedKey, isMap } from "./values.js";
 
 /** Applies one path segment to the current matches, and returns the new matches. */
@@ -39,8 +39,8 @@ const chainSteps =
 /** The characters that end a field name, unless a backslash escapes them. */
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
-/** Matches a number, or else the text up to the next terminator. */
-const BARE_WORD = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/;
+/** Matches a number, or else the text up to the next unescaped terminator. */
+const BARE_WORD = /^(?:[+-]?[\d.]+|(?:\\.|[^ \t\r\n.,[\]$@{}])+)/s;
 
 /** The steps for the beginning of a path, and the text that follows them. */
 interface ParsedJsonPathSegment {
@@ -48,7 +48,7 @@ interface ParsedJsonPathSegment {
   readonly rest: string;
 }
 
-/** Parses a path whose syntax has already been validated. */
+/** Parses a validated path. It must split the text exactly as the validator does, because it checks no bounds. */
 function parseSteps(text: string): JsonPathStep[] {
   const steps: JsonPathStep[] = [];
   let rest = text;
@@ -62,8 +62,9 @@ function parseSteps(text: string): JsonPathStep[] {
 
 function parseSegment(text: string): ParsedJsonPathSegment {
   if (text.startsWith("[?(")) {
-    const end = filterEnd(text);
-    return { steps: [parseFilter(text.slice("[?(".length, end))], rest: text.slice(end + ")]".length) };
+    const filter = text.slice("[?(".length);
+    const end = findFilterEnd(filter);
+    return { steps: [parseFilter(filter.slice(0, end))], rest: filter.slice(end + ")]".length) };
   }
   if (text.startsWith("..")) return parseDescent(text.slice("..".length));
 
@@ -201,18 +202,6 @@ function selectSlice(value: unknown, { from, to, stride, isIndex }: JsonPathSlic
   const isOutOfBounds = start < 0 || start >= length || end < 0 || end > length;
   if (isOutOfBounds || start > end || stride <= 0) throw new JsonPathMismatch();
   return value.slice(start, end).filter((_, i) => i % stride === 0);
-}
-
-/** Returns the index of the `)` that closes a `[?(` filter. Parentheses inside quotes are skipped. */
-function filterEnd(text: string): number {
-  let openQuote = "";
-  for (let i = "[?(".length; ; i++) {
-    const char = text[i];
-    if (openQuote) {
-      if (char === openQuote && text[i - 1] !== "\\") openQuote = "";
-    } else if (char === '"' || char === "'") openQuote = char;
-    else if (char === ")") return i;
-  }
 }
 
 /** Parses the inside of `[?(…)]`: either `left operator right`, or a single path that must exist. */

@@ -282,6 +282,9 @@ describe("JSONPath", () => {
     [".m['j']", [2]],
     ['.a[?(@.t=="a)]")].v', []],
     ['.a[?(@.v=="y")].v', []],
+    ['.a[?(@.t==""a")].v', []],
+    [".a b\\[", []],
+    ['.a b\\ "', []],
     [".a[", undefined],
   ])("evaluates %s", (path, found) => {
     expect(compileJsonPath(path)?.(object)).toEqual(found);
