@@ -30,7 +30,7 @@ describe("a program that buffers without bound", () => {
     ". /dev/zero",
     "f() { f | f & }; f; sleep 1000",
   ])("is OOMKilled without a memory limit: %s", async (script) => {
-    const { container } = cluster(undefined, { memory: 2 * MIB }).start({ image: DEBIAN, ...idle });
+    const { container } = cluster(undefined, { memoryLimitBytes: 2 * MIB }).start({ image: DEBIAN, ...idle });
     expect((await execute(container, ["bash", "-c", script])).code).toBe(137);
     expect([await container.exited, container.isOomKilled]).toEqual([137, true]);
   });
@@ -48,7 +48,7 @@ describe("a program that buffers without bound", () => {
   });
 
   it("is the victim when a smaller container needs the last of the shared memory", async () => {
-    const { start } = cluster(undefined, { memory: 4 * MIB });
+    const { start } = cluster(undefined, { memoryLimitBytes: 4 * MIB });
     const large = start({ command: ["sh", "-c", "(head -c 3500000 /dev/zero; sleep 1000) | tail"] }).container;
     await large.whenIdle();
     const small = start({ command: ["sh", "-c", "head -c 1000000 /dev/zero | tail > /dev/null"] }).container;
@@ -56,7 +56,7 @@ describe("a program that buffers without bound", () => {
   });
 
   it("is killed without stopping a lab's workstation container", async () => {
-    const { container } = cluster(undefined, { memory: 2 * MIB, laptop: {} }).start(idle);
+    const { container } = cluster(undefined, { memoryLimitBytes: 2 * MIB, laptopCommands: {} }).start(idle);
     expect(await execute(container, ["sh", "-c", "tail /dev/zero; echo $?"])).toMatchObject({
       code: 0,
       out: expect.stringMatching(/137\n$/),
@@ -72,14 +72,14 @@ describe("freed memory", () => {
     "yes $(seq 1000) | head -c 5000000 | grep -c -B 2 y | cat",
     "awk 'BEGIN { while (i++ < 40000) { a[i] = i; delete a[i - 1] } }'",
   ])("does not count towards the limit: %s", async (script) => {
-    const { container } = cluster(undefined, { memory: 2 * MIB }).start({ image: DEBIAN, ...idle });
+    const { container } = cluster(undefined, { memoryLimitBytes: 2 * MIB }).start({ image: DEBIAN, ...idle });
     expect((await execute(container, ["bash", "-c", `{ ${script}; } > /dev/null`])).code).toBe(0);
   });
 });
 
 describe("files in memory", () => {
   it("share one quota, which is freed when a container exits", async () => {
-    const { start } = cluster(undefined, { memory: 2 * MIB });
+    const { start } = cluster(undefined, { memoryLimitBytes: 2 * MIB });
     const [first, second] = [start(idle).container, start(idle).container];
     const fill = ["truncate", "-s", "200M", "/file"];
     expect((await execute(first, fill)).code).toBe(0);
@@ -90,7 +90,7 @@ describe("files in memory", () => {
   });
 
   it("are limited in number, and deleted ones do not count", async () => {
-    const { container } = cluster(undefined, { memory: MIB / 8 }).start(idle);
+    const { container } = cluster(undefined, { memoryLimitBytes: MIB / 8 }).start(idle);
     expect(
       (await execute(container, ["sh", "-ec", "for i in $(seq 300); do touch /tmp/$i; rm /tmp/$i; done"])).code,
     ).toBe(0);

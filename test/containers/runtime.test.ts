@@ -89,7 +89,7 @@ describe("container runtime", () => {
       return (await execute(container, ["cat", ...files, "/proc/1/oom_score_adj"])).out;
     };
     expect(await ask()).toBe("max 100000\n1\nmax\n0\n");
-    limits = { cpuShares: 1024, cpuQuota: 50_000, memory: 1e6, oomScoreAdj: 900 };
+    limits = { cpuShares: 1024, cpuQuota: 50_000, memoryBytes: 1e6, oomScoreAdj: 900 };
     expect(await ask()).toBe("50000 100000\n100\n1000000\n900\n");
     expect((await execute(container, ["mount", "-t", "cgroup2"])).out).toMatch(
       /^cgroup on \/sys\/fs\/cgroup type cgroup2 /,

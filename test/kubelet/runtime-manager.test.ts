@@ -61,7 +61,7 @@ const needed = { image: "i" };
 
 describe("the runtime manager", () => {
   it.each<[string, Partial<PodView>, object, string[]]>([
-    ["starts a container", {}, { state: { kind: "running" }, restarts: 0 }, ["Created", "Started"]],
+    ["starts a container", {}, { state: { kind: "running" }, restartCount: 0 }, ["Created", "Started"]],
     [
       "waits for an image",
       {
@@ -73,7 +73,7 @@ describe("the runtime manager", () => {
           }),
         },
       },
-      { state: { kind: "waiting", reason: "ErrImagePull", message: "no" }, pull: { retryAt: 7 } },
+      { state: { kind: "waiting", reason: "ErrImagePull", message: "no" }, pullBackoff: { retryAt: 7 } },
       [],
     ],
     [

@@ -305,7 +305,7 @@ it("shows a pod's findings, and its commands that were not really run", async ()
   const explained = { reasons: [], findings, text: "web-0 waits for nothing", skipped: ["pg_dump was not really run"] };
   const server = {
     request: async (path: string) => (path.startsWith("/mockube/why") ? explained : { spec: { containers: [] } }),
-    text: async () => "",
+    fetchText: async () => "",
   };
   const of = await loadDetails(server as never, key, en);
   const state = {

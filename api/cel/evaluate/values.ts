@@ -1,19 +1,13 @@
 /**
- * The values of expressions, and the form of library functions.
+ * The JavaScript representation of CEL values, and the signatures of library functions.
+ * - int: a `number` if it is a safe integer, otherwise a `bigint`. `intOf` chooses between them.
+ * - string, bool and null: the JavaScript primitives.
+ * - bytes: a `Uint8Array`.
+ * - list: an array. Never modify it, because it may belong to the Kubernetes object that is being evaluated.
+ * - map and message: a plain object, or a `CelMap` if the keys are not strings. `maps.ts` reads both.
+ * - all other types: a `SpecialValue`, such as `Double`, `Uint`, `Timestamp` or `Optional`.
  *
- * | CEL                 | here
- * | | ------------------- |
- * ----------------------------------------------------------------------------------------------------------- | | int
- * | a `number` that is a safe integer, beyond that a `bigint`; `intOf` makes either                              | |
- * string, bool, null  | JavaScript's
- * | | bytes               | `Uint8Array`
- * | | list                | an array. It is never modified: a list of an object is the object's own array
- * | | map, message        | a plain object, or a `CelMap` for keys that are not strings; `maps.ts` reads both
- * | | everything else     | a `SpecialValue`: `Double`, `Uint`, `Timestamp`, `CelDuration`, `Optional`, `TypeValue`,
- * and library types   |
- *
- * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure
- * this.
+ * Callers must convert objects to this form first: a `number` is never a fraction, and a `bigint` never a safe integer.
  */
 import type { Int64 } from "../../machinery/int64.js";
 

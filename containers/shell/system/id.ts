@@ -12,7 +12,7 @@ interface UserGroups {
 /** The index of the primary group ID in a line of /etc/passwd. */
 const PASSWD_GID_FIELD = 3;
 
-type AccountList = ReturnType<typeof readUsers>;
+type NamedIds = ReturnType<typeof readUsers>;
 
 const sortIds = (ids: readonly number[]): number[] => [...ids].sort((a, b) => a - b);
 
@@ -22,7 +22,7 @@ function currentIdentity({ files: { user } }: Process): UserGroups {
 }
 
 /** Looks up a user by name or ID. The supplementary groups keep the order of /etc/group. */
-function lookUpIdentity({ files }: Process, users: AccountList, userName: string): UserGroups {
+function lookUpIdentity({ files }: Process, users: NamedIds, userName: string): UserGroups {
   const user = users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);
   if (!user) throw new CommandError(`unknown user ${userName}`);
   const primaryGid = Number(user.fields[PASSWD_GID_FIELD]);
@@ -30,7 +30,7 @@ function lookUpIdentity({ files }: Process, users: AccountList, userName: string
 }
 
 /** Formats an ID as `0(root)`, or as only the number if it has no name. */
-function formatIdAndName(accounts: AccountList, accountId: number): string {
+function formatIdAndName(accounts: NamedIds, accountId: number): string {
   const name = lookUpName(accounts, accountId);
   return name === undefined ? String(accountId) : `${accountId}(${name})`;
 }
@@ -53,7 +53,7 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))
     throw new UsageError("cannot print only names or real IDs in default format");
 
-  const formatNameOrId = (accounts: AccountList, accountId: number): string => {
+  const formatNameOrId = (accounts: NamedIds, accountId: number): string => {
     const name = lookUpName(accounts, accountId);
     return options.has("n") ? (name ?? String(accountId)) : String(accountId);
   };

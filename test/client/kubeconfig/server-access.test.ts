@@ -57,7 +57,7 @@ describe("readKubeconfig", () => {
     [
       "drops credentials for plain HTTP",
       { cluster: "server: 'http://h/'", user: "token: t, as: bob" },
-      { url: "http://h", as: { user: "bob", uid: "", groups: [], extra: {} } },
+      { url: "http://h", impersonate: { user: "bob", uid: "", groups: [], extra: {} } },
     ],
     ["defaults to HTTP without a scheme", { cluster: "server: 'h:80'" }, { url: "http://h" }],
     [
@@ -65,7 +65,11 @@ describe("readKubeconfig", () => {
       { user: "token: t, as: bob, as-uid: i, as-groups: [a, b], as-user-extra: {k: [v, w]}" },
       { ...ACCESS, impersonate: { user: "bob", uid: "i", groups: ["a", "b"], extra: { k: ["v", "w"] } } },
     ],
-    ["reads basic auth", { user: "username: jane" }, { url: "https://h:1", login: { username: "jane", password: "" } }],
+    [
+      "reads basic auth",
+      { user: "username: jane" },
+      { url: "https://h:1", basicAuth: { username: "jane", password: "" } },
+    ],
     [
       "resolves a relative tokenFile",
       { user: "tokenFile: token" },

@@ -175,7 +175,7 @@ it("a container reads the renewed token before the old one expires", async () =>
 
 it("--remove does not count a gateway's 404 as a removed node", async () => {
   const answering = (body: object) =>
-    ({ nodes: buildSimulatedNodes(POOLS), ask: async () => ({ code: 404, body }) }) as never;
+    ({ nodes: buildSimulatedNodes(POOLS), request: async () => ({ code: 404, body }) }) as never;
   await expect(removeNodes(answering({ message: "no route" }))).rejects.toThrow("no route");
   expect(await removeNodes(answering({ kind: "Status", reason: "NotFound" }))).toBe(1);
 });

@@ -45,7 +45,7 @@ describe("CSR controller", () => {
     await approve("c");
     await w.settle();
     expect(w.get(`${CSR}/c`).status.certificate).toBe(ISSUED);
-    expect(signed).toEqual([[pem(EC), { usages: ["client auth"], seconds: 3600, now: w.clock.now() }]]);
+    expect(signed).toEqual([[pem(EC), { usages: ["client auth"], durationSeconds: 3600, now: w.clock.now() }]]);
   });
 
   it("marks an invalid CSR as Failed, and ignores custom signers", async () => {

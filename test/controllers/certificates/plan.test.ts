@@ -42,13 +42,13 @@ describe("CSR auto-approval", () => {
 describe("CSR signing", () => {
   const YEAR = 365 * 24 * 3600;
   it.each<[what: string, spec: object, status: object, plan: object | undefined]>([
-    ["signs an approved CSR for one year", {}, { conditions: [approved] }, { seconds: YEAR }],
-    ["honours expirationSeconds", { expirationSeconds: 3600 }, { conditions: [approved] }, { seconds: 3600 }],
+    ["signs an approved CSR for one year", {}, { conditions: [approved] }, { durationSeconds: YEAR }],
+    ["honours expirationSeconds", { expirationSeconds: 3600 }, { conditions: [approved] }, { durationSeconds: 3600 }],
     [
       "caps expirationSeconds at one year",
       { expirationSeconds: YEAR * 2 },
       { conditions: [approved] },
-      { seconds: YEAR },
+      { durationSeconds: YEAR },
     ],
     ["skips a pending CSR", {}, {}, undefined],
     ["skips a denied CSR", {}, { conditions: [{ type: "Denied", status: "True" }] }, undefined],
@@ -83,7 +83,7 @@ describe("CSR signing", () => {
       "signs a kubelet serving CSR",
       { signerName: SERVER, request: pem(SERVING), usages: ["digital signature", "server auth"] },
       { conditions: [approved] },
-      { seconds: YEAR },
+      { durationSeconds: YEAR },
     ],
     [
       "rejects a kubelet serving CSR without subjectAltNames",

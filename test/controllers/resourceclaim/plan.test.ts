@@ -131,19 +131,19 @@ describe("ResourceClaim cleanup", () => {
       "deallocates when the last pod has finished",
       claim({ allocation, reservedFor: [me] }, guarded),
       done,
-      { status: {}, unprotect: true },
+      { status: {}, shouldRemoveFinalizer: true },
     ],
     [
       "deallocates when the last pod is deleted",
       claim({ allocation, reservedFor: [me] }, guarded),
       undefined,
-      { status: {}, unprotect: true },
+      { status: {}, shouldRemoveFinalizer: true },
     ],
     [
       "deallocates when the pod was recreated with another UID",
       claim({ allocation, reservedFor: [{ ...me, uid: "u0" }] }, guarded),
       running,
-      { status: {}, unprotect: true },
+      { status: {}, shouldRemoveFinalizer: true },
     ],
     [
       "keeps the reservation of an unknown consumer",
@@ -161,7 +161,7 @@ describe("ResourceClaim cleanup", () => {
       "deallocates an unused terminating claim",
       claim({ allocation }, { ...guarded, ...DELETED }),
       undefined,
-      { status: {}, unprotect: true },
+      { status: {}, shouldRemoveFinalizer: true },
     ],
     [
       "keeps a terminating claim that is in use",
@@ -169,8 +169,8 @@ describe("ResourceClaim cleanup", () => {
       running,
       {},
     ],
-    ["deletes the generated claim of a finished pod", claim({}, owned()), done, { remove: true }],
-    ["deletes the generated claim of a replaced pod", claim({}, owned("u0")), running, { remove: true }],
+    ["deletes the generated claim of a finished pod", claim({}, owned()), done, { shouldDelete: true }],
+    ["deletes the generated claim of a replaced pod", claim({}, owned("u0")), running, { shouldDelete: true }],
     ["leaves a deleted pod's claim to the garbage collector", claim({}, owned()), undefined, {}],
     ["keeps the generated claim of a running pod", claim({}, owned()), running, {}],
   ])("%s", (_, of, user, plan) => {

@@ -53,11 +53,11 @@ describe("controller runtime: adoption", () => {
   });
   it("refuses to adopt for an owner that was just deleted or replaced", async () => {
     const gone = { ...owner, metadata: { ...owner.metadata, deletionTimestamp: "2024-01-01T00:00:00Z" } };
-    await expect(run({ fresh: async () => gone })).rejects.toThrow(
+    await expect(run({ getLatestOwner: async () => gone })).rejects.toThrow(
       "can't adopt Pod default/orphan (orphan): default/rs has just been deleted at",
     );
     await expect(
-      run({ fresh: async () => ({ ...owner, metadata: { ...owner.metadata, uid: "new" } }) }),
+      run({ getLatestOwner: async () => ({ ...owner, metadata: { ...owner.metadata, uid: "new" } }) }),
     ).rejects.toThrow("is gone: got uid new, wanted owner");
   });
 });

@@ -195,9 +195,9 @@ describe("scheduler queueing hints", () => {
   ])("requeues a pod only on relevant changes after rejection for %s", (_title, plugin, waiting, helps, doesNot) => {
     const verdict = ([what, now, old]: Change): boolean =>
       shouldRequeuePod(what, new Set([plugin]), {
-        now: now && inDefault(now as { metadata: object }),
+        current: now && inDefault(now as { metadata: object }),
         old: old && inDefault(old as { metadata: object }),
-        waiting: podInfo(inDefault(waiting) as unknown as Pod),
+        waitingPod: podInfo(inDefault(waiting) as unknown as Pod),
         namespaceLabels: () => ({}),
       } as never);
     expect([helps.map(verdict), doesNot.map(verdict)]).toEqual([helps.map(() => true), doesNot.map(() => false)]);
@@ -205,8 +205,8 @@ describe("scheduler queueing hints", () => {
 
   it("requeues if any rejecting plugin agrees, and only on Node changes if there were no nodes", () => {
     const news = {
-      now: node("n", { labels: a }),
-      waiting: podInfo(inDefault(pod("p", { nodeSelector: a })) as unknown as Pod),
+      current: node("n", { labels: a }),
+      waitingPod: podInfo(inDefault(pod("p", { nodeSelector: a })) as unknown as Pod),
       namespaceLabels: () => ({}),
     } as never;
     expect(shouldRequeuePod("Node", new Set<SchedulerPlugin>(["NodePorts", "NodeAffinity"]), news)).toBe(true);

@@ -184,25 +184,25 @@ describe("binder planning for a PVC", () => {
       "does not default an empty storageClassName",
       C({ storageClassName: "" }),
       facts({ made: [S("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
-      { do: "pending", note: { reason: "FailedBinding" } },
+      { do: "pending", event: { reason: "FailedBinding" } },
     ],
     [
       "waits for the first consumer",
       C(),
       facts({ made: [WAIT] }),
-      { do: "pending", note: { reason: "WaitForFirstConsumer" } },
+      { do: "pending", event: { reason: "WaitForFirstConsumer" } },
     ],
     [
       "waits for its pod to be scheduled",
       C(),
       facts({ made: [WAIT], waitingPods: () => ["p"] }),
-      { do: "pending", note: { reason: "WaitForPodScheduled", message: "waiting for pod p to be scheduled" } },
+      { do: "pending", event: { reason: "WaitForPodScheduled", message: "waiting for pod p to be scheduled" } },
     ],
     [
       "lists all pods that wait to be scheduled",
       C(),
       facts({ made: [WAIT], waitingPods: () => ["p", "q"] }),
-      { do: "pending", note: { message: "waiting for pods p,q to be scheduled" } },
+      { do: "pending", event: { message: "waiting for pods p,q to be scheduled" } },
     ],
     [
       "provisions once a node is selected",
@@ -227,7 +227,7 @@ describe("binder planning for a PVC", () => {
       "marks the claim Lost when its PV is deleted",
       C({ volumeName: "x" }, COMPLETED),
       facts(),
-      { do: "lost", note: { reason: "ClaimLost" } },
+      { do: "lost", event: { reason: "ClaimLost" } },
     ],
     [
       "marks a bound claim without volumeName Lost",
@@ -235,14 +235,14 @@ describe("binder planning for a PVC", () => {
       facts(),
       {
         do: "lost",
-        note: { message: "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!" },
+        event: { message: "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!" },
       },
     ],
     [
       "marks the claim Lost when its PV is bound to another UID",
       C({ volumeName: "x" }, COMPLETED),
       facts({ all: [V("x", "1Gi", { claimRef: { ...REF, uid: "other" } })] }),
-      { do: "lost", note: { reason: "ClaimMisbound" } },
+      { do: "lost", event: { reason: "ClaimMisbound" } },
     ],
   ])("%s", (_, c, f, expected) => expect(planClaim(c, f)).toMatchObject(expected));
 
@@ -292,7 +292,7 @@ describe("binder planning for a PV", () => {
       C({ volumeMode: "Block" }),
       {
         do: "mismatch",
-        onClaim: {
+        claimEvent: {
           message:
             'Cannot bind PersistentVolume "v" to requested PersistentVolumeClaim due to incompatible volumeMode.',
         },

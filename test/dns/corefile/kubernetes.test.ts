@@ -15,14 +15,14 @@ describe("DNS kubernetes directive", () => {
     ["pods verified", withLines("pods verified"), { pods: "verified" }],
     ["a repeated pods option", withLines("pods verified", "pods disabled"), { pods: "disabled" }],
     ["ttl 0", withLines("ttl 0"), { ttl: 0 }],
-    ["endpoint_pod_names", withLines("endpoint_pod_names"), { podNames: true }],
+    ["endpoint_pod_names", withLines("endpoint_pod_names"), { usesEndpointPodNames: true }],
     [
       "repeated namespaces options",
       withLines("namespaces a b", "namespaces c"),
       { namespaces: new Set(["a", "b", "c"]) },
     ],
     ["noendpoints", withLines("noendpoints"), { noEndpoints: true }],
-    ["ignore empty_service", withLines("ignore empty_service"), { ignoreEmpty: true }],
+    ["ignore empty_service", withLines("ignore empty_service"), { ignoresEmptyServices: true }],
     ["ignore without a value", withLines("ignore"), {}],
     ["fallthrough without zones", withLines("fallthrough"), { fallthrough: [""] }],
     [

@@ -56,9 +56,12 @@ describe("ephemeral storage eviction", () => {
       spec: { containers: limits.map((fields, i) => ({ name: `c${i}`, ...fields })), ...spec },
     };
     const runtime = newRuntime(pod, 0);
-    for (const [i, c] of runtime.containers.entries()) Object.assign(c, { program: { used: inContainers[i] * MiB } });
+    for (const [i, c] of runtime.containers.entries())
+      Object.assign(c, { program: { rootFsUsedBytes: inContainers[i] * MiB } });
     const inside = {
-      containers: { used: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0) },
+      containers: {
+        rootFsUsedBytes: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0),
+      },
       place: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
     } as unknown as ProgramOptions & { readonly environment: KubeletEnvironment };
     expect(hasStorageLimit(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);

@@ -227,7 +227,10 @@ describe("the `get` of a check", () => {
         body: { metadata: { resourceVersion: revisions.length > 1 ? revisions.shift() : revisions[0] } },
       };
     };
-    const place = { api: { namespace: "default", ask }, desk: { folder, env: {} } } as unknown as LabSession;
+    const place = {
+      api: { namespace: "default", ask },
+      commandEnvironment: { folder, env: {} },
+    } as unknown as LabSession;
     const step = { checks: [{ name: "ready", get: "pod/web", holds: "true" }], solution: "" };
     expect(await pollChecks(step, place, 600_000, 0)).toHaveLength(1);
     expect(revisions).toEqual(["3"]);

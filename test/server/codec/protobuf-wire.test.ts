@@ -24,7 +24,7 @@ describe("protobuf: negotiation", () => {
       as: "Table",
       version: "v1",
     });
-    expect(media(`${PROTOBUF},application/json`, { protobuf: false })).toBe("application/json");
+    expect(media(`${PROTOBUF},application/json`, { allowsProtobuf: false })).toBe("application/json");
     expect(
       negotiate(`${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`, { allowsProtobuf: false }).mediaType,
     ).toBe(PROTOBUF);

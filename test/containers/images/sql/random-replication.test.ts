@@ -39,7 +39,7 @@ it.each(SEEDS)("seed %i ends with identical tables, or a stopped replica that sa
   const pick = random(seed);
   const isolated = new Set<string>();
   const { member, follow, settle, clock } = topology(REPLICATING_IMAGES[seed % 2], {
-    lets: (from: string, to: { address: string }) => from === to.address || !isolated.has(from),
+    isAllowedByPolicy: (from: string, to: { address: string }) => from === to.address || !isolated.has(from),
   });
   const servers = [await member(1), await member(2), await member(3)];
   let primary = 0;

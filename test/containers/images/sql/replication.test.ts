@@ -29,7 +29,7 @@ describe("a MySQL replica", () => {
 
   it("catches up after an interruption of the network, and after a restart", async () => {
     let isOpen = true;
-    const { primary, startReplica, clock } = await pair({ lets: () => isOpen });
+    const { primary, startReplica, clock } = await pair({ isAllowedByPolicy: () => isOpen });
     const replica = await startReplica();
     await replica.sql(`${FOLLOW}; START SLAVE`);
     await expect.poll(() => replica.sql("SELECT a FROM d.t")).toBe("old");
