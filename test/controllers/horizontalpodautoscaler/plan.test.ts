@@ -239,7 +239,7 @@ describe("scaling to zero", () => {
   };
   const spec = { minReplicas: 0, metrics: [queue] };
   const planAtZero = (hpa: Autoscaler, jobs: number) =>
-    plan(hpa, target(0, { features, adapterResponses: new Map([[queue, [{ name: "", value: jobs * 1000 }]]]) }), NOW);
+    plan(hpa, target(0, { features, answers: new Map([[queue, [{ name: "", value: jobs * 1000 }]]]) }), NOW);
   const scaleDown = { status: autoscaler().status!, events: [], rescale: { replicas: 0, reason: "" } };
   const { status } = planAfterRescale(autoscaler(spec), scaleDown, undefined, NOW, features);
 

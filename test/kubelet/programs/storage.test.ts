@@ -62,7 +62,7 @@ describe("ephemeral storage eviction", () => {
       containers: {
         rootFsUsedBytes: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0),
       },
-      place: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
+      environment: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
     } as unknown as ProgramOptions & { readonly environment: KubeletEnvironment };
     expect(hasStorageLimit(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);
   });

@@ -29,14 +29,14 @@ describe("cgroup limits and OOM score", () => {
       asking({ cpu: "2", memory: "1Gi" }, { cpu: "2", memory: "1Gi" }),
       {},
       "Guaranteed",
-      { cpuShares: 2048, cpuQuota: 200_000, memory: 2 ** 30, oomScoreAdj: -997 },
+      { cpuShares: 2048, cpuQuota: 200_000, memoryBytes: 2 ** 30, oomScoreAdj: -997 },
     ],
     [
       "pod-level resources",
       {},
       { resources: { requests: { memory: "5Gi" }, limits: { cpu: "1500m", memory: "5Gi" } } },
       "Burstable",
-      { cpuShares: 1536, cpuQuota: 150_000, memory: 5 * 2 ** 30, oomScoreAdj: 500 },
+      { cpuShares: 1536, cpuQuota: 150_000, memoryBytes: 5 * 2 ** 30, oomScoreAdj: 500 },
     ],
     [
       "a memory request above the node's capacity",

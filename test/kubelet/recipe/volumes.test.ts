@@ -116,7 +116,7 @@ describe("a projected, ConfigMap, Secret or downward API volume", () => {
     ],
   ])("%s", (_, volume, expected) =>
     expect(
-      contentOf(mounting(volume), { token: (audience: string, seconds: number) => `${audience} for ${seconds}` }),
+      contentOf(mounting(volume), { getToken: (audience: string, seconds: number) => `${audience} for ${seconds}` }),
     ).toEqual(expected),
   );
 
@@ -128,7 +128,7 @@ describe("a projected, ConfigMap, Secret or downward API volume", () => {
   ])("sets a token file's mode and owner with %s", (_, whole, own, expected) => {
     const pod = mounting({ projected: { sources: [token] } }, {}, { securityContext: whole });
     pod.spec.containers[0].securityContext = own;
-    expect(contentOf(pod, { token: () => "t" })).toEqual([["token", "t", ...expected]]);
+    expect(contentOf(pod, { getToken: () => "t" })).toEqual([["token", "t", ...expected]]);
   });
 
   it("is read-only and owned by fsGroup", () => {
