@@ -20,18 +20,18 @@ import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 type SimpleCommand = ShellCommand & { readonly kind: "simple" };
 
 /** `isLast` means that the shell exits after this command, so a program may replace the shell. */
-export function* runSimple(shell: Shell, command: SimpleCommand, isLast: boolean): Steps<number> {
-  shell.line = command.line;
+export function* runSimple(shell: Shell, parsed: SimpleCommand, isLast: boolean): Steps<number> {
+  shell.line = parsed.line;
   shell.substitutionStatus = 0;
   if (!shell.traps.isEmpty) yield* runHook(shell, "DEBUG");
-  const args = yield* expandArguments(shell, command.words);
-  if (args.length === 0) return yield* runAssignments(shell, command);
+  const args = yield* expandArguments(shell, parsed.words);
+  if (args.length === 0) return yield* runAssignments(shell, parsed);
 
   const [name] = args;
-  beforeCommand(shell, name, command.words);
+  beforeCommand(shell, name, parsed.words);
   const shellFunction = shell.functions.get(name);
   const builtin = shellFunction ? undefined : findBuiltin(shell.dialect, name);
-  if (shell.options.has("xtrace")) yield* traceCommand(shell, command, args);
+  const command = shell.options.has("xtrace") ? yield* traceCommand(shell, parsed, args) : parsed;
   if (!shellFunction && !builtin) return yield* runProgram(shell, command, args, isLast && shell.traps.isEmpty);
   if (name === "exec") return yield* runExec(shell, command, args);
 
@@ -322,9 +322,8 @@ function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[])
 
 function* buildEnvironment(shell: Shell, { assignments }: SimpleCommand): Steps<ReadonlyMap<string, string>> {
   if (assignments.length === 0) return shell.variables.environment();
-  const env = new Map(shell.variables.environment());
-  for (const assignment of assignments) env.set(assignment.name, yield* expandAssignedValue(shell, assignment));
-  return env;
+  const entries = yield* expandAssignments(shell, assignments);
+  return new Map([...shell.variables.environment(), ...entries]);
 }
 
 function* runProgram(shell: Shell, command: SimpleCommand, args: readonly string[], isLast: boolean): Steps<number> {
@@ -356,15 +355,35 @@ function* runProgram(shell: Shell, command: SimpleCommand, args: readonly string
   return status;
 }
 
-function* formatAssignments(shell: Shell, assignments: readonly Assignment[]): Steps<string[]> {
-  const texts: string[] = [];
-  for (const assignment of assignments)
-    texts.push(`${assignment.name}=${quoteForTrace(yield* expandAssignedValue(shell, assignment), shell.dialect)}`);
-  return texts;
+/** Expands the assignments before a command to names and values. Each value can refer to the earlier assignments. */
+function* expandAssignments(shell: Shell, assignments: readonly Assignment[]): Steps<[string, string][]> {
+  const { variables } = shell;
+  const entries: [string, string][] = [];
+  variables.pushScope();
+  try {
+    for (const assignment of assignments) {
+      const value = yield* expandAssignedValue(shell, assignment);
+      entries.push([assignment.name, value]);
+      if (isReadOnly(shell, assignment)) continue;
+      variables.makeLocal(assignment.name);
+      variables.set(assignment.name, value);
+    }
+    return entries;
+  } finally {
+    variables.popScope();
+  }
 }
 
-function* traceCommand(shell: Shell, { assignments }: SimpleCommand, args: readonly string[]): Steps<void> {
-  const texts = yield* formatAssignments(shell, assignments);
+const literalAssignment = (name: string, text: string): Assignment => ({
+  name,
+  isAppend: false,
+  value: { parts: [{ kind: "text", text, isQuoted: true }] },
+});
+
+/** Prints a command for `set -x`. Returns it with its assignments expanded, so that substitutions run only once. */
+function* traceCommand(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<SimpleCommand> {
+  const entries = yield* expandAssignments(shell, command.assignments);
+  const texts = entries.map(([name, value]) => `${name}=${quoteForTrace(value, shell.dialect)}`);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   if (shell.isBash) {
     // Bash prints each assignment on its own line.
@@ -373,4 +392,5 @@ function* traceCommand(shell: Shell, { assignments }: SimpleCommand, args: reado
   } else {
     yield* wait(printTrace(shell, [...texts, ...words].join(" ")));
   }
+  return { ...command, assignments: entries.map(([name, value]) => literalAssignment(name, value)) };
 }
