@@ -119,7 +119,7 @@ function parseDigitsInBase(digits: string, base: string): bigint | undefined {
 function parseLiteral(text: string): bigint | undefined {
   // Fast path: letters and `_` have higher character codes than digits, so this rejects names without running a regex.
   if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
-  const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
+  const [, base, digits] = /^(\d+)#([\w@]+)$/.exec(text) ?? [];
   if (base !== undefined) return parseDigitsInBase(digits, base);
 
   const isOctal = /^0[0-7]+$/.test(text);

@@ -149,7 +149,7 @@ class PrintfFormatter {
     const value = this.remainingArgs.shift();
     if (directive.letter === "b") {
       const { text, isStopped } = expandEscapes(value ?? "", "echo", this.dialect);
-      this.text += padded(text, directive.flags, directive.width);
+      this.text += formatDirective({ ...directive, letter: "s" }, text, this.errors, this.dialect);
       this.isStopped ||= isStopped;
     } else {
       this.text += formatDirective(directive, value, this.errors, this.dialect);
@@ -198,11 +198,12 @@ function formatDirective(
   errors: PerDialect<string>[],
   dialect: Dialect,
 ): string {
-  if (letter === "s") return padded((value ?? "").slice(0, precision), flags, width);
+  const hasPrecision = precision !== undefined && precision >= 0;
+  if (letter === "s") return padded((value ?? "").slice(0, hasPrecision ? precision : undefined), flags, width);
   if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
   const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
-  const precisionSpec = precision === undefined || precision < 0 ? "" : `.${precision}`;
+  const precisionSpec = hasPrecision ? `.${precision}` : "";
   const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
   const widthSpec = Math.abs(width ?? 0) || "";
   return formatNumber(`%${flags}${leftAlignFlag}${widthSpec}${precisionSpec}${letter}`, number);

@@ -176,7 +176,7 @@ class GetoptsCursor {
     this.advance();
     if (attachedValue !== "") return attachedValue;
     const nextWord = this.words[this.index - 1];
-    this.advance();
+    if (nextWord !== undefined) this.advance();
     return nextWord;
   }
 

@@ -31,9 +31,13 @@ function parseAssignment(word: string): { readonly name: string; readonly value?
 function applyAssignment(shell: Shell, word: string): string {
   const { name, value, isAppend } = parseAssignment(word);
   if (value === undefined) return name;
-  const isNumber = shell.variables.find(name)?.isInteger;
-  const text = isAppend ? (shell.get(name) ?? "") + value : value;
-  shell.variables.set(name, isNumber ? String(evaluateArithmetic(text, arithmeticContext(shell))) : text);
+  const oldValue = isAppend ? (shell.get(name) ?? "") : "";
+  if (shell.variables.find(name)?.isInteger) {
+    const expression = oldValue ? `${oldValue}+(${value || 0})` : value;
+    shell.variables.set(name, String(evaluateArithmetic(expression, arithmeticContext(shell))));
+  } else {
+    shell.variables.set(name, oldValue + value);
+  }
   return name;
 }
 
@@ -234,8 +238,8 @@ function declareVariable(shell: Shell, command: string, word: string, flags: rea
   applyAssignment(shell, word);
   for (const { letter, isOn } of flags) {
     if (letter === "x") shell.variables.export(name, isOn);
+    if (letter === "r" && isOn) variable.isReadOnly = true;
   }
-  if (hasFlag("r")) variable.isReadOnly = true;
 }
 
 /** Implements `declare`, `typeset` and `local`. */
