@@ -139,6 +139,8 @@ function printKillUsage(shell: Shell): Promise<void> {
 
 /** Returns the PIDs that an argument of `kill` names. An argument that is neither a job nor a number gives NaN. */
 function resolvePids(shell: Shell, word: string): readonly number[] {
+  // `Number("")` is 0, which would signal the whole process group. Ash ignores an empty word, and the others reject it.
+  if (word.trim() === "") return shell.dialect === "ash" ? [] : [Number.NaN];
   const job = word.startsWith("%") ? shell.jobs.find(word) : undefined;
   return job ? job.children.map((child) => child.pid) : [Number(word)];
 }
