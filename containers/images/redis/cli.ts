@@ -1,7 +1,7 @@
 /** redis-cli: runs one command, the lines of a pipe, or a session. */
 import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
-import { Editor } from "../../shell/language/interactive/editor.js";
+import { Editor, INTERRUPTED } from "../../shell/language/interactive/editor.js";
 import { openInput, readAll, readTextLines } from "../../shell/streams.js";
 import { writeAndReturn } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
@@ -117,7 +117,7 @@ class RedisConsole {
     this.isInteractive = true;
     for (;;) {
       const text = await editor.read(this.prompt);
-      if (text === undefined || text === "interrupted") return;
+      if (text === undefined || text === INTERRUPTED) return;
       editor.addToHistory(text);
       if (!(await this.runLine(text))) return;
     }

@@ -1,6 +1,6 @@
 /** Reads the statements and commands that a client gets from a file, a pipe or a terminal. */
 import type { Process, ProgramInput } from "../../program.js";
-import { Editor } from "../../shell/language/interactive/editor.js";
+import { Editor, INTERRUPTED } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
 import { readTextLines, takeLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
@@ -163,7 +163,7 @@ export async function* readTerminal(
   const read = () => editor.read(prompt(splitter.pending, splitter.openQuote));
   for (let line = await read(); line !== undefined; line = await read()) {
     // An interrupt discards the pending statement.
-    if (line === "interrupted") splitter.flush();
+    if (line === INTERRUPTED) splitter.flush();
     else {
       editor.addToHistory(line);
       yield* splitter.feed(line);

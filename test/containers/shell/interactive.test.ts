@@ -23,6 +23,12 @@ describe("a shell on a terminal", () => {
       "root@web-0:/tmp# echo )\nbash: syntax error near unexpected token `)'\nroot@web-0:/tmp# cd /\nroot@web-0:/# ",
     ],
     [
+      "does not mistake the word interrupted for ^C",
+      "ash",
+      ["interrupted\r"],
+      "/tmp # interrupted\nash: interrupted: not found\n/tmp # ",
+    ],
+    [
       "interrupts sleep with ^C",
       "ash",
       ["sleep 9\r", STOP, "echo $?\r"],

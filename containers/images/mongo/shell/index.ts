@@ -4,7 +4,7 @@ import { SystemError } from "../../../errors.js";
 import type { Descriptor, Terminal } from "../../../kernel/descriptor.js";
 import { unsimulatedOrUnknown, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process, Program } from "../../../program.js";
-import { Editor } from "../../../shell/language/interactive/editor.js";
+import { Editor, INTERRUPTED } from "../../../shell/language/interactive/editor.js";
 import { readAll } from "../../../shell/streams.js";
 import { HostUnreachableError, NameResolutionError } from "../../../shell/system/connection.js";
 import { searchRecords } from "../../../shell/system/dns/resolver.js";
@@ -195,7 +195,7 @@ class Mongosh implements ShellServer {
       const hello = await this.client.runCommand("admin", { hello: 1 });
       const setPrefix = hello.setName === undefined ? "" : `${String(hello.setName)} [direct: ${promptRole(hello)}] `;
       const line = await editor.read(isContinuation ? "... " : `${setPrefix}${this.db}> `);
-      if (line === "interrupted") return undefined;
+      if (line === INTERRUPTED) return undefined;
       if (line !== undefined) editor.addToHistory(line);
       return line;
     });

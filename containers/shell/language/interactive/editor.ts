@@ -9,6 +9,9 @@ import { encode } from "../bytes.js";
 import { CommandHistory } from "./history.js";
 
 const BELL = "\x07";
+/** The result of reading a line that the user cancels with ^C. */
+export const INTERRUPTED = Symbol("interrupted");
+
 // The directions of `LineEditor.wordLength`.
 const FORWARD = true;
 const BACKWARD = false;
@@ -132,8 +135,8 @@ export class Editor {
     this.history.add(text);
   }
 
-  /** Reads a line. Returns "interrupted" after ^C, and undefined at EOF. */
-  async read(prompt: string): Promise<string | "interrupted" | undefined> {
+  /** Reads a line. Returns INTERRUPTED after ^C, and undefined at EOF. */
+  async read(prompt: string): Promise<string | typeof INTERRUPTED | undefined> {
     const { terminal } = this.stream;
     const usesBracketedPaste = this.options.usesBracketedPaste?.() === true;
     terminal.raw = true;
@@ -147,7 +150,7 @@ export class Editor {
     }
   }
 
-  private async edit(prompt: string): Promise<string | "interrupted" | undefined> {
+  private async edit(prompt: string): Promise<string | typeof INTERRUPTED | undefined> {
     const { terminal, source, sink } = this.stream;
     if (!source) return undefined;
     const line = new LineEditor(prompt, () => terminal.columns);
@@ -179,11 +182,11 @@ export class Editor {
   }
 
   /** Handles Enter, ^C, or ^D on an empty line. Returns the result for `read`. */
-  private async endLine({ line, keys }: LineEditState, name: string): Promise<string | "interrupted" | undefined> {
+  private async endLine({ line, keys }: LineEditState, name: string): Promise<string | typeof INTERRUPTED | undefined> {
     keys.unreadBuffered();
     if (name === "^D") return undefined;
     await this.show(`${line.isAtEnd ? "" : line.moveToEnd()}${name === "^C" ? "^C" : ""}\n`);
-    return name === "^C" ? "interrupted" : line.text;
+    return name === "^C" ? INTERRUPTED : line.text;
   }
 
   /** Applies a key or pasted text to the line, shows the change, and records it for undo. */

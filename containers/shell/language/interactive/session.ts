@@ -9,7 +9,7 @@ import type { Shell } from "../shell.js";
 import { runScriptText } from "../source.js";
 import { runCoroutine } from "../steps.js";
 import { complete } from "./complete.js";
-import { Editor } from "./editor.js";
+import { Editor, INTERRUPTED } from "./editor.js";
 import type { OpenedTerminal } from "./gate.js";
 import { CommandHistory, joinCommandLines, loadHistory, rememberLine } from "./history.js";
 import { expandHistoryEvents } from "./history-expansion.js";
@@ -108,7 +108,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
       await shell.printStderr(shell.isBash ? "exit\n" : "\n");
       return shell.status;
     }
-    if (input === "interrupted") {
+    if (input === INTERRUPTED) {
       text = "";
       shell.status = INTERRUPTED_STATUS;
       continue;
