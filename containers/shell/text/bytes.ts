@@ -144,7 +144,9 @@ export async function readProgram(
 ): Promise<{ readonly lines: string[]; readonly operands: string[] }> {
   const operands = [...options.operands];
   const lines = options.values("e").map(toBinaryString);
-  for (const path of options.values("f")) lines.push(...(await allLines(process, requireInput(process, path))));
+  for (const path of options.values("f")) {
+    for (const line of await allLines(process, requireInput(process, path))) lines.push(line);
+  }
   if (options.has("e") || options.has("f")) return { lines, operands };
   const first = operands.shift();
   if (first === undefined) throw new UsageError(missingMessage);

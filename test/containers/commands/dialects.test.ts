@@ -25,6 +25,11 @@ const hint = (name: string): string => `Try '${name} --help' for more informatio
 
 /** Debian 12's combined output, and the exit code if it is not 0. */
 const GNU: Cases = {
+  "sed -i p": ["sed: no input files\n", 4],
+  "sh -c 'sed -i -z s/^/:/ n.txt; cat n.txt'": ":one\ntwo\nthree\n",
+  "sh -c 'mkdir f; touch f/empty; diff -N e f && diff -N f e'": "",
+  "sh -c 'printf abcd | od -An -i'": "  1684234849\n",
+  "grep -h -A1 one n.txt t.txt": "one\ntwo\n--\none\n2\n",
   "cat nothing": [`cat: nothing: ${NONE}`, 1],
   "cat d": ["cat: d: Is a directory\n", 1],
   "ls nothing": [`ls: cannot access 'nothing': ${NONE}`, 2],
@@ -148,6 +153,7 @@ const OWN: Cases = {
   "mountpoint nothing": [`mountpoint: nothing: ${NONE}`, 1],
   "unlink d": ["unlink: can't remove file 'd': Is a directory\n", 1],
   "fallocate -l 2k nn": "",
+  "sed -i p": ["sed: -i requires an argument\n", 1],
   "busybox echo hi": "hi\n",
   "busybox nonsense": ["nonsense: applet not found\n", 127],
 };

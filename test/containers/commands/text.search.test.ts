@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
+import { pipe } from "../../../containers/kernel/pipe.js";
 import { Regex } from "../../../containers/shell/text/regex.js";
 import { boot, given } from "../boot.js";
 import { answers } from "./text.cases.js";
@@ -137,5 +138,25 @@ describe("sed", () => {
     await new Promise(setImmediate);
     child.signal("TERM");
     expect(await child.exited).toBe(143);
+  });
+});
+
+describe("grep -m", () => {
+  it.each(["-c", "-o"])("with %s exits without waiting for another line", async (option) => {
+    const { start, kernel } = boot();
+    const { reader, writer } = pipe();
+    writer.sink?.write(Buffer.from("a\n"), () => {});
+    const grep = start(["grep", "-m1", option, "a"], reader, DEV_NULL, DEV_NULL);
+    await kernel.whenIdle();
+    expect(kernel.processes()).toEqual([]);
+    expect(await grep.exited).toBe(0);
+  });
+});
+
+describe("sed -f", () => {
+  it("reads a script with 200,000 lines", async () => {
+    const { files, run } = boot();
+    files.write("/tmp/script", `${"\n".repeat(200_000)}s/a/b/\n`);
+    expect(await run(["sed", "-f", "/tmp/script"], "a\n")).toEqual({ code: 0, out: "b\n", error: "" });
   });
 });

@@ -70,16 +70,21 @@ class Diff {
         continue;
       }
 
-      isSame = false;
       const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
       // `-N` treats a missing file as empty.
-      const comparesWithEmptyFile = has("N") && !isFolder;
-      if (!comparesWithEmptyFile)
-        await this.reportOnlyIn(isOnLeft ? leftPath : rightPath, name, isFolder, relativeFolder);
-      else if (isOnLeft) await this.compareFiles(leftChild, "/dev/null");
-      else await this.compareFiles("/dev/null", rightChild);
+      if (has("N") && !isFolder) {
+        const isEmpty = await this.compareWithMissingFile(leftChild, rightChild, isOnLeft);
+        isSame &&= isEmpty;
+        continue;
+      }
+      isSame = false;
+      await this.reportOnlyIn(isOnLeft ? leftPath : rightPath, name, isFolder, relativeFolder);
     }
     return isSame;
+  }
+
+  private compareWithMissingFile(leftPath: string, rightPath: string, isOnLeft: boolean): Promise<boolean> {
+    return isOnLeft ? this.compareFiles(leftPath, "/dev/null") : this.compareFiles("/dev/null", rightPath);
   }
 
   /** Compares an entry that both folders have. Returns false if a difference is found. */

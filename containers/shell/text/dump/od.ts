@@ -1,5 +1,6 @@
 import type { Program } from "../../../program.js";
 import { readOptions, UsageError } from "../../options.js";
+import { isGnu } from "../../users.js";
 import { parseCount } from "../numbers.js";
 import { dump } from "./lines.js";
 import {
@@ -38,6 +39,7 @@ const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
   x: "x2",
   X: "x4",
 };
+const GNU_TYPE_BY_OPTION: typeof TYPE_BY_OPTION = { ...TYPE_BY_OPTION, i: "d4" };
 /** The sizes in bytes of C's char, short, int, long, float and double. */
 const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, D: 8 };
 
@@ -78,10 +80,11 @@ export const od: Program = async (process) => {
     process.args,
     "v,output-duplicates A,address-radix: t,format: N,read-bytes: j,skip-bytes: w,width: abcdDfhHiIlLoOsxX",
   );
+  const typeByOption = isGnu(process.files) ? GNU_TYPE_BY_OPTION : TYPE_BY_OPTION;
   const formats = [
-    ...Object.keys(TYPE_BY_OPTION)
+    ...Object.keys(typeByOption)
       .filter(options.has)
-      .map((letter) => TYPE_BY_OPTION[letter]),
+      .map((letter) => typeByOption[letter]),
     ...options.values("t"),
   ].flatMap(readTypes);
   if (formats.length === 0) formats.push(...readTypes("o2"));

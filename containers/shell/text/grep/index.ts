@@ -62,6 +62,8 @@ class GrepFileScan {
     const stopsAtFirstMatch = hasOption("q") || hasOption("l") || hasOption("L");
     const showsOnlyCount = hasOption("c");
     const showsOnlyMatches = hasOption("o");
+    const printMatch = (line: string): Promise<void> =>
+      showsOnlyMatches ? this.printMatchingParts(line) : this.printSelectedLine(line);
 
     for (const line of lines) {
       await this.process.turn();
@@ -69,12 +71,7 @@ class GrepFileScan {
       if (this.matchCount < maxCount && isSelected(line)) {
         this.recordMatch();
         if (stopsAtFirstMatch) return true;
-        if (showsOnlyCount) continue;
-        if (showsOnlyMatches) {
-          await this.printMatchingParts(line);
-          continue;
-        }
-        await this.printSelectedLine(line);
+        if (!showsOnlyCount) await printMatch(line);
       } else if (this.afterContextLeft > 0) {
         this.afterContextLeft--;
         this.lastPrintedLine = this.lineNumber;
@@ -114,8 +111,9 @@ class GrepFileScan {
     const { beforeContext: before, afterContext } = this.search;
     const showsContext = before > 0 || afterContext > 0;
     const groupStart = lineNumber - beforeContext.lines.length;
-    const hasSkippedLines = groupStart > this.lastPrintedLine + 1;
-    if (showsContext && progress.hasPrinted && hasSkippedLines) await this.out.add(formatter.groupSeparator());
+    const isFirstInFile = this.lastPrintedLine === 0;
+    const startsGroup = isFirstInFile || groupStart > this.lastPrintedLine + 1;
+    if (showsContext && progress.hasPrinted && startsGroup) await this.out.add(formatter.groupSeparator());
     for (let i = 0; i < beforeContext.lines.length; i++)
       await this.out.add(formatter.contextLine(groupStart + i, beforeContext.lines[i]));
     beforeContext.clear();

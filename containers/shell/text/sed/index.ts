@@ -51,6 +51,7 @@ async function editInPlace(
   process: Process,
   path: string,
   suffix: string,
+  terminator: string,
   run: (source: LineSource, output: ProgramOutput) => Promise<SedResult>,
 ): Promise<SedResult> {
   const { files } = process;
@@ -75,7 +76,7 @@ async function editInPlace(
   try {
     files.setMode(temporary, mode);
     if (files.user.uid === 0) files.setOwner(temporary, uid, gid);
-    const source = new LineSource(process, [path], "\n");
+    const source = new LineSource(process, [path], terminator);
     const result = await run(source, output);
     if (suffix !== "") files.rename(path, backupPath(path, suffix));
     files.rename(temporary, path);
@@ -88,6 +89,12 @@ async function editInPlace(
   } finally {
     output.close();
   }
+}
+
+async function reportNoFilesToEdit(process: Process): Promise<number> {
+  const isGnuSed = isGnu(process.files);
+  await printError(process, isGnuSed ? "no input files" : "-i requires an argument");
+  return isGnuSed ? 4 : 1;
 }
 
 export const sed: Program = withErrorExitCode(1, async (process) => {
@@ -119,9 +126,10 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
 
   let result: SedResult;
   if (options.has("i")) {
+    if (paths.length === 0) return reportNoFilesToEdit(process);
     const runToFile = (source: LineSource, file: ProgramOutput): Promise<SedResult> =>
       run(source, new SedOutput(file, terminator));
-    result = await runUntilQuit(paths, (path) => editInPlace(process, path, suffix, runToFile));
+    result = await runUntilQuit(paths, (path) => editInPlace(process, path, suffix, terminator, runToFile));
   } else {
     const output = new SedOutput(process.stdout, terminator);
     const inputs = paths.length > 0 ? paths : ["-"];
