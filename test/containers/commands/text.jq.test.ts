@@ -18,6 +18,8 @@ describe("jq", () => {
       ["-n", "--arg", "x", "1", "{x: $x, y: ([1, 2] | add)}"],
       '{\n  "x": "1",\n  "y": 3\n}\n',
     ],
+    ["NUL in a JSON string", ["-nc", "--argjson", "x", '"a\\u0000"', "$x | explode"], "[97,0]\n"],
+    ["key order in tojson and tostring", ["-nr", "{b: 1, a: 2} | tojson, tostring"], '{"b":1,"a":2}\n{"b":1,"a":2}\n'],
     ["to_entries", ["-c", ".items[0] | to_entries | map(.key)"], '["metadata","status"]\n'],
   ])("supports %s", async (_name, args, out) => {
     expect(await boot().run(["jq", ...args], PODS)).toEqual({ code: 0, out, error: "" });

@@ -101,7 +101,8 @@ export class JsonReader extends TextScanner {
       if (quoteOrBackslash === '"') return text;
       const escaped = this.source[this.position++] ?? "";
       if (escaped === "u") {
-        text += String.fromCharCode(Number.parseInt(this.source.slice(this.position, this.position + 4), 16) || 0xfffd);
+        const codeUnit = Number.parseInt(this.source.slice(this.position, this.position + 4), 16);
+        text += String.fromCharCode(Number.isNaN(codeUnit) ? 0xfffd : codeUnit);
         this.position += 4;
       } else text += ESCAPES[escaped] ?? this.fail("Invalid escape");
     }
@@ -111,7 +112,7 @@ export class JsonReader extends TextScanner {
 export interface JsonLayout {
   /** The indentation of each level; undefined for a single line. */
   readonly indent?: string;
-  /** Whether object keys are sorted. The default is true. */
+  /** Whether object keys are sorted (`-S`). */
   readonly sortsKeys?: boolean;
   /** Whether non-ASCII characters are escaped. */
   readonly escapesNonAscii?: boolean;
@@ -145,7 +146,7 @@ export function stringifyJson(value: JqJson, layout: JsonLayout = {}, outerLineB
   const afterColon = layout.indent === undefined ? "" : " ";
   const items = isArray(value)
     ? value.map((element) => stringifyJson(element, layout, itemLineBreak))
-    : keysOf(value, layout.sortsKeys).map((key) => {
+    : keysOf(value, layout.sortsKeys ?? false).map((key) => {
         const member = stringifyJson(value.get(key) as JqJson, layout, itemLineBreak);
         return `${formatJsonString(key, layout.escapesNonAscii)}:${afterColon}${member}`;
       });
