@@ -20,7 +20,9 @@ async function forEachPath(
     if (!options.has("R") || files.lstat(path).kind !== "directory") return;
     const children = files.names(path).map((name) => join(path, name));
     const nonLinks = children.filter((child) => files.lstat(child).kind !== "link");
-    code = Math.max(code, await forEachOperand(process, nonLinks, visit));
+    // The nested visits update `code`, so read it only after they finish.
+    const childrenCode = await forEachOperand(process, nonLinks, visit);
+    code = Math.max(code, childrenCode);
   };
   return Math.max(await forEachOperand(process, paths, visit), code);
 }

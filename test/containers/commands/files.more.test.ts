@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { file, folder, link } from "../../../containers/files/layer.js";
 import { memoryVolume } from "../../../containers/files/memory.js";
-import { boot } from "../boot.js";
+import { boot, ROOT } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 
 const layer = folder({
@@ -32,6 +32,7 @@ const CASES: Readonly<Record<string, readonly Step[]>> = {
     ["find /data -mmin -5 -type l", "/data/sub/l\n"],
     ["find /data/sub -delete", ""],
     ["find /data/sub", "find: /data/sub: No such file or directory\n", 1],
+    ["find /data -type f xname a", "find: unrecognized: xname\n", 1],
     ["find /data -what", "find: -what is not simulated by mockube, or does not exist\n", 1],
   ],
   "basename, dirname, readlink, realpath and which resolve paths": [
@@ -157,5 +158,24 @@ describe("file utilities", () => {
         ?.join("\n")}\n`,
     );
     expect((await run(["base64", "-d"], (await run(["base64"], "some text")).out)).out).toBe("some text");
+  });
+});
+
+describe("find -ok", () => {
+  it("runs the command only for confirmed files", async () => {
+    expect(await boot({ layer }).run("find /data/a /data/sub/c -ok cat {} ;".split(" "), "n\ny\n")).toEqual({
+      code: 0,
+      out: "c\n",
+      error: "< cat ... /data/a > ? < cat ... /data/sub/c > ? ",
+    });
+  });
+});
+
+describe("chmod -R", () => {
+  it("fails if a file in a subfolder cannot be changed", async () => {
+    const { files, run } = boot({ user: { uid: 1000, gid: 1000, groups: [] } });
+    await run(["mkdir", "-p", "/tmp/a/b"]);
+    files.fork(ROOT).write("/tmp/a/b/c", "");
+    expect(await run(["chmod", "-R", "755", "/tmp/a"])).toMatchObject({ code: 1 });
   });
 });

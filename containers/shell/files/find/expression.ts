@@ -1,9 +1,11 @@
 /** Compiles the `find` expression into a function that runs for each file. */
+
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
 import { UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
+import { readConfirmation } from "../confirm.js";
 import { compileLs, compilePrintf } from "./format.js";
 import { compilePathRegex } from "./regex.js";
 import { compileTest, type FindEntry } from "./tests.js";
@@ -172,7 +174,7 @@ class FindParser {
     }
     if (word === "-print") return this.printAction("\n");
     if (word === "-print0") return this.printAction("\0");
-    return this.parseExec();
+    return word === "-ok" ? this.parseOk() : this.parseExec();
   }
 
   private deleteAction(): FindPredicate {
@@ -197,6 +199,18 @@ class FindParser {
     const isBatched = this.words[end] === "+";
     this.words.splice(0, end + 1);
     return isBatched ? this.batchedExecAction(args) : this.execAction(args);
+  }
+
+  /** Parses `-ok … ;`, which asks before it runs the command. */
+  private parseOk(): FindPredicate {
+    const end = this.words.indexOf(";");
+    if (end < 1) throw new UsageError("missing argument to '-ok'");
+    const args = this.words.splice(0, end + 1).slice(0, end);
+    const execute = this.execAction(args);
+    return async (file) => {
+      await this.process.stderr.write(`< ${args[0]} ... ${file.path} > ? `);
+      return (await readConfirmation(this.process)) && execute(file);
+    };
   }
 
   private execAction(args: readonly string[]): FindPredicate {

@@ -162,6 +162,7 @@ const TESTS_WITHOUT_ARGUMENT: Readonly<Record<string, (process: Process) => Find
  * argument.
  */
 export function compileTest(process: Process, word: string, nextArgument: () => string): FindTest | undefined {
+  if (!word.startsWith("-")) return undefined;
   const name = word.slice(1);
   const canonicalName = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;
   if (Object.hasOwn(TESTS_WITH_ARGUMENT, canonicalName))
