@@ -143,9 +143,9 @@ export async function sendRequest(
 ): Promise<HttpResponse> {
   const { method, url, tls } = request;
   const { stream, address } = await dialHost(process, url.hostname, portOf(url), onAttempt);
-  onConnect?.();
   const hostWithoutBrackets = url.hostname.replace(/^\[(.*)\]$/, "$1");
   const wire = url.protocol === "https:" ? await process.until(connectTls(stream, hostWithoutBrackets, tls)) : stream;
+  onConnect?.();
   const { input, output, end } = wrapConnection(process, wire, address);
   await output.write(encodeRequest(request));
 

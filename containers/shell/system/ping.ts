@@ -79,13 +79,12 @@ class PingSession {
 
   private async sendPacket(address: string): Promise<void> {
     const { process, options } = this;
+    const sequence = this.sent;
     this.sent++;
     if (!(await isReachable(process, address))) return;
     const size = this.dataBytes + ICMP_HEADER_BYTES;
     if (!options.has("q"))
-      await process.stdout.write(
-        `${size} bytes from ${address}: seq=${this.received} ttl=64 time=${ROUND_TRIP_MS} ms\n`,
-      );
+      await process.stdout.write(`${size} bytes from ${address}: seq=${sequence} ttl=64 time=${ROUND_TRIP_MS} ms\n`);
     this.received++;
   }
 

@@ -65,6 +65,38 @@ describe("network tools", () => {
       expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
     },
   );
+  it.each([
+    ["does not limit the wait for a response", "http://nginx/", 80, 0],
+    ["limits the TLS handshake", "https://nginx/", 443, 28],
+  ])("curl --connect-timeout %s", async (_name, url, port, code) => {
+    const { run, clock, wires } = boot({ layer, ask: server() });
+    wires.createStack("10.244.1.3", server()).listen(port, (connection) => {
+      connection.once("data", () =>
+        setImmediate(() => {
+          clock.advance(5000);
+          setImmediate(() => connection.end("HTTP/1.1 204 No Content\r\n\r\n"));
+        }),
+      );
+    });
+    expect(await run(["curl", "-s", "--connect-timeout", "2", url])).toMatchObject({ code });
+  });
+  it("curl reports 443 as the default remote port of HTTPS", async () => {
+    const { run, wires } = boot({ layer, ask: server() });
+    wires.createStack("10.244.1.3", server()).listen(443, (connection) => connection.end("not a TLS record"));
+    expect(await run(["curl", "-s", "-w", "%{remote_port}", "https://nginx/"])).toMatchObject({ out: "443" });
+  });
+  it("ping counts lost packets in its sequence numbers", async () => {
+    let isLost = true;
+    const { run, kernel, clock } = boot({ route: () => (isLost ? "lost" : undefined) });
+    const result = run(["ping", "-c", "2", "-W", "1", "10.244.1.3"]);
+    await kernel.whenIdle();
+    isLost = false;
+    while (kernel.processes().length > 0) {
+      clock.advance(1000);
+      await kernel.whenIdle();
+    }
+    expect((await result).out.match(/seq=\d+/g)).toEqual(["seq=1"]);
+  });
   it("curl -m times out by the cluster clock", async () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
     wires.createStack("10.244.1.3", server()).listen(80, () => {});
@@ -77,6 +109,12 @@ describe("network tools", () => {
     ["wget -q 10.96.0.9:81", "wget: can't connect to remote host (10.96.0.9): Connection timed out\n", 131_000, 1],
     ["wget -q -T 5 10.96.0.9:81", "wget: download timed out\n", 5000, 1],
     ["nc -w 2 10.96.0.9 81", "nc: timed out\n", 2000, 1],
+    [
+      "curl -sS -m 9 --connect-timeout 2 10.96.0.9:81",
+      "curl: (28) Connection timed out after 2000 milliseconds\n",
+      2000,
+      28,
+    ],
     ["curl -sS -m 2 10.96.0.9:81", "curl: (28) Connection timed out after 2000 milliseconds\n", 2000, 28],
     [
       "curl -sS 10.96.0.9:81",

@@ -134,17 +134,29 @@ class Curl {
     if (this.options.has("v")) await this.process.stderr.write(lines.map((line) => `${mark} ${line}\n`).join(""));
   }
 
+  /** `--connect-timeout` covers name resolution and the TCP and TLS handshakes. 0 turns it off. */
+  private async sendWithConnectTimeout(): Promise<HttpResponse> {
+    const { process, options, request } = this;
+    const timeoutMs = parseDuration(options.value("connect-timeout") ?? "0") || undefined;
+    const onAttempt = (address: string): Promise<void> => {
+      this.stage = "Connection";
+      return this.printVerbose("*", [`  Trying ${address}:${portOf(request.url)}...`]);
+    };
+    let onConnect = (): void => {};
+    const connected = new Promise<void>((resolve) => {
+      onConnect = resolve;
+    });
+    const reply = sendRequest(process, request, onAttempt, onConnect);
+    await withTimeout(process, timeoutMs, Promise.race([connected, reply]));
+    this.stage = "Operation";
+    return reply;
+  }
+
   private async send(): Promise<HttpResponse> {
     const { url, method, headers } = this.request;
     if (!/^https?:$/.test(url.protocol))
       throw new CurlError(EXIT_CODE.unsupportedProtocol, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
-    const onAttempt = (address: string): Promise<void> => {
-      this.stage = "Connection";
-      return this.printVerbose("*", [`  Trying ${address}:${portOf(url)}...`]);
-    };
-    const reply = await sendRequest(this.process, this.request, onAttempt, () => {
-      this.stage = "Operation";
-    });
+    const reply = await this.sendWithConnectTimeout();
     await this.printVerbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
     await this.printVerbose(">", [
       `${method} ${url.pathname}${url.search} HTTP/1.1`,
@@ -218,7 +230,7 @@ const printCurlError = (process: Process, { exitCode, message }: CurlError): Pro
 async function runTransfer(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const curl = new Curl(process, options, request);
   const startTime = process.now();
-  const limit = options.value("m") ?? options.value("connect-timeout");
+  const limit = options.value("m");
   const timeoutMs = limit === undefined ? undefined : parseDuration(limit);
   let failure: CurlError | undefined;
   try {

@@ -1,5 +1,5 @@
 /** Expands the format string of `curl -w`. */
-import type { HttpResponse } from "../http.js";
+import { type HttpResponse, portOf } from "../http.js";
 
 export interface Transfer {
   readonly url: URL;
@@ -31,7 +31,7 @@ const VALUES: Readonly<Record<string, (transfer: Transfer) => string | number>> 
     return location === undefined ? "" : new URL(location, url).href;
   },
   remote_ip: ({ reply }) => reply?.address ?? "",
-  remote_port: ({ url }) => url.port || 80,
+  remote_port: ({ url }) => portOf(url),
   scheme: ({ url }) => url.protocol.slice(0, -1),
   url: ({ url }) => url.href,
   url_effective: ({ url }) => url.href,
