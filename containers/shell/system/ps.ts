@@ -3,7 +3,7 @@ import type { Process, ProcessInfo } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { strftime } from "../dates.js";
 import { CommandError, readOptions } from "../options.js";
-import { isGnu, lookUpName, readUsers } from "../users.js";
+import { isGnu, lookUpName, readGroups, readUsers } from "../users.js";
 
 const twoDigits = (n: number): string => String(n).padStart(2, "0");
 /** The CPU time shown for every process, because simulated programs use almost none. */
@@ -34,10 +34,12 @@ interface PsColumn {
 function defineColumns(process: Process): Readonly<Record<string, PsColumn>> {
   const users = readUsers(process.files);
   const user = ({ uid }: ProcessInfo): string | number => lookUpName(users, uid) ?? uid;
+  const groups = readGroups(process.files);
+  const groupName = ({ user: { gid } }: ProcessInfo): string | number => lookUpName(groups, gid) ?? gid;
   const args = { title: "COMMAND", width: 80, text: commandOf };
   return {
     user: { title: "USER", width: 8, text: user },
-    group: { title: "GROUP", width: 8, text: user },
+    group: { title: "GROUP", width: 8, text: groupName },
     ruser: { title: "RUSER", width: 8, text: user },
     comm: { title: "COMMAND", width: 16, text: shortName },
     args,

@@ -198,6 +198,7 @@ describe("crond", () => {
     ["0 3 * jan-mar 0-4 x", "2026-01-02T03:00:00Z", false],
     ["0 3 * * fri-mon x", "2026-01-04T03:00:00Z", true],
     ["0 0 * * 7 x", "2026-01-04T00:00:00Z", true],
+    ["0 0 * * 0-7 x", "2026-01-02T00:00:00Z", true],
     ["@daily x", "2026-01-02T00:00:00Z", true],
     ["@reboot x", "2026-01-02T00:00:00Z", false],
   ])("evaluates '%s' at %s (due: %s)", (line, time, expected) => {

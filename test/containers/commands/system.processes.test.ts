@@ -110,3 +110,10 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
     kernel.kill();
   });
 });
+
+describe("ps -o group", () => {
+  it("shows the group, not the user", async () => {
+    const { run } = boot({ user: { uid: 1000, gid: 2000, groups: [] } });
+    expect((await run(["ps", "-o", "group"])).out).toMatch(/^GROUP\s+2000\s+$/);
+  });
+});

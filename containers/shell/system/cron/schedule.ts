@@ -56,7 +56,7 @@ function parseField(
     const [start, end] = wildcard ? [0, count - 1] : [toIndex(from), toIndex(to ?? from)];
     if ((!wildcard && from === "") || start < 0 || end < 0) return undefined;
     // A range can wrap around, as in `fri-mon`. This also makes weekday 7 a Sunday.
-    const length = wildcard ? count : ((end - start + count) % count) + 1;
+    const length = end - start >= count ? count : ((end - start + count) % count) + 1;
     for (let i = 0; i < length; i += Number(step) || length) values.add(((start + i) % count) + first);
   }
   return values;
