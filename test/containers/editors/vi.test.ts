@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../containers/files/layer.js";
+import { EditBuffer, MAX_TEXT_LENGTH } from "../../../containers/shell/text/editors/buffer.js";
 import { boot } from "../boot.js";
 import { typed } from "../shell/typing.js";
 
@@ -205,5 +206,33 @@ describe("vi", () => {
     expect((await boot({ layer }).run(["vi", "/tmp/f"])).error).toBe(
       "vi: it needs a terminal, as `kubectl exec -it` gives one\n",
     );
+  });
+});
+
+describe("the End key in vi", () => {
+  it.each([
+    ["", ""],
+    ["", "j"],
+    ["d", ""],
+    ["v", "d"],
+  ])("acts like $ between '%s' and '%s'", async (before, after) => {
+    expect(await leaves([`l${before}${ESC}[F${after}`])).toBe(await leaves([`l${before}$${after}`]));
+  });
+});
+
+describe("the undo history", () => {
+  it("does not count discarded redo steps toward its size limit", () => {
+    const buffer = new EditBuffer();
+    const append = (text: string): void => {
+      buffer.replace(buffer.endPosition, buffer.endPosition, text);
+      buffer.endUndoStep();
+    };
+    append("first");
+    for (let i = 0; i < 10; i++) {
+      append("x".repeat(MAX_TEXT_LENGTH / 2));
+      buffer.undo();
+    }
+    buffer.undo();
+    expect(buffer.lines).toEqual([""]);
   });
 });

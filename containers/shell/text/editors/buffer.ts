@@ -132,6 +132,7 @@ export class EditBuffer {
       this.undoStack.push({ changes: [], cursor: this.cursor, versionBefore: this.version, versionAfter: 0 });
       this.isStepOpen = true;
     }
+    for (const discarded of this.redoStack) this.undoSize -= sizeOf(discarded);
     this.redoStack = [];
 
     const step = this.undoStack[this.undoStack.length - 1];

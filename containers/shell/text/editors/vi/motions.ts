@@ -166,6 +166,7 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
     return inclusiveMotion(vi.clampToCharacter({ line, column: vi.lines[line].length }));
   },
+  end: (vi, count) => MOVES.$(vi, count),
   w: wordForwardMotion(SMALL_WORD),
   W: wordForwardMotion(BIG_WORD),
   "word right": wordForwardMotion(BIG_WORD),

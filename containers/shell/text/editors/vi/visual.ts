@@ -171,12 +171,13 @@ function* selectObject(vi: ViSession, key: "i" | "a"): ViSteps<void> {
   if (textObject.isLinewise) vi.mode = "VISUAL LINE";
 }
 
-/** Applies the motion that starts with `key`. Only `$` can move the cursor onto the line break. */
+/** Applies the motion that starts with `key`. Only `$` and End can move the cursor onto the line break. */
 function* moveCursor(vi: ViSession, key: string, count: number | undefined): ViSteps<void> {
   const motion = yield* readMotionOrShowError(vi, key, count);
   if (!motion) return;
   const { to } = motion;
-  vi.cursor = key === "$" ? { line: to.line, column: vi.lines[to.line].length } : vi.clampToCharacter(to);
+  const isToLineEnd = key === "$" || key === "end";
+  vi.cursor = isToLineEnd ? { line: to.line, column: vi.lines[to.line].length } : vi.clampToCharacter(to);
 }
 
 /** Runs visual mode, and returns whether the text changed. */
