@@ -30,7 +30,11 @@ function setGroupRecursively(node: FileTreeNode, gid: number): void {
   // Change children before their parent, so that the root changes last. If an error interrupts the walk, the next start
   // finds the root unchanged and tries again.
   if (node.kind === "directory") {
-    for (const name of node.names()) setGroupRecursively(node.child(name) ?? node, gid);
+    for (const name of node.names()) {
+      // A folder on the host can list entries that have no node, such as sockets.
+      const child = node.child(name);
+      if (child) setGroupRecursively(child, gid);
+    }
   }
   const { uid, mode } = node.stat();
   node.setOwner(uid, gid);

@@ -81,6 +81,7 @@ export class Pipe implements ByteSource, ByteSink {
   closeReading = (): void => {
     this.hasReader = false;
     this.chunks.length = 0;
+    this.size = 0;
     this.wakeWriters(false);
   };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ProcessFiles } from "../../containers/files/files.js";
+import { applyFsGroup } from "../../containers/files/group.js";
 import { file, folder, link, mergeFolders } from "../../containers/files/layer.js";
 import { memoryVolume } from "../../containers/files/memory.js";
 import { open } from "../../containers/kernel/open.js";
@@ -201,5 +202,15 @@ describe("Linux file semantics", () => {
     files.close();
     expect(() => handles[0].read(1)).toThrow("Bad file descriptor");
     files.open("/f", { read: true });
+  });
+});
+
+describe("fsGroup", () => {
+  it("skips an entry that is listed but cannot be looked up, such as a socket on the host", () => {
+    const { root } = memoryVolume({ layer: folder({ data: file("") }), capacityBytes: 1024, now: () => 0 });
+    if (root.kind !== "directory") throw new Error("the root is not a folder");
+    root.names = () => ["socket", "data"];
+    applyFsGroup(root, 2000);
+    expect([root.stat().gid, root.child("data")?.stat().gid]).toEqual([2000, 2000]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { executable, folder } from "../../containers/files/layer.js";
 import { DEV_NULL } from "../../containers/kernel/descriptor.js";
-import { pipe } from "../../containers/kernel/pipe.js";
+import { Pipe, pipe } from "../../containers/kernel/pipe.js";
 import type { Program } from "../../containers/program.js";
 import { boot, collector } from "./boot.js";
 
@@ -98,5 +98,17 @@ describe("the network of pods", () => {
     expect(Buffer.concat(chunks).toString()).toBe("you said hello");
     stop();
     await expect(kernel.network.connect("localhost", 80)).rejects.toThrow("Connection refused");
+  });
+});
+
+describe("a reopened pipe", () => {
+  it("does not count discarded data toward its capacity", () => {
+    const fifo = new Pipe();
+    fifo.write(new Uint8Array(65_536), () => {});
+    fifo.closeReading();
+    fifo.reopen();
+    const results: boolean[] = [];
+    fifo.write(new Uint8Array(1), (isOpen) => results.push(isOpen));
+    expect(results).toEqual([true]);
   });
 });
