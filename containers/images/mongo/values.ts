@@ -28,17 +28,25 @@ export function objectId(now: number): MongoDocument {
 }
 
 /** Unwraps an Extended JSON value to its string or number, for comparison. */
-const unwrapSpecialType = (value: MongoValue): MongoValue =>
-  extendedJsonType(value) ? Object.values(value as MongoDocument)[0] : value;
+function unwrapSpecialType(value: MongoValue): MongoValue | bigint {
+  const type = extendedJsonType(value);
+  if (!type) return value;
+  const inner = (value as MongoDocument)[type];
+  const isLong = type === "$numberLong" && typeof inner === "string" && /^-?\d+$/.test(inner);
+  return isLong ? BigInt(inner) : inner;
+}
+
+const isNumeric = (value: unknown): value is number | bigint => typeof value === "number" || typeof value === "bigint";
 
 export const isSame = (a: MongoValue, b: MongoValue): boolean =>
-  JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
+  JSON.stringify(a ?? null) === JSON.stringify(b ?? null) || compare(a, b) === 0;
 
 /** Compares two values, returning a negative number if `a` comes first. Returns undefined if their types differ. */
 export function compare(a: MongoValue, b: MongoValue): number | undefined {
   const left = unwrapSpecialType(a);
   const right = unwrapSpecialType(b);
-  if (typeof left === "number" && typeof right === "number") return left - right;
+  if (typeof left === "bigint" && typeof right === "bigint") return Number(left - right);
+  if (isNumeric(left) && isNumeric(right)) return Number(left) - Number(right);
   if (typeof left !== "string" || typeof right !== "string" || extendedJsonType(a) !== extendedJsonType(b))
     return undefined;
   if (left === right) return 0;

@@ -96,11 +96,11 @@ export class RedisReader {
   }
 
   /** Reads the next value from a connection. Returns undefined at EOF. */
-  async next(input: ProgramInput): Promise<RedisReply | undefined> {
+  async next(input: Pick<ProgramInput, "read">): Promise<RedisReply | undefined> {
     while (this.pendingReplies.length === 0) {
       const bytes = await input.read();
       if (!bytes) return undefined;
-      this.pendingReplies.push(...this.push(bytes));
+      for (const reply of this.push(bytes)) this.pendingReplies.push(reply);
     }
     return this.pendingReplies.shift();
   }

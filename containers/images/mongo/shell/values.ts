@@ -84,7 +84,12 @@ function listMethods(list: readonly ScriptValue[]): MongoshMethods {
     filter: (callback) => collectMatches(list, callback),
     find: async (callback) => (await collectMatches(list, callback, { limit: 1 }))[0],
     some: async (callback) => (await collectMatches(list, callback, { limit: 1 })).length > 0,
-    every: async (callback) => (await collectMatches(list, callback)).length === list.length,
+    async every(callback) {
+      for (const [i, item] of list.entries()) {
+        if (!(await requireFunction(callback, "callback")(item, i))) return false;
+      }
+      return true;
+    },
     includes: (item) => list.includes(item),
     indexOf: (item) => list.indexOf(item),
     join: (separator = ",") => list.map(valueToString).join(valueToString(separator)),

@@ -283,3 +283,23 @@ describe("mongosh", () => {
     server.container.kill();
   });
 });
+
+describe("mongosh: values", () => {
+  it("compares NumberLong values numerically", async () => {
+    const { start, script } = servers("long");
+    const server = await start(0);
+    await script(
+      server,
+      'db.c.insertMany([{ n: NumberLong(9) }, { n: NumberLong(10) }, { n: NumberLong("9007199254740993") }])',
+    );
+    const count = (filter: string): Promise<string> => script(server, `db.c.countDocuments({ n: ${filter} })`);
+    expect(await count("{ $gt: NumberLong(9) }")).toBe("2");
+    expect(await count('{ $gt: NumberLong("9007199254740992") }')).toBe("1");
+    expect(await count("{ $lt: 9.5 }")).toBe("1");
+    expect(await count("10")).toBe("1");
+  });
+  it("stops every() at the first item that fails", async () => {
+    const { start, script } = servers("every");
+    expect(await script(await start(0), "[1, 2].every(n => print(n))")).toBe("1\nfalse");
+  });
+});

@@ -161,3 +161,11 @@ describe("redis: internals", () => {
     expect([[...db.entries().keys()], db.volatileKeyCount, db.find("a")]).toEqual([["b"], 0, undefined]);
   });
 });
+
+describe("RedisReader", () => {
+  it("reads 200,000 replies that arrive in one chunk", async () => {
+    const reader = new RedisReader();
+    await reader.next({ read: async () => Buffer.from(":1\r\n".repeat(200_000)) });
+    expect(reader.pendingReplies).toHaveLength(199_999);
+  });
+});
