@@ -1,14 +1,13 @@
 /** Streams for the files that commands read and write. */
+
 import { type Errno, SystemError } from "../errors.js";
 import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
 import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
-import { fromBinaryString, lineBatches } from "./text/bytes.js";
+import { fromBinaryString, lineBatches, NEWLINE } from "./text/bytes.js";
 import { isGnu } from "./users.js";
-
-const NEWLINE = 10;
 
 /**
  * Closes a stream, unless a process holds a reference to it. In that case, the stream stays open until that process

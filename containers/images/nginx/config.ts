@@ -1,6 +1,8 @@
 /** Reads nginx's configuration as directives and blocks. */
+
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
+import { formatErrno } from "./messages.js";
 
 export interface NginxDirective {
   readonly name: string;
@@ -148,8 +150,7 @@ export function readConfig(files: ProcessFiles, path: string, includeDepth = 0):
     text = Buffer.from(files.read(path)).toString();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    // The numbers are the errno values of ENOENT and EACCES.
-    throw new NginxConfigError(`open() "${path}" failed (${error.code === "ENOENT" ? "2" : "13"}: ${error.message})`);
+    throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}`);
   }
   return new NginxConfigParser(files, path, text, includeDepth).parseBlock();
 }

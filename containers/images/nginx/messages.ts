@@ -1,4 +1,5 @@
 /** The text of nginx's responses and log messages. */
+import type { SystemError } from "../../errors.js";
 import type { WebRequest } from "../web/http.js";
 
 const TITLES: Readonly<Record<number, string>> = {
@@ -157,3 +158,16 @@ export const DEFAULT_SITE_CONF = `server {
     }
 }
 `;
+
+const ERRNO: Readonly<Record<string, number>> = {
+  ENOENT: 2,
+  EIO: 5,
+  EACCES: 13,
+  ENOTDIR: 20,
+  EISDIR: 21,
+  EROFS: 30,
+  ENAMETOOLONG: 36,
+  ELOOP: 40,
+};
+
+export const formatErrno = (error: SystemError): string => `(${ERRNO[error.code] ?? ERRNO.EIO}: ${error.message})`;

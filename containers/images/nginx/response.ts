@@ -3,12 +3,13 @@
  * static files. `finalResponse` then adds error pages and headers. A site is a `server` block, whose own directives are
  * the last entry of `outerDirectives`.
  */
+
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
 import { contentTypeFor } from "../web/types.js";
 import type { NginxDirective } from "./config.js";
-import { defaultStatusPage } from "./messages.js";
+import { defaultStatusPage, formatErrno } from "./messages.js";
 import { effectiveDirectives, type NginxLocation, type NginxSite, selectLocation } from "./sites.js";
 
 export interface NginxRequest {
@@ -124,10 +125,6 @@ function fileReply(process: Process, path: string, defaultType: string): NginxRe
   };
   return { status: 200, headers, body: process.files.read(path) };
 }
-
-const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EACCES: 13, ENOTDIR: 20 };
-
-const formatErrno = (error: SystemError): string => `(${ERRNO[error.code] ?? ERRNO.EACCES}: ${error.message})`;
 
 /** Serves the file or directory index for a path, or an error. */
 function serveStatic(

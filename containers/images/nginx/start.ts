@@ -1,8 +1,9 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
+
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
-import { logTime } from "./messages.js";
+import { formatErrno, logTime } from "./messages.js";
 
 export const logNotice = (process: Process, text: string, level = "notice"): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);
@@ -25,7 +26,6 @@ const TEMP_FOLDERS_BY_DIRECTIVE = {
   scgi_temp_path: "scgi_temp",
 };
 const CACHE_FOLDER = "/var/cache/nginx";
-const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
 /** Runs `work`, and converts a SystemError to a NginxConfigError that names the system call and the path. */
 function withSyscallError(call: string, path: string, work: () => void): void {
@@ -33,7 +33,7 @@ function withSyscallError(call: string, path: string, work: () => void): void {
     work();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    throw new NginxConfigError(`${call}() "${path}" failed (${ERRNO[error.code] ?? ERRNO.EIO}: ${error.message})`);
+    throw new NginxConfigError(`${call}() "${path}" failed ${formatErrno(error)}`);
   }
 }
 

@@ -43,7 +43,7 @@ export class ShellParser extends ShellLexer {
     const list = this.parseList("line");
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpectedTokenError();
     // Do not look ahead, because the current line must run before the next is read.
-    this.consumeToken();
+    this.advanceToken();
     return list;
   }
 
@@ -59,7 +59,8 @@ export class ShellParser extends ShellLexer {
   }
 
   protected override parseSubshellBody(): CommandList {
-    this.consumeToken();
+    // After `$(` or `<(` there is no lookahead token, and `advanceToken` would skip the first word.
+    this.token = undefined;
     const body = this.parseList();
     this.expectClosingParenthesis();
     return body;
@@ -83,7 +84,7 @@ export class ShellParser extends ShellLexer {
       const isBackground = this.isSign("&");
       const text = this.text.slice(offset, this.peek().offset).trim();
       chains.push({ ...chain, isBackground, text });
-      if (isBackground || this.isSign(";")) this.consumeToken();
+      if (isBackground || this.isSign(";")) this.advanceToken();
       else if (!this.isSign("newline") || isOneLine) break;
       if (!isOneLine) this.skipNewlines();
       if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpectedTokenError();
@@ -103,7 +104,7 @@ export class ShellParser extends ShellLexer {
     const rest: { isAnd: boolean; pipeline: Pipeline }[] = [];
     while (this.isSign("&&") || this.isSign("||")) {
       const isAnd = this.isSign("&&");
-      this.consumeToken();
+      this.advanceToken();
       this.skipNewlines();
       rest.push({ isAnd, pipeline: this.parsePipeline() });
     }
@@ -129,7 +130,7 @@ export class ShellParser extends ShellLexer {
         };
         commands[commands.length - 1] = { ...last, redirections: [...last.redirections, stderrToStdout] };
       }
-      this.consumeToken();
+      this.advanceToken();
       this.skipNewlines();
       commands.push(this.parseCommand());
     }
@@ -166,7 +167,7 @@ export class ShellParser extends ShellLexer {
     if (CLOSERS.has(word)) throw this.unexpectedTokenError();
     if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
 
-    this.consumeToken();
+    this.advanceToken();
     if (word === "{") return { kind: "group", body: this.parseListUntil("}"), ...common };
     if (word === "if") return { kind: "if", ...this.parseIf(), ...common };
     if (word === "case") return { kind: "case", ...this.parseCase(), ...common };
@@ -187,7 +188,7 @@ export class ShellParser extends ShellLexer {
     if (!this.isBash || this.text[offset + 1] !== "(") return undefined;
     const startLine = this.line;
     this.position = offset + "((".length;
-    this.consumeToken();
+    this.advanceToken();
     const expression = this.readArithmeticWord("))");
     if (expression) return expression;
 
@@ -198,7 +199,7 @@ export class ShellParser extends ShellLexer {
 
   /** Parses `[[ … ]]`. */
   private parseTest(): ReturnType<typeof parseTestExpression> {
-    this.consumeToken();
+    this.advanceToken();
     this.isInDoubleBrackets = this.isBash;
     const test = parseTestExpression(this.createTestReader());
     this.isInDoubleBrackets = false;
@@ -209,9 +210,9 @@ export class ShellParser extends ShellLexer {
   private parseFunctionName(): string {
     const name = this.literalText();
     if (name === undefined) throw this.syntaxError("Bad function name");
-    this.consumeToken();
+    this.advanceToken();
     if (this.isSign("(")) {
-      this.consumeToken();
+      this.advanceToken();
       this.expectClosingParenthesis();
     }
     return name;
@@ -219,13 +220,13 @@ export class ShellParser extends ShellLexer {
 
   private expectClosingParenthesis(): void {
     if (!this.isSign(")")) throw this.unexpectedTokenError(")");
-    this.consumeToken();
+    this.advanceToken();
   }
 
   private expectWord(): ShellWord {
     const token = this.peek();
     if (token.kind !== "word") throw this.unexpectedTokenError();
-    this.consumeToken();
+    this.advanceToken();
     return token.word;
   }
 
@@ -235,11 +236,6 @@ export class ShellParser extends ShellLexer {
     if (list.length === 0) throw this.unexpectedTokenError(this.isSign("end") ? end : undefined);
     this.expect(end);
     return list;
-  }
-
-  /** Discards the lookahead token, so that the next `peek()` reads a new one. */
-  private consumeToken(): void {
-    this.token = undefined;
   }
 
   private parseIf() {
@@ -255,7 +251,7 @@ export class ShellParser extends ShellLexer {
   private parseFor() {
     if (this.isBash && this.isSign("(") && this.text[this.peek().offset + 1] === "(") {
       this.position = this.peek().offset + 2;
-      this.consumeToken();
+      this.advanceToken();
       const start = this.readArithmeticWord(";");
       const test = this.readArithmeticWord(";");
       const step = this.readArithmeticWord("))");
@@ -265,7 +261,7 @@ export class ShellParser extends ShellLexer {
 
     const name = this.literalText();
     if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
-    this.consumeToken();
+    this.advanceToken();
     this.skipNewlines();
 
     let words: ShellWord[] | undefined;
@@ -275,7 +271,7 @@ export class ShellParser extends ShellLexer {
       const { offset } = this.peek();
       for (let token = this.peek(); token.kind === "word"; token = this.peek()) {
         words.push(...this.applyBraceExpansion(token.word));
-        this.consumeToken();
+        this.advanceToken();
       }
       text = this.text.slice(offset, this.peek().offset).trim();
       if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpectedTokenError();
@@ -284,7 +280,7 @@ export class ShellParser extends ShellLexer {
   }
 
   private parseLoopBody(): CommandList {
-    if (this.isSign(";")) this.consumeToken();
+    if (this.isSign(";")) this.advanceToken();
     this.skipNewlines();
     if (this.accept("{")) return this.parseListUntil("}");
     this.expect("do");
@@ -308,17 +304,17 @@ export class ShellParser extends ShellLexer {
 
   /** Parses `pattern | pattern) commands ;;`. The last branch may omit the `;;`. */
   private parseCaseBranch(): CaseBranch {
-    if (this.isSign("(")) this.consumeToken();
+    if (this.isSign("(")) this.advanceToken();
     const patterns = [this.expectWord()];
     while (this.isSign("|")) {
-      this.consumeToken();
+      this.advanceToken();
       patterns.push(this.expectWord());
     }
     this.expectClosingParenthesis();
 
     const body = this.parseList();
     const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
-    if (end !== undefined) this.consumeToken();
+    if (end !== undefined) this.advanceToken();
     else if (this.peekReservedWord() !== "esac") throw this.unexpectedTokenError(";;");
     return { patterns, body, terminator: end ?? ";;" };
   }
@@ -356,7 +352,8 @@ export class ShellParser extends ShellLexer {
     const isBeforeCommandName = words.length === 0;
     const mayBeAssignment = isBeforeCommandName || DECLARATION_COMMANDS.has(words[0].plain ?? "");
     const assignment = mayBeAssignment ? this.parseAssignment(word) : undefined;
-    this.consumeToken();
+    // An array assignment has already consumed its tokens.
+    if (!assignment?.items) this.advanceToken();
     if (!assignment) words.push(...this.applyBraceExpansion(word));
     else if (isBeforeCommandName) assignments.push(assignment);
     else words.push({ ...word, assignment });
@@ -365,7 +362,7 @@ export class ShellParser extends ShellLexer {
   /** Parses a function definition: `name() …`. */
   private parseFunctionDefinition(word: ShellWord, line: number): ShellCommand {
     if (word.plain === undefined) throw this.syntaxError("Bad function name");
-    this.consumeToken();
+    this.advanceToken();
     this.expectClosingParenthesis();
     return this.parseFunctionBody(word.plain, line);
   }
@@ -383,7 +380,7 @@ export class ShellParser extends ShellLexer {
     this.expandedAliases.add(expansionKey);
     this.text = this.text.slice(0, token.offset) + text + this.text.slice(this.position);
     this.position = token.offset;
-    this.consumeToken();
+    this.advanceToken();
     return true;
   }
 
@@ -437,7 +434,7 @@ export class ShellParser extends ShellLexer {
 
   /** Parses the `(…)` of an array assignment. */
   private parseArrayItems(): readonly ShellWord[] {
-    this.consumeToken();
+    this.advanceToken();
     this.position++;
     const items: ShellWord[] = [];
     for (;;) {
@@ -479,7 +476,7 @@ export class ShellParser extends ShellLexer {
       },
       take: () => void this.advanceToken(),
       readRegex: () => {
-        this.consumeToken();
+        this.token = undefined;
         this.skipBlanks();
         return this.readWord(true);
       },

@@ -1,7 +1,9 @@
 /** Runs the text of scripts, command by command. */
+
 import type { Process, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
 import { readLine } from "../streams.js";
+import { NEWLINE } from "../text/bytes.js";
 import { decode, encode } from "./bytes.js";
 import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { ShellParser } from "./parser.js";
@@ -9,8 +11,6 @@ import { runList } from "./run.js";
 import type { Shell } from "./shell.js";
 import { runCoroutine } from "./steps.js";
 import type { CommandList } from "./tree.js";
-
-const NEWLINE = 10;
 
 const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, shoptOptions: shell.shoptOptions }, line);

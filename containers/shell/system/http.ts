@@ -2,10 +2,12 @@
  * An HTTP/1.1 client for `wget` and `curl`. Node's own client is not used, because it would open real sockets on the
  * host.
  */
+
 import { SystemError } from "../../errors.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
 import { readChunks, takeBytes, takeLine } from "../streams.js";
+import { NEWLINE } from "../text/bytes.js";
 import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {
@@ -63,7 +65,6 @@ const throwConnectionReset = (): never => {
 /** The maximum length of a header line. */
 const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
-const NEWLINE = 10;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
 async function readHttpLine(input: ProgramInput): Promise<string> {

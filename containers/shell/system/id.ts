@@ -2,15 +2,13 @@ import type { Process } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { findMemberGroups, isGnu, lookUpName, readGroups, readUsers } from "../users.js";
+import { PASSWD_FIELD } from "./accounts.js";
 
 /** A user's ID and group IDs. The primary group comes first. */
 interface UserGroups {
   readonly uid: number;
   readonly groups: readonly number[];
 }
-
-/** The index of the primary group ID in a line of /etc/passwd. */
-const PASSWD_GID_FIELD = 3;
 
 type NamedIds = ReturnType<typeof readUsers>;
 
@@ -25,7 +23,7 @@ function currentIdentity({ files: { user } }: Process): UserGroups {
 function lookUpIdentity({ files }: Process, users: NamedIds, userName: string): UserGroups {
   const user = users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);
   if (!user) throw new CommandError(`unknown user ${userName}`);
-  const primaryGid = Number(user.fields[PASSWD_GID_FIELD]);
+  const primaryGid = Number(user.fields[PASSWD_FIELD.gid]);
   return { uid: user.id, groups: [...new Set([primaryGid, ...findMemberGroups(files, user.name)])] };
 }
 

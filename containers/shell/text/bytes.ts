@@ -18,7 +18,7 @@ export const fromBinaryString = (text: string): string => toBytes(text).toString
 /** The maximum length of a line, and of a value in sed, awk and jq. */
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
-const NEWLINE = 10;
+export const NEWLINE = 10;
 /** BufferedOutput writes its text once it is longer than this. */
 const FLUSH_THRESHOLD = 16_384;
 

@@ -2,9 +2,8 @@ import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError, tryOrReport, withErrorExitCode } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { openInput, takeBytes } from "../streams.js";
+import { NEWLINE } from "./bytes.js";
 import { parseCount } from "./numbers.js";
-
-const NEWLINE = 10;
 
 interface CmpFile {
   readonly path: string;

@@ -1,4 +1,4 @@
-const NEWLINE = 10;
+import { NEWLINE } from "./bytes.js";
 
 /** Counts down a number of bytes or lines across the chunks of an input. */
 export class InputCountdown {

@@ -1,10 +1,8 @@
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
-import { countLines, eachFile } from "./bytes.js";
+import { countLines, eachFile, NEWLINE } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
-
-const NEWLINE = 10;
 
 /** The offset at the end of the first `lines` lines, or undefined if there are fewer. */
 function findEndOfLines(bytes: Uint8Array, lines: number): number | undefined {

@@ -6,11 +6,10 @@ import { Allocation } from "../memory.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { openInput, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
-import { countLines } from "./bytes.js";
+import { countLines, NEWLINE } from "./bytes.js";
 import { InputCountdown } from "./countdown.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
-const NEWLINE = 10;
 const CHUNK_BYTES = 65_536;
 
 interface TailRange {

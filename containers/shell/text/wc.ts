@@ -4,14 +4,13 @@ import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { openInput } from "../streams.js";
 import { isGnu } from "../users.js";
-import { countLines } from "./bytes.js";
+import { countLines, NEWLINE } from "./bytes.js";
 
 /** The counts by option letter, in output order: lines, words, characters, bytes and the longest line's width. */
 const COLUMNS = ["l", "w", "m", "c", "L"] as const;
 type WordCounts = Record<(typeof COLUMNS)[number], number>;
 
 const TAB = 9;
-const NEWLINE = 10;
 const FORM_FEED = 12;
 const CARRIAGE_RETURN = 13;
 const SPACE = 32;

@@ -1,5 +1,6 @@
 import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 import type { CommandOptions } from "../../options.js";
+import { NEWLINE } from "../../text/bytes.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import { quoteForTrace } from "../trace.js";
@@ -8,7 +9,6 @@ import { parseBuiltinOptions, readUpTo } from "./read.js";
 
 /** The default number of lines between calls of the `-C` callback. */
 const DEFAULT_QUANTUM = 5000;
-const NEWLINE = 10;
 
 function numericOption(options: CommandOptions, letter: string, fallback: number): number {
   const text = options.value(letter);

@@ -3,6 +3,7 @@ import type { ByteSource } from "../../../kernel/descriptor.js";
 import type { Child } from "../../../program.js";
 import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
+import { NEWLINE } from "../../text/bytes.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
@@ -14,7 +15,6 @@ import { setElement } from "./variables.js";
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 /** The exit status after a timeout: 128 plus SIGALRM. */
 const TIMED_OUT = 128 + 14;
-const NEWLINE = 10;
 const NO_DELIMITER = -1;
 /** Matches a line that ends with an unescaped backslash. */
 const LINE_CONTINUATION = /(?:^|[^\\])(?:\\\\)*\\$/;
