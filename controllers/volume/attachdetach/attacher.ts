@@ -164,12 +164,8 @@ export class ExternalAttacher {
   async syncVolume(name: string): Promise<void> {
     const volume = this.informers.volumes.get("", name);
     if (!volume?.metadata.deletionTimestamp || this.informers.attachments.byIndex(BY_VOLUME, name).length > 0) return;
-
-    // A driver that is not simulated has its own attacher, which is responsible for that driver's finalizer.
-    const driverName = volume.spec.csi?.driver;
-    const foreignFinalizer = driverName && !this.findDriver(driverName) ? attacherFinalizer(driverName) : undefined;
     for (const finalizer of volume.metadata.finalizers ?? []) {
-      if (!finalizer.startsWith("external-attacher/") || finalizer === foreignFinalizer) continue;
+      if (!finalizer.startsWith("external-attacher/")) continue;
       const removeFinalizer = (current: PersistentVolume): PersistentVolume | undefined =>
         withoutFinalizerIfPresent(current, finalizer);
       await modifyIfSameUid(this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES), volume, removeFinalizer).catch(

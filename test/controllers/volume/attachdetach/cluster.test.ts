@@ -185,19 +185,6 @@ describe("attach/detach controller", () => {
     expect(await phase(cluster, "late")).toBe("Running");
   });
 
-  it("leaves a volume's finalizer to the external attacher of a driver that is not simulated", async () => {
-    const cluster = await start("none", 1);
-    for (const driver of ["csi.example.com", "ebs.csi.aws.com"]) {
-      const metadata = { name: driver, finalizers: [`external-attacher/${driver.replaceAll(".", "-")}`] };
-      const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: { driver, volumeHandle: "h" } };
-      await create(cluster, VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", metadata, spec });
-      await cluster.client.resource(VOLUMES).delete("", driver);
-    }
-    await pass(cluster, 5);
-    const volumes = await listOf(cluster, VOLUMES);
-    expect(volumes.map(({ metadata }) => metadata.finalizers)).toEqual([["external-attacher/csi-example-com"]]);
-  });
-
   it("emits FailedAttachVolume after two minutes without an external attacher", async () => {
     const cluster = await start("none");
     const csi = { driver: "csi.example.com", volumeHandle: "h" };
