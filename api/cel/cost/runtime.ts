@@ -76,7 +76,7 @@ const selfCompareCost = (list: CelResult): number => {
   if (list instanceof CelError)
     throw new EvaluationAborted(
       "internal error: interface conversion: *types.Err is not traits.Lister: missing method Add",
-      /* exceeded */ false,
+      /* isOverCostLimit */ false,
     );
   const first = Array.isArray(list) ? list[0] : undefined;
   const hasTextElements = typeof first === "string" || first instanceof Uint8Array;

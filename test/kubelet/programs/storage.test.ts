@@ -60,7 +60,7 @@ describe("ephemeral storage eviction", () => {
       Object.assign(c, { program: { rootFsUsedBytes: inContainers[i] * MiB } });
     const inside = {
       containers: {
-        rootFsUsedBytes: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0),
+        usedBytes: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0),
       },
       environment: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
     } as unknown as ProgramOptions & { readonly environment: KubeletEnvironment };
