@@ -9,5 +9,5 @@ const { outputFiles } = await build({
   write: false,
   define: { "import.meta.url": JSON.stringify(import.meta.url) },
 });
-const { sqliteName } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
-console.log(`SQLite: ${sqliteName()}`);
+const { sqliteDriverName } = await import(`data:text/javascript,${encodeURIComponent(outputFiles[0].text)}`);
+console.log(`SQLite: ${sqliteDriverName()}`);

@@ -25,7 +25,7 @@ const modules = {
   "api/kinds/rbac/policy/table.ts": renderPolicy(compiled),
   "server/http/flags.ts": `
 /** kube-apiserver's flags and their defaults. */
-export const FLAGS: Readonly<Record<string, string>> = ${JSON.stringify(Object.assign({}, ...compiled.map(({ flags }) => flags)))};`,
+export const DEFAULT_APISERVER_FLAGS: Readonly<Record<string, string>> = ${JSON.stringify(Object.assign({}, ...compiled.map(({ flags }) => flags)))};`,
 };
 for (const [file, document] of Object.entries(documents))
   writeFileSync(path.join(root, file), `${JSON.stringify(document)}\n`);

@@ -205,11 +205,11 @@ describe("the `get` of a check", () => {
   });
   it("names the object for mockube why when the check fails", async () => {
     const asked: string[] = [];
-    const ask = async (_: string, route: string) => ({
+    const request = async (_: string, route: string) => ({
       code: 200,
       body: { text: String(asked.push(route)), reasons: [] },
     });
-    const session = { api: { namespace: "mine", ask }, progress: { language: "ko" } } as unknown as LabSession;
+    const session = { api: { namespace: "mine", request }, progress: { language: "ko" } } as unknown as LabSession;
     for (const got of ["deployment/client -n shop", "pod web-0", "pods"])
       await explainFailure(session, { check: { name: "ready", get: got } });
     expect(asked).toEqual(
@@ -220,7 +220,7 @@ describe("the `get` of a check", () => {
   });
   it("is retried only while the cluster's revision changes", async () => {
     const revisions = ["1", "2", "3"];
-    const ask = async (_: string, route: string) => {
+    const request = async (_: string, route: string) => {
       if (!route.endsWith("?limit=1")) return { code: 404, body: { message: "not there" } };
       return {
         code: 200,
@@ -228,7 +228,7 @@ describe("the `get` of a check", () => {
       };
     };
     const place = {
-      api: { namespace: "default", ask },
+      api: { namespace: "default", request },
       commandEnvironment: { folder, env: {} },
     } as unknown as LabSession;
     const step = { checks: [{ name: "ready", get: "pod/web", holds: "true" }], solution: "" };

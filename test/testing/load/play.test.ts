@@ -220,7 +220,7 @@ describe("mockube load on a cluster", () => {
 
 describe("mockube load on a foreign cluster", () => {
   const answering = (code: number) =>
-    ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
+    ({ access: { url: "https://prod:6443" }, request: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
   it("requires --yes without a TTY", async () => {
     await expect(confirmTarget(answering(404), false, false)).rejects.toThrow(
       "https://prod:6443 is not a mockube cluster: add --yes to write to it",

@@ -31,7 +31,7 @@ describe("processing a pod with long lists", () => {
   });
 
   it("matches mounts to volumes in linear time", () => {
-    const around = { services: () => [], object: () => undefined } as unknown as PodEnvironment;
+    const around = { services: () => [], configObject: () => undefined } as unknown as PodEnvironment;
     const make = (count: number) => ({
       metadata: {},
       spec: {
