@@ -135,8 +135,11 @@ describeSandboxed("a learner's kubectl", () => {
   });
   it("gets a TTY of the requested size, and exits on Ctrl-C", async () => {
     const terminal = { columns: 81, rows: 21 };
-    expect(await kubectl("exec -it web -- stty size", { terminal })).toEqual({ text: "21 81\r\n", code: 0 });
-    const shell = await start("exec -it web -- sh", { terminal });
+    // Use SPDY. On a busy machine, kubectl can read a WebSocket message before it has created its streams, and then
+    // prints "Unknown stream id".
+    const env = { KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "false" };
+    expect(await kubectl("exec -it web -- stty size", { terminal, env })).toEqual({ text: "21 81\r\n", code: 0 });
+    const shell = await start("exec -it web -- sh", { terminal, env });
     expect(await speaks(shell)).toContain("# ");
     shell.write(Buffer.from("od -An -tx1; exit 3\n"));
     shell.write(Buffer.from([0xc3, 0xa9, 0x0a, 0x04]));
@@ -296,10 +299,10 @@ describeSandboxed("a learner's kubectl", () => {
     const script = path.join(inject("build"), "sandbox.cjs");
     await bundle(new URL("../../../labs/class/sandbox/index.ts", import.meta.url), script);
     const program = `
-      const { sandboxFor } = await import(${JSON.stringify(script)});
-      const open = await sandboxFor(${JSON.stringify(KUBECTL)});
+      const { createSandboxFactory } = await import(${JSON.stringify(script)});
+      const open = await createSandboxFactory(${JSON.stringify(KUBECTL)});
       const sandbox = await open({ home: { source: ${JSON.stringify(source)}, path: "/home/you" }, ports: { 6443: () => {} } });
-      await sandbox.run({ args: ["proxy"], folder: "/", env: {} });
+      await sandbox.run({ args: ["proxy"], cwd: "/", env: {} });
       console.log("runs");`;
     const child = spawn(process.execPath, ["--input-type=module", "-e", program], {
       stdio: ["ignore", "pipe", "inherit"],
