@@ -27,12 +27,14 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     if (missing.length === 0) return;
     object.spec.tolerations = [
       ...tolerations,
-      ...missing.map((key) => ({
-        key,
-        operator: "Exists",
-        effect: "NoExecute",
-        tolerationSeconds: TOLERATION_SECONDS,
-      })),
+      ...missing.map(
+        (key): Toleration => ({
+          key,
+          operator: "Exists",
+          effect: "NoExecute",
+          tolerationSeconds: TOLERATION_SECONDS,
+        }),
+      ),
     ];
   },
 };
