@@ -205,6 +205,8 @@ export interface ContainerConfig {
    * running.
    */
   onAbandoned?(): void;
+  /** Called when a program opens a TCP port. */
+  onListen?(): void;
   /** Receives the container's output. */
   readonly stdout: ByteSink;
   readonly stderr: ByteSink;
@@ -264,6 +266,8 @@ export interface RunningContainer {
    * `exited` resolves to the program's exit code, or to 0 if the client detaches first.
    */
   attach(streams: ProcessStreams): ProcessSession;
+  /** Stops the clock of the programs at an earlier time, or returns it to the current time. */
+  backdate(time: number | undefined): void;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
   markLogRead(): void;
   /** Reads the first bytes of a file. Returns undefined if the file cannot be read. */
@@ -272,19 +276,33 @@ export interface RunningContainer {
   rootFsUsedBytes(): number;
 }
 
+/** What is certain about a program that has no effect outside its log until a client accesses its container. */
+export interface IdleProgram {
+  /** How long it waits before it does anything else. Infinite for a server. */
+  readonly seconds: number;
+  /** The TCP ports on which it is certain to listen. */
+  readonly ports: readonly number[];
+  /** Whether it responds to `GET /` with 200. */
+  readonly servesRoot?: boolean;
+  /** Its exit code when the container is stopped, if that is certain. */
+  readonly stopCode?: number;
+  /** Set if it ignores the stop signal, and is killed. */
+  readonly ignoresSigterm?: true;
+}
+
 /**
  * When a container's program must start.
  * - `acts`: immediately.
- * - `waits`: when a client first accesses the container, because the program has no visible effect until then (for
- *   example, a `sleep` of ten minutes or more).
- * - `none`: also on first access, but a placeholder runs because the program is not simulated.
+ * - an idle program: when something needs its container, or when it has finished waiting.
+ * - `none`: on first access, and a placeholder runs because the program is not simulated.
  */
-export type ProgramActivity = "none" | "waits" | "acts";
+export type ProgramActivity = "none" | "acts" | IdleProgram;
 
 export interface WriteRestriction {
   /** The user to run as. Defaults to the image's user. */
   readonly uid: number | undefined;
   readonly isRootReadOnly: boolean;
+  readonly dropsCapabilities?: boolean;
   /** Paths that stay writable: the mount paths of emptyDirs. */
   readonly writablePaths: readonly string[];
 }
@@ -293,6 +311,8 @@ export interface WriteRestriction {
 export interface CommandContext {
   /** The mount paths of the container's volumes, if they are known. */
   readonly volumeMounts?: readonly { readonly mountPath: string }[] | undefined;
+  /** The names of the container's environment variables. */
+  readonly variables?: readonly string[] | undefined;
   /** Set if the container has limited write access, which can make its server fail. */
   readonly writeRestriction?: WriteRestriction | undefined;
 }
@@ -305,6 +325,12 @@ export interface Containers {
     args: readonly string[] | undefined,
     context?: CommandContext,
   ): ProgramActivity;
+  /** Whether a command is certain to succeed in this image without doing anything. */
+  isNoOp(image: string, command: readonly string[]): boolean;
+  /** Whether a failure counts even if it may be due to something that is not simulated. */
+  readonly isStrict: boolean;
+  /** Whether a host name is on the public internet, so that the result of a request to it is unknown. */
+  isOnInternet(host: string): boolean;
   /** Whether the user has registered a program for the image. */
   hasUserProgram(image: string): boolean;
   /** The ports that an image's simulated servers listen on. */
@@ -348,6 +374,4 @@ export interface Containers {
   dial(address: string, port: number, from: string): Promise<Connected>;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
-  /** Whether a program is listening at the address. Does not wake a container that starts on demand. */
-  isListening(address: string): boolean;
 }

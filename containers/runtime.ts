@@ -1,9 +1,9 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
-import type { CommandContext, Containers, ProgramActivity } from "./container.js";
+import type { Containers } from "./container.js";
 import { Disks } from "./files/disks.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
-import { classifyCommand } from "./images/classify.js";
+import { classifyCommand, isNoOp } from "./images/classify.js";
 import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
@@ -18,7 +18,7 @@ import type { NetworkStack, Program } from "./program.js";
 import { limitBusyTime } from "./runtime/busy-limit.js";
 import { imageFileKind } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
-import { mayWrite } from "./runtime/write-access.js";
+import { isInternetHost } from "./supervision/knowledge.js";
 
 export interface ContainersOptions extends VirtualNetworkOptions {
   readonly clock: KernelClock;
@@ -51,31 +51,6 @@ const MIN_FILE_BYTES = 320 * 1024 * 1024;
 const ENTRY_BYTES = 512;
 
 const noopTracker: KernelOptions["activity"] = { begin() {}, end() {} };
-
-/**
- * Decides when a container's command must be started. Returns "waits" for a command that only idles, "acts" for one
- * that must be started now, and "none" for one that is not simulated.
- */
-function classifyStartup(
-  image: Image,
-  commandLine: readonly string[],
-  { volumeMounts = [], writeRestriction }: CommandContext,
-  isStrict: boolean,
-): ProgramActivity {
-  const mountPaths = volumeMounts.map(({ mountPath }) => mountPath);
-  const activity = classifyCommand(image, commandLine, mountPaths);
-  const { settings: settingsFolder, main: userProgram } = image;
-
-  if (activity === "waits") {
-    // An idle server normally starts on first access. Start it now if it may fail, because its configuration is
-    // mounted or it lacks write access.
-    if (settingsFolder && mountPaths.some((path) => `${path}/`.startsWith(`${settingsFolder}/`))) return "acts";
-    if (image.writes && writeRestriction && !mayWrite(image, writeRestriction)) return "acts";
-  }
-  // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
-  // replaces it.
-  return activity === "none" && (isStrict || userProgram) ? "acts" : activity;
-}
 
 /** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
@@ -115,15 +90,27 @@ export function createContainers({
   return {
     classifyCommand(name, command, args, context = {}) {
       const image = resolveImage(name);
-      return classifyStartup(image, resolveCommand(image, command, args), context, strict);
+      const activity = classifyCommand(image, resolveCommand(image, command, args), context);
+      // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
+      // replaces it.
+      return activity === "none" && (strict || image.main) ? "acts" : activity;
     },
+    isNoOp: (name, command) => isNoOp(resolveImage(name), command),
+    isStrict: strict,
+    isOnInternet: isInternetHost,
     hasUserProgram: (name) => findUserImage?.(name) !== undefined,
-    portsOf: (name) => resolveImage(name).ports ?? [],
+    portsOf: (name) => resolveImage(name).idleServer?.ports ?? [],
     imageFileKind: (image, path) => imageFileKind(resolveImage(image).layer, path),
     start(config) {
       const { address, ports } = config;
-      const networkStack = {
-        ...podNetwork.createStack(address, (message) => ask(message, address), ports),
+      const stack = podNetwork.createStack(address, (message) => ask(message, address), ports);
+      const networkStack: NetworkStack = {
+        ...stack,
+        listen(...args) {
+          const close = stack.listen(...args);
+          config.onListen?.();
+          return close;
+        },
         ...(serveNames ? { serveNames } : {}),
       };
       return startContainer(
@@ -149,6 +136,5 @@ export function createContainers({
     connect: (address, port, from) => podNetwork.connect(address, port, from),
     dial: (address, port, from) => podNetwork.dial(address, port, from),
     bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
-    isListening: (address) => podNetwork.isListening(address),
   };
 }

@@ -95,38 +95,32 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
         ? imageNeverPullError(image)
         : { ok: false, message: message ?? missingImageError(image) };
     },
-    predictExit(pod, container): ContainerEnding | undefined {
+    annotatedExit(pod, container): ContainerEnding | undefined {
       // Pod-wide `oom` and `exit` annotations apply only to main containers. Other containers must be named in the key.
       const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
       const oomAfterSeconds = parseSeconds(readAnnotation(pod, container.spec, "oom"));
       if (oomAfterSeconds !== undefined)
         return { exitCode: SIGKILL_EXIT_CODE, seconds: oomAfterSeconds, reason: "OOMKilled" };
-      return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.predictExit(pod, container);
+      return parseExit(readAnnotation(pod, container.spec, "exit"));
     },
     readyAfterSeconds: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
     probeFailureWindow(pod, container, probe) {
       // A liveness probe fails from the annotated time on. The other probes fail until the annotated time.
       if (probe === "liveness") {
-        const fromSeconds = parseSeconds(readContainerAnnotation(pod, container.spec, "live"));
-        return fromSeconds === undefined
-          ? base.probeFailureWindow(pod, container, probe)
-          : { fromSeconds, untilSeconds: Number.POSITIVE_INFINITY };
+        const fromSeconds = parseSeconds(readContainerAnnotation(pod, container, "live"));
+        return fromSeconds === undefined ? undefined : { fromSeconds, untilSeconds: Number.POSITIVE_INFINITY };
       }
       const key = probe === "startup" ? "startup" : "ready";
-      const untilSeconds = parseSecondsOrNever(readContainerAnnotation(pod, container.spec, key));
+      const untilSeconds = parseSecondsOrNever(readContainerAnnotation(pod, container, key));
       // Return a failure window even if its length is zero. Without one, the container's program would decide the
       // probe's result instead of the annotation.
-      return untilSeconds === undefined
-        ? base.probeFailureWindow(pod, container, probe)
-        : { fromSeconds: 0, untilSeconds };
+      return untilSeconds === undefined ? undefined : { fromSeconds: 0, untilSeconds };
     },
     evictedAfterSeconds: ({ metadata: { annotations } }) =>
       annotations && parseSeconds(annotations[`${ANNOTATION_PREFIX}evict`]),
-    sigtermExitCode(pod, container): number | undefined {
-      const text = readContainerAnnotation(pod, container.spec, "stop");
-      const ignoresStopSignal = text?.trim() === "ignored";
-      if (ignoresStopSignal) return undefined;
-      return parseExit(text)?.exitCode ?? base.sigtermExitCode(pod, container);
+    annotatedStop(pod, container) {
+      const text = readContainerAnnotation(pod, container, "stop");
+      return text?.trim() === "ignored" ? "ignored" : parseExit(text)?.exitCode;
     },
   };
 }

@@ -2,15 +2,8 @@ import type { Pod } from "../client/api.js";
 import { pullsAlways } from "./identity.js";
 import { findImageProfile, findMissingPart, type ImageProfile } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
-import { isProbeRefused, portNameError } from "./ports.js";
-import { type ContainerEnding, type ContainerPrediction, predictContainer, SIGKILL_EXIT_CODE } from "./prediction.js";
-import {
-  type ContainerRuntime,
-  type ContainerSpec,
-  isBatchPod,
-  PROBE_FIELDS,
-  type ProbeType,
-} from "./runtime-manager/runtime.js";
+import { type ContainerEnding, type ContainerPrediction, predictContainer } from "./prediction.js";
+import { type ContainerRuntime, type ContainerSpec, isBatchPod, type ProbeType } from "./runtime-manager/runtime.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
 export type ImagePullResult =
@@ -21,10 +14,6 @@ export type ImagePullResult =
 export interface ProbeFailureWindow {
   readonly fromSeconds: number;
   readonly untilSeconds: number;
-  /** Set if the probe's connection is refused, because the container does not listen on the port. */
-  readonly isRefused?: true;
-  /** The reason why the probe cannot be sent. Such a probe neither passes nor fails. */
-  readonly error?: string;
 }
 
 /**
@@ -42,25 +31,19 @@ export interface Behaviour {
   predictPull(pod: Pod, container: ContainerSpec, isPresent: boolean): ImagePullResult;
   /** Predicts how the container will run. Called once, when it starts. */
   predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
-  /**
-   * Predicts the container's exit. If this returns undefined, an init container exits after a default delay and any
-   * other container runs until it is stopped.
-   */
-  predictExit(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
+  /** Returns the exit that overrides the container's program, if any. */
+  annotatedExit?(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
   /**
    * Returns the seconds until a container without a readiness probe becomes ready, or Infinity for never. If this
    * method is absent, the container is ready immediately.
    */
   readyAfterSeconds?(pod: Pod, container: ContainerSpec): number;
-  /** Returns the period during which the probe fails, or undefined if it always passes. */
-  probeFailureWindow(pod: Pod, containerRuntime: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
+  /** Returns the period during which the probe fails, or undefined if the container decides its result. */
+  probeFailureWindow?(pod: Pod, container: ContainerSpec, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfterSeconds?(pod: Pod): number | undefined;
-  /**
-   * Returns the container's exit code after SIGTERM. Returns undefined if the container ignores the signal, and so is
-   * killed after its grace period.
-   */
-  sigtermExitCode(pod: Pod, containerRuntime: ContainerRuntime): number | undefined;
+  /** Returns the reaction to the stop signal that overrides the container's own: an exit code, or "ignored". */
+  annotatedStop?(pod: Pod, container: ContainerSpec): number | "ignored" | undefined;
 }
 
 /**
@@ -149,17 +132,5 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       const overridesCommand = container.command?.length || container.args?.length;
       return prediction.run || overridesCommand ? prediction : { ...prediction, outlivesProgram: true };
     },
-    predictExit: (_, { prediction }) => prediction?.run,
-    probeFailureWindow(pod, { spec, prediction }, type) {
-      const probe = spec[PROBE_FIELDS[type]];
-      const error = probe && portNameError(spec, probe);
-      if (error) return { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY, error };
-      return probe && isProbeRefused(pod, spec, probe, prediction?.ports)
-        ? { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY, isRefused: true }
-        : undefined;
-    },
-    // Default to the exit code of a killed process, so that a container that is stopped early does not count as
-    // succeeded.
-    sigtermExitCode: (_, { prediction }) => prediction?.stopCode ?? SIGKILL_EXIT_CODE,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Predicts a command's duration and exit code without running it, for simple commands such as `sleep`, `exit` and
- * `echo`.
+ * Estimates a command's duration and exit code without running it. The estimate decides the exit only of a container
+ * that has no simulated program.
  */
 import { inlineScriptOf } from "../containers/syntax.js";
 import { predictScript, type ScriptOutcome, SUCCESS_OUTCOME, UNKNOWN_OUTCOME } from "./script-outcome.js";
@@ -123,7 +123,7 @@ const QUIET_COMMAND = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/
 const QUIET_ARGUMENT =
   /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
 
-/** Whether the command has no output and no side effects. Such a command can be predicted instead of executed. */
+/** Whether the command has no output and no side effects. Such a command opens no port. */
 export function isQuiet(argv: readonly string[]): boolean {
   const tokens = argv.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
   return (
@@ -131,11 +131,4 @@ export function isQuiet(argv: readonly string[]): boolean {
     tokens.every((word) => QUIET_COMMAND.test(word) || QUIET_ARGUMENT.test(word)) &&
     !predict(argv).unknown
   );
-}
-
-/** Whether the command is known to succeed within `maxSeconds`. */
-export function succeedsWithin(argv: readonly string[], maxSeconds = Number.POSITIVE_INFINITY): boolean {
-  if (!isQuiet(argv)) return false;
-  const { exitCode, seconds } = predict(argv);
-  return exitCode === 0 && seconds < maxSeconds;
 }

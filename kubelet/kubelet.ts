@@ -198,6 +198,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
   const statuses = createStatusManager({
     client: (node) => clients.getOrCreate(node).pods,
     hostIP: network.nodeIP,
+    features: ctx.release.features,
     now,
     resizing,
     deviceClaim: (namespace, name) => deviceClaims.get(namespace, name),

@@ -16,9 +16,3 @@ export const atPace = (duration: PacedDuration, pace: Pace): number => duration[
 
 /** A step that takes no time at any pace. */
 export const NO_DELAY: PacedDuration = { brisk: 0, real: 0 };
-
-/** The longest duration at each pace, for steps that run at the same time. */
-export function longest(durations: readonly PacedDuration[]): PacedDuration {
-  const maxAt = (pace: Pace): number => Math.max(0, ...durations.map((duration) => atPace(duration, pace)));
-  return { instant: maxAt("instant"), brisk: maxAt("brisk"), real: maxAt("real") };
-}

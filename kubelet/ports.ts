@@ -1,8 +1,4 @@
-/**
- * Detects probes that target a port on which the container does not listen. mockube knows the open ports only for a pod
- * with one container. That container must run its image with the default configuration, or run a command that only
- * sleeps.
- */
+/** The ports of probes and hooks, and what is known about the ports of a container without a simulated program. */
 
 import { isSidecar } from "../api/kinds/core/pod/visit.js";
 import type { Pod } from "../client/api.js";
@@ -17,15 +13,19 @@ export const hasDefaultConfig = ({ env = [], envFrom = [], volumeMounts = [], li
   !lifecycle &&
   volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
 
-/**
- * Resolves a probe's port number. Returns undefined if the probe has no port, targets another host, or uses an unknown
- * port name.
- */
-export function resolveProbePort({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
-  const action = httpGet ?? tcpSocket;
-  if (!action || action.host) return undefined;
-  return typeof action.port === "string" ? ports.find((port) => port.name === action.port)?.containerPort : action.port;
+/** Resolves the port of a probe or hook. Returns undefined if it has none, or uses an unknown port name. */
+export function probePort({ ports = [] }: ContainerSpec, { httpGet, tcpSocket, grpc }: Probe): number | undefined {
+  const { port } = httpGet ?? tcpSocket ?? grpc ?? {};
+  return typeof port === "string" ? ports.find(({ name }) => name === port)?.containerPort : port;
 }
+
+/** The host that a probe or hook names instead of its pod. */
+export const probeHost = ({ httpGet, tcpSocket }: Probe): string | undefined =>
+  (httpGet ?? tcpSocket)?.host || undefined;
+
+/** The port of its own pod to which a probe or hook connects, if any. */
+export const ownProbePort = (container: ContainerSpec, probe: Probe): number | undefined =>
+  probeHost(probe) ? undefined : probePort(container, probe);
 
 /** The error for a port name that the container does not declare. Source: pkg/probe/util.go ResolveContainerPort. */
 export function portNameError({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): string | undefined {
@@ -48,18 +48,19 @@ export function isProbeRefused(
   // If the container shares its network, another program may be listening on the port.
   const sharesNetwork = spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar);
   if (sharesNetwork) return false;
-  const port = probe.grpc?.port ?? resolveProbePort(container, probe);
+  const port = ownProbePort(container, probe);
   return port !== undefined && !listeningPorts.includes(port);
 }
 
-/** The probe's error message for a refused connection. Sources: pkg/probe/http, pkg/probe/tcp, pkg/probe/grpc. */
-export function connectionRefusedMessage(container: ContainerSpec, probe: Probe, ip = ""): string {
+/** The error message of a network probe that got no response. Sources: pkg/probe/http, pkg/probe/tcp, pkg/probe/grpc. */
+export function networkErrorMessage(probe: Probe, host: string, port: number, cause: string): string {
   if (probe.grpc)
-    return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
-  const address = `${ip}:${resolveProbePort(container, probe) ?? 0}`;
-  const dialError = `dial tcp ${address}: connect: connection refused`;
-  if (!probe.httpGet) return dialError;
+    return `timeout: failed to connect service "${host}:${port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
+  if (!probe.httpGet) return cause;
   const { scheme = "HTTP", path = "/" } = probe.httpGet;
   const absolutePath = path.startsWith("/") ? path : `/${path}`;
-  return `Get "${scheme.toLowerCase()}://${address}${absolutePath}": ${dialError}`;
+  return `Get "${scheme.toLowerCase()}://${host}:${port}${absolutePath}": ${cause}`;
 }
+
+export const connectionRefusedMessage = (probe: Probe, ip: string, port: number): string =>
+  networkErrorMessage(probe, ip, port, `dial tcp ${ip}:${port}: connect: connection refused`);

@@ -1,7 +1,4 @@
-/**
- * Computes when and how a simple script ends, so that an idle container such as `sleep 5 && exit 3` needs no process.
- * If the script does run, its actual result replaces the prediction.
- */
+/** Estimates when and how a simple script ends, such as `sleep 5 && exit 3`. */
 import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../containers/syntax.js";
 
 /** How a command or script ends. */

@@ -3,7 +3,7 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, Mount, VolumeFile } from "../../containers/container.js";
-import { resolveProbePort } from "../../kubelet/ports.js";
+import { ownProbePort } from "../../kubelet/ports.js";
 import type { RunContainer, RunFile, RunMount } from "./messages.js";
 
 export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>
@@ -20,13 +20,12 @@ function referencedPorts(container: Container): number[] {
   const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe];
   const handlerPorts = [...probes, lifecycle?.postStart, lifecycle?.preStop].map(
-    (handler) => handler && resolveProbePort(container, handler),
+    (handler) => handler && ownProbePort(container, handler),
   );
   const declaredPorts = ports.flatMap(({ containerPort, protocol = "TCP" }) =>
     protocol === "TCP" ? [containerPort] : [],
   );
-  const grpcPorts = probes.map((probe) => probe?.grpc?.port);
-  const allPorts = [...declaredPorts, ...handlerPorts, ...grpcPorts].filter((port) => port !== undefined);
+  const allPorts = [...declaredPorts, ...handlerPorts].filter((port) => port !== undefined);
   return [...new Set(allPorts)];
 }
 

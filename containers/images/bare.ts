@@ -43,8 +43,6 @@ const COMPONENTS = [
 const COREDNS_IMAGE: Image = {
   entrypoint: ["/coredns"],
   layer: folder({ ...ACCOUNT_FILES, coredns: executable(coredns) }),
-  servers: new Set(["coredns"]),
-  settings: "/etc/coredns",
 };
 
 const KUBE_PROXY = "/usr/local/bin/kube-proxy";

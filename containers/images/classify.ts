@@ -1,36 +1,27 @@
 /**
- * Decides whether a container's program must start immediately. A command gets one of three classes. `waits` means that
- * it is idle, and can start when a client first needs it. `none` means that its program is not simulated, so nothing
- * runs. `acts` covers everything else, and starts at once under containers/supervision. The first two classes are only
- * an optimization.
+ * Decides whether a container's program must start immediately. That is the default. The exceptions are an idle program,
+ * whose behaviour is certain, and a program that is certainly not simulated. test/kubelet/deferral.test.ts checks that
+ * starting them later changes nothing.
  */
 import { posix } from "node:path";
-import type { ProgramActivity } from "../container.js";
+import type { CommandContext, IdleProgram, ProgramActivity } from "../container.js";
 import type { FolderEntry, LayerEntry } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
+import { imageFileKind } from "../runtime/root.js";
+import { mayWrite } from "../runtime/write-access.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
-import { inlineScriptOf } from "../syntax.js";
-import type { Image } from "./image.js";
-import { analyzeScript } from "./script.js";
+import { type CommandList, inlineScriptOf, parseScript } from "../syntax.js";
+import { analyzeIdleScript, baseName, mainCommandOf, type ScriptContext, waitSeconds } from "./idle-script.js";
+import { type IdleServer, type Image, resolveCommand } from "./image.js";
 
-const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
-const SHELLS = wordSet("sh ash bash dash");
-/** Commands without a visible effect. */
-const SILENT_COMMANDS = wordSet("sleep tail true : wait trap set exec export shift break continue");
-/** Commands whose only effect is log output. They can be deferred until someone reads the log. */
-const LOGGING_COMMANDS = wordSet("echo printf date hostname id env printenv uname");
-/** Commands that may precede a script's main command. They neither fail nor take time. */
-const PREAMBLE_COMMANDS = wordSet("echo export set trap");
-/** Signal handlers without a visible effect. */
-const SILENT_TRAP_HANDLER = /^(?:-|:|exit(?: \d+)?)?$/;
-/** Flags that make a server print information and exit. */
-const INFO_FLAGS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
-/**
- * A sleep of at least this length counts as idle. A shorter sleep must really run, because its container exits soon.
- */
-const LONG_SLEEP_SECONDS = 600;
-const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+const SHELLS = new Set(["sh", "ash", "bash", "dash"]);
+/** A volume at one of these paths can hide or replace the programs that an idle command runs. */
+const PROGRAM_PATHS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin", "/dev/null"];
+/** The variables that change which program runs, or what a shell does first. */
+const STARTUP_VARIABLES = /^(?:PATH|ENV|BASH_ENV|SHELLOPTS)$/;
+const NO_PORTS: readonly number[] = [];
+const SIGKILL_EXIT_CODE = 137;
 
 interface ProgramNames {
   /** All known programs, including the commands of uninstalled packages. */
@@ -85,25 +76,6 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
   return names;
 }
 
-const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
-
-/** Parses an argument of `sleep`, such as `1.5`, `2h` or `infinity`. An invalid argument counts as 0. */
-function parseSleepSeconds(word: string): number {
-  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
-  if (number !== undefined) return Number(number) * SECONDS_PER_UNIT[unit];
-  return /^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0;
-}
-
-/** Whether the command is a long `sleep`, or `tail -f /dev/null`. */
-function isLongSleep([name = "", ...args]: readonly string[]): boolean {
-  if (baseName(name) === "tail") {
-    const hasFollowFlag = args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word));
-    return hasFollowFlag && args.at(-1) === "/dev/null";
-  }
-  if (baseName(name) !== "sleep") return false;
-  return args.reduce((sum, word) => sum + parseSleepSeconds(word), 0) >= LONG_SLEEP_SECONDS;
-}
-
 /**
  * Whether the command's program is certainly not simulated. Returns false if a volume at one of `mountPaths` might
  * provide the program.
@@ -120,7 +92,7 @@ function isCertainlyUnsimulated(image: Image, argv: readonly string[], mountPath
     // Mounts under /var/run, such as the service account token, are assumed not to be the target of a relative path.
     return isNamedLikeProgram || isBinFolder || (hasDirectoryPart && !mountPath.startsWith("/var/run/"));
   };
-  // `analyzeScript` uses "$" for a word that is known only at run time. `nvidia-smi` is in no image, but is added to
+  // `mainCommandOf` uses "$" for a word that is known only at run time. `nvidia-smi` is in no image, but is added to
   // containers that have GPUs.
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(mayProvideProgram)) return false;
   if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(argv);
@@ -132,34 +104,91 @@ function isCertainlyUnsimulated(image: Image, argv: readonly string[], mountPath
     : !known.has(name);
 }
 
-/** Classifies a `sh -c` script. It is idle if it only sleeps in a loop, or at most logs before a long sleep. */
-function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
-  const script = analyzeScript(text, isBash);
-  if (!script || script.hasSideEffects) return "acts";
-  const { commands, hasLoops, hasBranches } = script;
-  if (commands.some(([name, handler = ""]) => name === "trap" && !SILENT_TRAP_HANDLER.test(handler))) return "acts";
+const contains = (outer: string, inner: string): boolean => posix.join(inner, "/").startsWith(posix.join(outer, "/"));
+const isCovered = (paths: readonly string[], mountPaths: readonly string[]): boolean =>
+  paths.some((path) => mountPaths.some((mountPath) => contains(mountPath, path) || contains(path, mountPath)));
 
-  const names = commands.map(([name]) => baseName(name));
-  if (hasLoops) return names.every((name) => SILENT_COMMANDS.has(name)) && names.includes("sleep") ? "waits" : "acts";
-  const lastCommand = commands.at(-1) ?? [];
-  if (isLongSleep(lastCommand))
-    return names.every((name) => SILENT_COMMANDS.has(name) || LOGGING_COMMANDS.has(name)) ? "waits" : "acts";
+const scriptContextOf = ({ layer, isUnknown }: Image): ScriptContext => ({
+  knowsVariables: !isUnknown,
+  hasProgram(name) {
+    const { known, installed } = listPrograms(layer);
+    const program = baseName(name);
+    return known.has(program) && installed.has(program) && (name === program || imageFileKind(layer, name) === "file");
+  },
+});
 
-  const alwaysReachesLast =
-    names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE_COMMANDS.has(name));
-  return alwaysReachesLast && isCertainlyUnsimulated(image, lastCommand, mountPaths) ? "none" : "acts";
+/** Parses the script of `sh -c`. Other options, such as `-u` or `-l`, can make a simple script fail or do more. */
+function scriptOf(argv: readonly string[], context: ScriptContext): CommandList | undefined {
+  const [shell = "", ...args] = argv;
+  if (!SHELLS.has(baseName(shell)) || !context.hasProgram(shell)) return undefined;
+  const script = inlineScriptOf(args);
+  const hasPlainOptions = script && args.slice(0, args.indexOf(script.text)).every((arg) => /^-[cex]+$/.test(arg));
+  return hasPlainOptions ? parseScript(script.text, baseName(shell) === "bash") : undefined;
 }
 
+/** As PID 1, a shell or `sleep` ignores the stop signal, unless it has a trap. bash always handles SIGINT. */
+function idleSleep({ stopSignal }: Image, seconds: number, hasTrap: boolean): IdleProgram {
+  const sleep = { seconds, ports: NO_PORTS };
+  return hasTrap || stopSignal === "INT" ? sleep : { ...sleep, stopCode: SIGKILL_EXIT_CODE, ignoresSigterm: true };
+}
+
+/** Whether the command line is the image's own, with or without its entry point. */
+function isDefaultCommand(image: Image, argv: readonly string[]): boolean {
+  const isSame = (other: readonly string[]): boolean =>
+    other.length === argv.length && other.every((word, i) => word === argv[i]);
+  return isSame(resolveCommand(image)) || (image.command !== undefined && isSame(image.command));
+}
+
+function classifyServer(server: IdleServer, image: Image, mountPaths: readonly string[], context: CommandContext) {
+  const { ports, stopCode = 0, reads = [], writes = [], variables, content, isWeb } = server;
+  const { writeRestriction } = context;
+  const otherMounts = mountPaths.filter((path) => !writeRestriction?.writablePaths.includes(path));
+  const mayFail =
+    isCovered(reads, mountPaths) ||
+    writes.some((path) => otherMounts.some((mountPath) => contains(mountPath, path))) ||
+    (variables !== undefined && context.variables?.some((name) => variables.test(name))) ||
+    (writeRestriction !== undefined && writes.length > 0 && !mayWrite(image, writeRestriction));
+  if (mayFail) return "acts";
+  const servesRoot = isWeb === true && !(content && isCovered([content], mountPaths));
+  return { seconds: Number.POSITIVE_INFINITY, ports, servesRoot, stopCode };
+}
+
+function classify(image: Image, argv: readonly string[], context: CommandContext): ProgramActivity {
+  const mountPaths = context.volumeMounts?.map(({ mountPath }) => mountPath) ?? [];
+  const scriptContext = scriptContextOf(image);
+  const script = scriptOf(argv, scriptContext);
+  const mainCommand = script ? mainCommandOf(script, scriptContext) : argv;
+  if (mainCommand && isCertainlyUnsimulated(image, mainCommand, mountPaths)) return "none";
+
+  const programPaths = argv[0]?.startsWith("/") ? [argv[0], ...PROGRAM_PATHS] : PROGRAM_PATHS;
+  if (isCovered(programPaths, mountPaths) || context.variables?.some((name) => STARTUP_VARIABLES.test(name)))
+    return "acts";
+  if (image.idleServer && isDefaultCommand(image, argv))
+    return classifyServer(image.idleServer, image, mountPaths, context);
+  const { seconds = 0, hasTrap = false } =
+    (script ? analyzeIdleScript(script, scriptContext) : { seconds: waitSeconds(argv, scriptContext) }) ?? {};
+  return seconds > 0 ? idleSleep(image, seconds, hasTrap) : "acts";
+}
+
+/** The last result for each image, which the pods of a workload share. */
+const lastResults = new WeakMap<Image, { readonly key: string; readonly activity: ProgramActivity }>();
+
 /** Decides from a container's full command line when its program must start. */
-export function classifyCommand(image: Image, argv: readonly string[], mountPaths: readonly string[]): ProgramActivity {
-  const name = baseName(argv[0] ?? "");
-  const { known, installed } = listPrograms(image.layer);
-  const isServer = (word = ""): boolean => image.servers?.has(baseName(word)) === true;
-  // The server may also be the entry point's first argument, as in `docker-entrypoint.sh mongod`.
-  const startsServer = isServer(name) || (isServer(argv[1]) && known.has(name) && !SHELLS.has(name));
-  if (startsServer) return argv.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(argv) ? "acts" : "waits";
-  if (isLongSleep(argv)) return "waits";
-  const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(argv.slice(1));
-  if (script) return classifyScript(image, script.text, name === "bash", mountPaths);
-  return isCertainlyUnsimulated(image, argv, mountPaths) ? "none" : "acts";
+export function classifyCommand(image: Image, argv: readonly string[], context: CommandContext): ProgramActivity {
+  const { volumeMounts, variables, writeRestriction } = context;
+  const key = JSON.stringify([argv, volumeMounts?.map(({ mountPath }) => mountPath), variables, writeRestriction]);
+  const cached = lastResults.get(image);
+  if (cached?.key === key) return cached.activity;
+  const activity = classify(image, argv, context);
+  lastResults.set(image, { key, activity });
+  return activity;
+}
+
+/** Whether a command succeeds at once and does nothing, as `true` and `sh -c "exit 0"` do. */
+export function isNoOp(image: Image, argv: readonly string[]): boolean {
+  const [name = "", ...args] = argv;
+  const isTrue = baseName(name) === "true" && args.length === 0;
+  const isEmptyScript =
+    SHELLS.has(baseName(name)) && args.length === 2 && /^-c (?:true|:|exit 0)$/.test(args.join(" "));
+  return (isTrue || isEmptyScript) && scriptContextOf(image).hasProgram(name);
 }

@@ -5,7 +5,7 @@ import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import { parseGoFlags } from "./go/flags.js";
 import { createTextResponse } from "./go/web.js";
-import type { Image, ImageCatalogue } from "./image.js";
+import type { IdleServer, Image, ImageCatalogue } from "./image.js";
 import { logTime } from "./nginx/messages.js";
 import { BUILD_TOOLS } from "./packages.js";
 import { createProgramLayer, mergeLayers } from "./system.js";
@@ -179,34 +179,43 @@ const hpaExample: Program = (process) =>
   serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
 
 /** An image with only one program. */
-const singleProgramImage = (name: string, program: Program): Image => ({
+const singleProgramImage = (name: string, program: Program, idleServer?: IdleServer): Image => ({
   entrypoint: [`/${name}`],
   layer: folder({ [name]: executable(program) }),
-  servers: new Set([name]),
+  idleServer,
   isComplete: true,
 });
 
-const imageOnSystem = (system: Image["layer"], name: string, program: Program): Image => ({
+const imageOnSystem = (system: Image["layer"], name: string, program: Program, idleServer: IdleServer): Image => ({
   command: [name],
-  servers: new Set([name]),
+  idleServer,
   layer: mergeLayers(system, createProgramLayer({ [name]: program })),
 });
 
-const imageOnDebian = (name: string, program: Program): Image =>
-  imageOnSystem(debianSystem("", {}, BUILD_TOOLS), name, program);
+const imageOnDebian = (name: string, program: Program, idleServer: IdleServer): Image =>
+  imageOnSystem(debianSystem("", {}, BUILD_TOOLS), name, program, idleServer);
+
+const webServer = (port: number, more?: Partial<IdleServer>): IdleServer => ({ ports: [port], isWeb: true, ...more });
 
 /** Source: contrib/for-demos/serve_hostname; agnhost has its own version. */
 const serveHostname: Program = (process) =>
   serveUntilStopped(process, 9376, (_, { machine }) => createTextResponse(`${machine.hostname}\n`));
 
 export const DEMOS: ImageCatalogue = {
-  echoserver: () => imageOnSystem(alpineSystem(), "echoserver", echoserver),
+  echoserver: () => imageOnSystem(alpineSystem(), "echoserver", echoserver, webServer(8080)),
   "hashicorp/http-echo": () => singleProgramImage("http-echo", httpEcho),
-  "hello-app": (tag) => imageOnSystem(alpineSystem(), "hello-app", helloApp(resolveVersion(tag, ["2.0.0", "1.0.0"]))),
-  "hello-go-gke": () => imageOnDebian("hello", helloGo),
-  "hpa-example": () => imageOnDebian("apache2-foreground", hpaExample),
-  "kubernetes-bootcamp": (tag) => imageOnDebian("server.js", bootcamp(tag.replace(/^v/, "") || "1")),
-  "node-hello": () => imageOnDebian("server.js", nodeHello),
-  serve_hostname: () => singleProgramImage("serve_hostname", serveHostname),
-  "traefik/whoami": () => singleProgramImage("whoami", whoami),
+  "hello-app": (tag) =>
+    imageOnSystem(
+      alpineSystem(),
+      "hello-app",
+      helloApp(resolveVersion(tag, ["2.0.0", "1.0.0"])),
+      webServer(8080, { stopCode: GO_SIGNAL_EXIT_CODE, variables: /^PORT$/ }),
+    ),
+  "hello-go-gke": () => imageOnDebian("hello", helloGo, webServer(80, { stopCode: GO_SIGNAL_EXIT_CODE })),
+  "hpa-example": () => imageOnDebian("apache2-foreground", hpaExample, webServer(80)),
+  "kubernetes-bootcamp": (tag) => imageOnDebian("server.js", bootcamp(tag.replace(/^v/, "") || "1"), webServer(8080)),
+  "node-hello": () => imageOnDebian("server.js", nodeHello, webServer(8080)),
+  serve_hostname: () => singleProgramImage("serve_hostname", serveHostname, webServer(9376)),
+  "traefik/whoami": () =>
+    singleProgramImage("whoami", whoami, webServer(80, { stopCode: GO_SIGNAL_EXIT_CODE, variables: /^WHOAMI_/ })),
 };

@@ -214,10 +214,13 @@ function image(tag: string): Image {
     env: { HTTPD_PREFIX: ROOT, HTTPD_VERSION: version },
     workingDir: ROOT,
     stopSignal: "WINCH",
-    servers: new Set(["httpd", "httpd-foreground"]),
-    ports: [80],
-    writes: [`${ROOT}/logs`],
-    settings: `${ROOT}/conf`,
+    idleServer: {
+      ports: [80],
+      isWeb: true,
+      content: `${ROOT}/htdocs`,
+      reads: [`${ROOT}/conf`],
+      writes: [`${ROOT}/logs`],
+    },
     layer: mergeLayers(
       isAlpine ? alpineSystem() : debianSystem(tag),
       createProgramLayer({ httpd: withErrorReporting(httpd(version, isAlpine)), "httpd-foreground": foreground }),

@@ -4,6 +4,23 @@ import type { FolderEntry } from "../files/layer.js";
 import type { Signal } from "../kernel/signals.js";
 import type { Program } from "../program.js";
 
+/** What is certain about a server with its default command line. Its start is deferred if nothing can make it fail. */
+export interface IdleServer {
+  /** All TCP ports on which it listens. */
+  readonly ports: readonly number[];
+  /** Whether it responds to `GET /` with 200, unless a volume replaces the folder `content`. */
+  readonly isWeb?: true;
+  readonly content?: string;
+  /** The exit code after the stop signal. Defaults to 0. */
+  readonly stopCode?: number;
+  /** The paths of its configuration and data. A volume there can change what it does. */
+  readonly reads?: readonly string[];
+  /** The folders that it must be able to write. */
+  readonly writes?: readonly string[];
+  /** Matches the names of the environment variables that it reads. */
+  readonly variables?: RegExp;
+}
+
 export interface Image {
   /** The image's ENTRYPOINT. */
   readonly entrypoint?: readonly string[];
@@ -19,24 +36,8 @@ export interface Image {
   readonly layer: FolderEntry;
   /** Adapts a new container's files to the contents of its volumes, before its command starts. */
   prepareFiles?(root: ProcessFiles): void;
-  /** The base names of the image's server programs, which stay idle after startup. */
-  readonly servers?: ReadonlySet<string>;
-  /**
-   * Paths that the servers write at startup. If one is not writable, the server is run immediately instead of lazily,
-   * so that its failure shows.
-   */
-  readonly writes?: readonly string[];
-  /** The ports that the servers listen on, used to detect conflicts between containers that share a network. */
-  readonly ports?: readonly number[];
-  /**
-   * The servers' configuration folder. If a volume is mounted there, the server is run immediately instead of lazily,
-   * because the configuration may be invalid.
-   */
-  readonly settings?: string;
-  /**
-   * Whether a server started with this command line does work even without clients, such as connecting to its peers.
-   */
-  isBusy?(command: readonly string[]): boolean;
+  /** Set if the image's default command is a server that does nothing until a client connects. */
+  readonly idleServer?: IdleServer | undefined;
   /** A user-supplied program. It runs in place of any command that the image does not contain. */
   readonly main?: Program;
   /** Programs that exist in the image, but are not simulated. */

@@ -188,10 +188,7 @@ export const MONGO: ImageCatalogue = {
       entrypoint: ["docker-entrypoint.sh"],
       command: ["mongod"],
       env: { MONGO_VERSION: version },
-      servers: new Set(["mongod"]),
-      // If a volume is mounted here, start the server immediately instead of on first use, because another server may
-      // have locked the data directory.
-      settings: "/data",
+      idleServer: { ports: [27017], reads: ["/data"], writes: ["/data/db"], variables: /^MONGO_INITDB_/ },
       layer: mergeLayers(system, createProgramLayer(programs), layer),
     };
   },

@@ -446,10 +446,13 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
     command: ["nginx", "-g", "daemon off;"],
     env: { NGINX_VERSION: version },
     stopSignal: "QUIT",
-    servers: new Set(["nginx"]),
-    ports: [isUnprivileged ? 8080 : 80],
-    writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
-    settings: "/etc/nginx",
+    idleServer: {
+      ports: [isUnprivileged ? 8080 : 80],
+      isWeb: true,
+      content: "/usr/share/nginx/html",
+      reads: ["/etc/nginx", "/docker-entrypoint.d", "/var/log/nginx"],
+      writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
+    },
     layer: mergeFolders(
       isAlpine
         ? alpineSystem("", NGINX_ACCOUNTS, undefined, tag.includes("slim") ? [] : ["curl"])
@@ -467,7 +470,7 @@ const FRONTEND_SITE =
 export const NGINX: ImageCatalogue = {
   "e2e-test-images/nginx": (tag) => buildImage(`${tag}-alpine`),
   // Start this image immediately, because nginx must fail if the `hello` Service does not exist.
-  "google-samples/hello-frontend": () => ({ ...buildImage("1.14", { ownSite: FRONTEND_SITE }), isBusy: () => true }),
+  "google-samples/hello-frontend": () => ({ ...buildImage("1.14", { ownSite: FRONTEND_SITE }), idleServer: undefined }),
   "library/nginx": (tag) => buildImage(tag),
   "nginx-slim": (tag) => buildImage(tag.replace(/^0\./, "1."), { isPlain: true }),
   "nginxinc/nginx-unprivileged": (tag) => buildImage(tag, { isUnprivileged: true }),

@@ -18,7 +18,7 @@ const image: Image = {
   entrypoint: ["/pause"],
   uid: 65535,
   layer: folder({ pause: executable(pause) }),
-  servers: new Set(["pause"]),
+  idleServer: { ports: [] },
   isComplete: true,
 };
 

@@ -161,13 +161,6 @@ const entrypoint = createEntrypoint(
   (word) => word.startsWith("-") || word.endsWith(".conf"),
 );
 
-/**
- * Whether the arguments may turn on replication or clustering, directly or through a configuration file. Such a server
- * is active even without clients.
- */
-const mayContactPeers = (args: readonly string[]): boolean =>
-  args.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
-
 function redisImage(tag: string): Image {
   const version = resolveVersion(tag, RELEASES);
   const programs = {
@@ -182,8 +175,7 @@ function redisImage(tag: string): Image {
     command: ["redis-server"],
     env: { REDIS_VERSION: version },
     workingDir: "/data",
-    servers: new Set(["redis-server"]),
-    isBusy: mayContactPeers,
+    idleServer: { ports: [6379], reads: ["/data"], writes: ["/data"] },
     layer: mergeLayers(
       tag.includes("alpine") ? alpineSystem("", user) : debianSystem(tag, user),
       createProgramLayer(programs),
@@ -199,12 +191,17 @@ function redisImage(tag: string): Image {
 const followerImage = (leader: string) => (): Image => {
   const follow: Program = (process) => process.become(["redis-server", "--slaveof", hostOf(process, leader), "6379"]);
   const base = redisImage("6.0.5");
-  return { ...base, command: ["run.sh"], layer: mergeLayers(base.layer, createProgramLayer({ "run.sh": follow })) };
+  return {
+    ...base,
+    command: ["run.sh"],
+    idleServer: undefined,
+    layer: mergeLayers(base.layer, createProgramLayer({ "run.sh": follow })),
+  };
 };
 
 const guestbookFrontend = (): Image => ({
   command: ["apache2-foreground"],
-  servers: new Set(["apache2-foreground"]),
+  idleServer: { ports: [80], isWeb: true },
   layer: mergeLayers(debianSystem(""), createProgramLayer({ "apache2-foreground": frontend })),
 });
 
@@ -214,6 +211,7 @@ const bitnamiImage = (tag: string): Image => {
     ...base,
     entrypoint: [],
     command: ["run.sh"],
+    idleServer: undefined,
     uid: 1001,
     workingDir: "/",
     layer: mergeLayers(base.layer, createProgramLayer({ "run.sh": bitnamiRunScript }), bitnamiFolders),

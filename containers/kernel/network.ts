@@ -300,8 +300,4 @@ export class VirtualNetwork {
     this.lastPort = this.lastPort === LAST_PORT ? FIRST_PORT : this.lastPort + 1;
     return this.lastPort;
   }
-
-  isListening(address: string): boolean {
-    return this.listenersByAddress.has(address) || this.relays.has(address);
-  }
 }

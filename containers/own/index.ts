@@ -1,12 +1,18 @@
 /** Images for user-supplied programs. They are registered per cluster, and take precedence over built-in images. */
 import { debianSystem } from "../images/debian.js";
-import { type Image, nameSuffixes } from "../images/image.js";
+import { type IdleServer, type Image, nameSuffixes } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { markIncomplete } from "../images/present.js";
 import { createProgramLayer, mergeLayers } from "../images/system.js";
 import type { Program } from "../program.js";
-import { wrapPodProgram, wrapWebProgram } from "./run.js";
+import { SIGTERM_EXIT_CODE, wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
+
+/** The response of a web program is not known, so an HTTP probe always starts it. Without `port`, it takes no port away. */
+const webProgramServer = ({ port }: WebProgram): IdleServer => ({
+  ports: port === undefined ? [] : [port],
+  stopCode: SIGTERM_EXIT_CODE,
+});
 
 /** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
 function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
@@ -23,7 +29,7 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
     layer,
     main,
     isUnknown: true,
-    ...(typeof program === "function" ? {} : { servers: new Set([command]) }),
+    idleServer: typeof program === "function" ? undefined : webProgramServer(program),
   });
 }
 

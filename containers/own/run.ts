@@ -5,7 +5,7 @@ import type { Program } from "../program.js";
 import { createProgramContext } from "./pod.js";
 import type { PodProgram, WebProgram } from "./types.js";
 
-const SIGTERM_EXIT_CODE = 128 + 15;
+export const SIGTERM_EXIT_CODE = 128 + 15;
 
 /** Adapts a user's program to run as a container's main process. */
 export const wrapPodProgram =

@@ -6,7 +6,7 @@ const MAX_CATCH_UP_MS = 200;
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements KernelClock {
   private frozenAt: number | undefined;
-  private readonly createdAt = performance.now();
+  private frozenSince = performance.now();
 
   constructor(
     private readonly time: KernelClock,
@@ -18,7 +18,7 @@ export class ContainerClock implements KernelClock {
   }
 
   now(): number {
-    if (this.frozenAt !== undefined && performance.now() - this.createdAt > MAX_CATCH_UP_MS) this.catchUp();
+    if (this.frozenAt !== undefined && performance.now() - this.frozenSince > MAX_CATCH_UP_MS) this.backdate(undefined);
     return this.frozenAt ?? this.time.now();
   }
 
@@ -35,8 +35,9 @@ export class ContainerClock implements KernelClock {
     this.time.clearTimeout(timer);
   }
 
-  /** Unfreezes the clock, which then shows the cluster's current time. */
-  catchUp(): void {
-    this.frozenAt = undefined;
+  /** Freezes the clock at an earlier time, or lets it show the cluster's current time again. */
+  backdate(time: number | undefined): void {
+    this.frozenAt = time;
+    this.frozenSince = performance.now();
   }
 }

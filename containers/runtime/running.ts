@@ -11,6 +11,7 @@ import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { OpenTerminal } from "../kernel/terminal.js";
+import type { ContainerClock } from "./clock.js";
 import type { ContainerInput } from "./input.js";
 import type { MainProcess } from "./main-process.js";
 import type { ContainerOutput } from "./output.js";
@@ -21,6 +22,7 @@ const SIGKILL_EXIT_CODE = 137;
 
 interface ContainerParts {
   readonly kernel: Kernel;
+  readonly clock: ContainerClock;
   readonly main: MainProcess;
   /** The environment, files and streams that the main process started with. */
   readonly initialState: RootProcessState;
@@ -134,6 +136,10 @@ export class KernelContainer implements RunningContainer {
       resize: (size) => terminal?.resize(size),
       disconnect,
     };
+  }
+
+  backdate(time: number | undefined): void {
+    this.parts.clock.backdate(time);
   }
 
   markLogRead(): void {

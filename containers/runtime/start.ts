@@ -93,9 +93,10 @@ export function startContainer(
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
-  void kernel.whenIdle().then(() => clock.catchUp());
+  void kernel.whenIdle().then(() => clock.backdate(undefined));
   return new KernelContainer({
     kernel,
+    clock,
     main,
     initialState,
     root,

@@ -13,17 +13,11 @@ import type {
 import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import { killingEvent, type PodEvent } from "../events.js";
+import type { PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
-import type { Interrupt } from "../pod-workers/interrupts.js";
-import type { Runner } from "../programs/runner.js";
-import { rememberExit } from "../runtime-manager/restarts.js";
-import {
-  type ContainerRuntime,
-  type ContainerSpec,
-  type PodRuntime,
-  stopContainer,
-} from "../runtime-manager/runtime.js";
+import type { PodStep } from "../pod-workers/step.js";
+import { clearBackOff } from "../runtime-manager/restarts.js";
+import { type ContainerRuntime, type ContainerSpec, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
 import type { PodRejection } from "./admission.js";
 import {
   isSameAllocation,
@@ -67,10 +61,10 @@ export interface Resizing {
   /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
   sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
   /**
-   * Returns the timed step ("interrupt") that applies the allocated resources to the containers, if a resize is in
+   * Returns the step that applies the allocated resources to the containers, if a resize is in
    * progress.
    */
-  nextInterrupt(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startDeferred">): Interrupt | undefined;
+  nextStep(pod: Pod, runtime: PodRuntime): PodStep | undefined;
   /** The pods on a node whose resize is deferred, most urgent first. */
   deferredPodsOn(node: string): Pod[];
   forget(pod: Pod): void;
@@ -106,19 +100,6 @@ const setResources = (container: ContainerRuntime, resources: ResourceRequiremen
 };
 
 /**
- * Restarts a container at once, whatever the pod's restart policy. Source: kuberuntime_manager.go
- * computePodResizeAction.
- */
-function restartForResize(container: ContainerRuntime, now: string): PodEvent[] {
-  const previousState = container.state;
-  stopContainer(container, container.prediction?.stopCode ?? 0, now);
-  if (container.state === previousState || container.state.kind !== "terminated") return [];
-  rememberExit(container);
-  container.state = { kind: "waiting", reason: "ContainerCreating" };
-  return [killingEvent(container, `Container ${container.spec.name} resize requires restart`)];
-}
-
-/**
  * Sorts deferred resizes by pod priority, highest first, and then oldest first. The QoS class is not compared. Source:
  * sortPendingResizes.
  */
@@ -145,13 +126,15 @@ function startResize(pod: Pod, resize: Resize, { now, pace }: ResizingOptions): 
 }
 
 /** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
-function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize, now: () => number): PodEvent[] {
-  const events: PodEvent[] = [];
+function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] {
   for (const container of runtime.containers) {
     const from = resize.actual.get(container.spec.name);
     const to = resize.allocated.get(container.spec.name);
     if (!to) continue;
-    if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, formatTimestamp(now())));
+    if (isRunning(container) && needsRestart(container.spec, from, to)) {
+      container.needsResizeRestart = true;
+      clearBackOff(container);
+    }
     setResources(container, to);
   }
 
@@ -159,7 +142,7 @@ function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize, now: () => n
   resize.actual = resize.allocated;
   delete resize.progress;
   const message = resizeMessage("Pod resize completed", withAllocation(pod, resize.allocated), generation);
-  return [...events, { type: "Normal", reason: "ResizeCompleted", message }];
+  return [{ type: "Normal", reason: "ResizeCompleted", message }];
 }
 
 /** Sums the limits and the requests of a pod. Omits a list that is empty. */
@@ -248,26 +231,11 @@ class PodResizeManager implements Resizing {
     return [{ type: "Warning", reason: "ResizeDeferred", message }];
   }
 
-  nextInterrupt(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startDeferred">): Interrupt | undefined {
-    const { now } = this.options;
+  nextStep(pod: Pod, runtime: PodRuntime): PodStep | undefined {
     const resize = this.resizes.get(runtime);
-    if (!resize?.progress || runtime.terminated) return undefined;
-
-    // A container's program may not have been started yet (`isDeferred`). Start it before the container restarts, so
-    // that `kubectl logs --previous` has output.
-    const unstartedContainer = runtime.containers.find(({ spec, program }) => {
-      const to = resize.allocated.get(spec.name);
-      return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);
-    });
-    if (unstartedContainer && runner)
-      return {
-        dueAt: now(),
-        apply() {
-          runner.startDeferred(runtime, unstartedContainer);
-          return { events: [], keepsStatus: true };
-        },
-      };
-    return { dueAt: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize, now) }) };
+    return (
+      resize?.progress && { dueAt: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize) }) }
+    );
   }
 
   deferredPodsOn(node: string): Pod[] {

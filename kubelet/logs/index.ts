@@ -79,7 +79,7 @@ class OpenLog implements LogWriter {
    * output.
    */
   private readonly isResumed: boolean;
-  private readonly openedAt = performance.now();
+  private backdatedSince = performance.now();
 
   constructor(
     folder: string,
@@ -93,13 +93,14 @@ class OpenLog implements LogWriter {
     this.segments = new LogSegments(folder, oldestFollowedSegment);
   }
 
-  endStartup(): void {
-    this.backdateTo = undefined;
+  backdate(time: number | undefined): void {
+    this.backdateTo = time;
+    this.backdatedSince = performance.now();
   }
 
   /** Returns the timestamp for new output. Also ends backdating once MAX_BACKDATE_MS has passed. */
   private now(): number {
-    if (this.backdateTo !== undefined && performance.now() - this.openedAt > MAX_BACKDATE_MS)
+    if (this.backdateTo !== undefined && performance.now() - this.backdatedSince > MAX_BACKDATE_MS)
       this.backdateTo = undefined;
     return this.backdateTo ?? this.options.now();
   }

@@ -10,7 +10,7 @@ import { internalAddress } from "../addresses.js";
 import type { AddressAllocator } from "../network.js";
 import { ignoreGone, kubeletClientFor } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
-import { gatewayOf } from "../programs/http.js";
+import { gatewayOf } from "../programs/dial.js";
 import { runLeases } from "./lease.js";
 import {
   changedAllocatable,

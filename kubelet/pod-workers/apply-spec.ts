@@ -1,26 +1,9 @@
 /** Applies changes of a pod's spec to its containers. */
 import type { Pod } from "../../client/api.js";
-import {
-  type ContainerRuntime,
-  type ContainerSpec,
-  newContainer,
-  type PodRuntime,
-} from "../runtime-manager/runtime.js";
+import { clearBackOff } from "../runtime-manager/restarts.js";
+import { type ContainerSpec, newContainer, type PodRuntime } from "../runtime-manager/runtime.js";
 
-/**
- * Clears a container's backoff when its image changes. Upstream gets the same effect by including the image in its
- * backoff keys. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage.
- */
-function resetBackOff(container: ContainerRuntime): void {
-  const isBackingOff = container.pullBackoff !== undefined || container.retryAt !== undefined;
-  if (container.state.kind === "waiting" && isBackingOff)
-    container.state = { kind: "waiting", reason: "ContainerCreating" };
-  delete container.pullBackoff;
-  delete container.retryAt;
-  delete container.consecutiveCrashes;
-}
-
-/** Applies a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
+/** Applies a changed spec. The next sync restarts containers with a new image, and starts new ephemeral containers. */
 export function applySpec(pod: Pod, runtime: PodRuntime): void {
   if (runtime.generation === pod.metadata.generation) return;
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
@@ -30,7 +13,7 @@ export function applySpec(pod: Pod, runtime: PodRuntime): void {
   for (const container of runtime.containers) {
     const spec = specs.get(container.spec.name);
     if (!spec || spec === container.spec) continue;
-    if (spec.image !== container.spec.image) resetBackOff(container);
+    if (spec.image !== container.spec.image) clearBackOff(container);
     (container as { spec: ContainerSpec }).spec = spec;
   }
 

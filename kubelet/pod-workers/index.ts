@@ -1,7 +1,6 @@
 /**
- * Drives each pod through its lifecycle. A pod's `runtime` is the kubelet's in-memory state for it. A step changes that
- * state: it completes a stage (stages.ts), or handles an interrupt such as a probe (interrupts.ts). Source:
- * pkg/kubelet/pod_workers.go, kubelet.go SyncPod.
+ * Drives each pod through its lifecycle. A pod's `runtime` is the kubelet's in-memory state for it, and a step (step.ts)
+ * changes that state at a known time. Source: pkg/kubelet/pod_workers.go, kubelet.go SyncPod.
  */
 
 import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
@@ -17,14 +16,21 @@ import type { Resizing } from "../allocation/resizing.js";
 import type { Behaviour } from "../behaviour.js";
 import type { PodEvent } from "../events.js";
 import { ignoreGone } from "../node-clients.js";
+import { Prober } from "../prober/index.js";
+import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
+import { nextBackOffStep } from "../runtime-manager/restarts.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
+import { nextSignalStep } from "../runtime-manager/stopping.js";
+import { nextSyncStep } from "../runtime-manager/sync.js";
+import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";
 import type { StatusManager } from "../status-manager/index.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 import { createEventRepeater } from "../volume-manager/mounting.js";
 import { applySpec } from "./apply-spec.js";
-import { nextInterrupt } from "./interrupts.js";
-import { earlierInterrupt, endOfStage, nextStep, type PodStep } from "./next-step.js";
+import { nextEvictionStep } from "./evictions.js";
+import { nextStageStep } from "./stages.js";
+import { earliestStep, type PodStep } from "./step.js";
 import type { PodView } from "./view.js";
 import { retryNow, WaitingPods } from "./waiting.js";
 
@@ -41,7 +47,7 @@ export interface PodWorkersOptions
   readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "getOrCreate" | "find">;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
-  readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextInterrupt">;
+  readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextStep">;
 }
 
 interface PodWorkers extends RunningController {
@@ -49,27 +55,56 @@ interface PodWorkers extends RunningController {
   update(key: string): void;
   /** Retries a namespace's pods that are waiting for a claim ("volumes"), or for a ConfigMap or Secret ("config"). */
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
-  /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
+  /** When the pod's containers next start or exit, or its current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   stageEndsAt(pod: Pod): number | undefined;
   /** Stops tracking a deleted pod. */
   forget(pod: Pod): void;
 }
 
-function requeueFor(step: PodStep, clock: ControllerContext["clock"]): ReconcileResult {
-  // An infinite due time means that the pod waits for a change in the API.
-  if (!Number.isFinite(step.dueAt)) return undefined;
-  return { requeueAfterMs: step.dueAt - clock.now(), ...(step.isRoutine() ? { periodic: "periodic" } : {}) };
+const requeueFor = ({ dueAt, isRoutine }: PodStep, clock: ControllerContext["clock"]): ReconcileResult => ({
+  requeueAfterMs: dueAt - clock.now(),
+  ...(isRoutine ? { periodic: "periodic" } : {}),
+});
+
+/** Returns the next step that prepares the pod, or starts or stops its containers. */
+function nextLifecycleStep(view: PodView): PodStep | undefined {
+  const { runtime } = view;
+  if (runtime.terminated) return undefined;
+  if (!runtime.sandbox) return runtime.termination ? nextTerminationStep(view) : nextStageStep(view);
+  return earliestStep([
+    nextExitStep(view),
+    nextSignalStep(view),
+    runtime.termination ? undefined : nextBackOffStep(view),
+    nextSyncStep(view),
+    nextTerminationStep(view),
+  ]);
 }
+
+/** A pod that a client has marked as finished stays as it is. */
+const isLeftAlone = (pod: Pod): boolean => isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
 
 /** Syncs a pod: admits it, runs its due steps and writes its status. */
 class PodSyncer {
   private readonly nextRepeatedEvents = createEventRepeater();
+  readonly prober: Prober;
 
   constructor(
     private readonly clock: ControllerContext["clock"],
     private readonly options: PodWorkersOptions,
     private readonly waiting: WaitingPods,
-  ) {}
+    wake: (key: string) => void,
+  ) {
+    this.prober = new Prober({
+      clock,
+      recordEvents: options.recordEvents,
+      onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
+      viewOf: (runtime) => {
+        const pod = options.podOf(runtime.namespace, runtime.name);
+        const isActive = pod?.metadata.uid === runtime.uid && options.nodeOf(pod) && !isLeftAlone(pod);
+        return isActive ? this.createView(pod, runtime) : undefined;
+      },
+    });
+  }
 
   async sync(pod: Pod, node: Node): Promise<ReconcileResult> {
     const { runtimes, allocations, resizing, statuses, recordEvents } = this.options;
@@ -121,28 +156,48 @@ class PodSyncer {
     recordEvents(pod, [{ type: "Warning", ...rejection }]);
   }
 
-  /** Takes all steps that are due, and returns the next one; undefined if none is left. */
+  private nextStep(view: PodView): PodStep | undefined {
+    const { pod, runtime } = view;
+    const lifecycleStep = nextLifecycleStep(view);
+    if (runtime.termination || runtime.terminated) return earliestStep([lifecycleStep]);
+    const resizeStep = this.options.resizing.nextStep(pod, runtime);
+    return earliestStep([lifecycleStep, nextEvictionStep(view), resizeStep, this.nextRepeatedEvents(view)]);
+  }
+
+  /**
+   * Takes all steps that are due, and returns the next one; undefined if only an outside event can change the pod.
+   * Consecutive steps without a delay share one status write.
+   */
   private async runDueSteps(pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> {
-    const { runtimes, resizing, volumes, allocations, recordEvents } = this.options;
+    const { runtimes } = this.options;
+    if (isLeftAlone(pod)) return undefined;
     for (;;) {
-      // A pod that a client has marked as finished stays as it is.
-      if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
       // Let short commands finish, so that the status reports them as terminated instead of running.
       const idle = runtimes.runner?.whenIdle(runtime);
       if (idle) await idle;
+      // The pod may have been removed, or the kubelet stopped, in the meantime.
+      if (idle && runtimes.find(runtime.uid) !== runtime) return undefined;
 
       const view = this.createView(pod, runtime);
-      const interrupt = earlierInterrupt(nextInterrupt(view), resizing.nextInterrupt(pod, runtime, view.runner));
-      const next = nextStep(view, interrupt, this.nextRepeatedEvents(view));
-      if (!next || next.dueAt > view.now) return next;
-
-      const events = next.apply();
-      if (runtime.terminated) {
-        volumes.onMountsChanged(pod);
-        allocations.release(pod);
-      }
-      recordEvents(pod, events);
+      observeDeletion(view);
+      const next = this.nextStep(view);
+      if (next && next.dueAt <= view.now) this.applyStep(view, next);
+      else if (!this.prober.sync(view)) return next;
     }
+  }
+
+  private applyStep({ pod, runtime, now }: PodView, step: PodStep): void {
+    const { volumes, allocations, recordEvents } = this.options;
+    const { events, keepsStatus } = step.apply();
+    if (!keepsStatus) {
+      runtime.needsStatusWrite = true;
+      if (runtime.stageName === undefined) runtime.stageStartedAt = now;
+    }
+    if (runtime.terminated) {
+      volumes.onMountsChanged(pod);
+      allocations.release(pod);
+    }
+    recordEvents(pod, events);
   }
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
@@ -164,7 +219,7 @@ class PodSyncer {
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
   const { runtimes } = options;
   const waiting = new WaitingPods();
-  const syncer = new PodSyncer(ctx.clock, options, waiting);
+  const syncer = new PodSyncer(ctx.clock, options, waiting, (key) => queue.add(key));
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet",
@@ -191,9 +246,15 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     },
     stageEndsAt(pod) {
       const runtime = runtimes.find(pod.metadata.uid ?? "");
-      return runtime && endOfStage(syncer.createView(pod, runtime));
+      return runtime && earliestStep([nextLifecycleStep(syncer.createView(pod, runtime))])?.dueAt;
     },
-    forget: (pod) => waiting.delete(keyOf(pod)),
-    stop: queue.stop,
+    forget(pod) {
+      waiting.delete(keyOf(pod));
+      syncer.prober.forget(pod.metadata.uid ?? "");
+    },
+    stop() {
+      queue.stop();
+      syncer.prober.stop();
+    },
   };
 }

@@ -7,6 +7,7 @@ import { parseTime } from "../../client/helpers/time.js";
 import { NOT_ISSUED } from "../certificates/index.js";
 import { isStopped } from "../node/status.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import { withStartFailure } from "../status-manager/reported.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
 
 interface PodDiagnostics {
@@ -127,11 +128,12 @@ function explainWaiting(
 
 /** Explains why a container is not ready. Returns undefined if it is ready. */
 function explainContainer(
-  container: ContainerRuntime,
+  actual: ContainerRuntime,
   runtime: PodRuntime,
   diagnostics: PodDiagnostics,
 ): ContainerExplanation | undefined {
   const { pod, stageEndsAt } = diagnostics;
+  const container = withStartFailure(pod, actual);
   const name = containerPhrase(container, runtime);
   if (container.state.kind === "waiting") return explainWaiting(container, container.state, name, diagnostics);
 
@@ -141,6 +143,8 @@ function explainContainer(
     const next = container.retryAt === undefined ? stageEnd : { next: nextTry(container.retryAt) };
     return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
+  if (container.postStart)
+    return { because: say`${name} is running its postStart hook`, rule: "postStart", unblocks: say`the hook returns` };
   if (container.role === "init")
     return {
       because: say`${name} is still running`,
@@ -283,8 +287,9 @@ function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): 
 /** Explains the init container or sidecar that blocks the others, or else every container that is not ready. */
 function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): DecisionStatement[] {
   const initContainers = runtime.containers.filter((container) => container.role !== "main");
+  const isInitialized = runtime.containers.some(({ role, id }) => role === "main" && id);
   const blockingInit = initContainers.find((container) =>
-    container.role === "sidecar" ? !container.started : !container.ready,
+    container.role === "sidecar" ? !container.started && !isInitialized : !container.ready,
   );
   const containersToExplain = blockingInit
     ? [blockingInit]

@@ -1,41 +1,12 @@
+/** Decides whether a container's program can be deferred without a difference that a user could see. */
 import { posix } from "node:path";
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
-import type { CommandContext, Containers, ProgramActivity } from "../../containers/container.js";
-import { isQuiet, succeedsWithin } from "../command.js";
+import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../containers/container.js";
 import { resolveImage } from "../identity.js";
-import { hasDefaultConfig } from "../ports.js";
-import { type ContainerRuntime, type ContainerSpec, PROBE_FIELDS, type Probe } from "../runtime-manager/runtime.js";
+import type { ContainerSpec } from "../runtime-manager/runtime.js";
 import type { LaunchConfig } from "./types.js";
 
-/**
- * Whether a probe's result is known without running it. An image with its default configuration answers HTTP at `/`,
- * and a command that only sleeps (`isSilent`) listens on no port.
- */
-const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
-  if (probe.exec) return succeedsWithin(probe.exec.command ?? [], probe.timeoutSeconds || 1);
-  if (isSilent) return true;
-
-  const { path = "/", scheme = "HTTP" } = probe.httpGet ?? {};
-  const isDefaultProbe = !probe.grpc && path === "/" && scheme === "HTTP";
-  const runsImageCommand = !container.command && !container.args;
-  return isDefaultProbe && runsImageCommand && hasDefaultConfig(container);
-};
-
-/** Whether any probe needs the container's program to run. */
-const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
-  Object.values(PROBE_FIELDS).some((type) => {
-    const probe = container[type];
-    return probe !== undefined && !isResultPredictable(container, probe, isSilent);
-  });
-
-/**
- * Whether the container is predicted to exit immediately, or to exit later and not be restarted. The program of such a
- * container must really run, so that it leaves a log.
- */
-export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy: string): boolean => {
-  const { seconds = Number.POSITIVE_INFINITY } = prediction?.run ?? {};
-  return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
-};
+type Classifier = Pick<Containers, "classifyCommand">;
 
 /** The security settings that can prevent the container from writing files; undefined for most containers. */
 function findWriteRestriction(
@@ -44,53 +15,79 @@ function findWriteRestriction(
 ): CommandContext["writeRestriction"] {
   const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
   const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
-  if (!uid && !isRootReadOnly) return undefined;
+  const dropsCapabilities = (securityContext?.capabilities?.drop?.length ?? 0) > 0;
+  if (!uid && !isRootReadOnly && !dropsCapabilities) return undefined;
   const isEmptyDir = (name: string): boolean =>
     pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
   const writableMounts = volumeMounts.filter(({ name, readOnly }) => !readOnly && isEmptyDir(name));
-  return { uid, isRootReadOnly, writablePaths: writableMounts.map(({ mountPath }) => mountPath) };
+  return { uid, isRootReadOnly, dropsCapabilities, writablePaths: writableMounts.map(({ mountPath }) => mountPath) };
 }
+
+const containsMount = (outer: { mountPath: string }, { volumeMounts = [] }: ContainerSpec): boolean =>
+  volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/")));
 
 /**
  * Whether a volume is mounted inside a read-only emptyDir mount. That works only if the inner mount point already
  * exists, which is found out by starting the container.
  */
-export const hasMountBelowReadOnly = (
-  { volumes = [] }: Pick<PodSpec, "volumes">,
-  { volumeMounts = [] }: ContainerSpec,
-): boolean =>
-  volumeMounts.some(
+export const hasMountBelowReadOnly = ({ volumes = [] }: Pick<PodSpec, "volumes">, container: ContainerSpec): boolean =>
+  (container.volumeMounts ?? []).some(
     (outer) =>
       outer.readOnly &&
       volumes.some(({ name, emptyDir }) => name === outer.name && emptyDir) &&
-      volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/"))),
+      containsMount(outer, container),
   );
+
+/** Whether starting the container may create a folder in a volume: a subPath, a mount point or its working directory. */
+function createsFolders({ volumes = [] }: Pick<PodSpec, "volumes">, container: ContainerSpec): boolean {
+  const isProjected = (name: string): boolean =>
+    volumes.some((v) => v.name === name && (v.configMap ?? v.secret ?? v.projected ?? v.downwardAPI) !== undefined);
+  return (
+    !!container.workingDir ||
+    (container.volumeMounts ?? []).some(
+      (mount) => (mount.subPath || mount.subPathExpr || containsMount(mount, container)) && !isProjected(mount.name),
+    )
+  );
+}
+
+/** Classifies one container of a pod. `launchConfig` is called only if the spec does not say enough. */
+export function classifyContainer(
+  containers: Classifier,
+  spec: ContainerSpec,
+  pod: Pick<PodSpec, "securityContext" | "volumes" | "shareProcessNamespace">,
+  launchConfig?: () => LaunchConfig,
+): ProgramActivity {
+  const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
+  const needsConfig = hasReferences || (spec.envFrom?.length ?? 0) > 0;
+  const config = needsConfig ? launchConfig?.() : undefined;
+  const { command, args } = config ?? spec;
+  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").canonicalName, command, args, {
+    volumeMounts: spec.volumeMounts,
+    variables: config ? [...config.env.keys()] : spec.env?.map(({ name }) => name),
+    writeRestriction: findWriteRestriction(pod, spec),
+  });
+  if (typeof activity === "string") return activity;
+  // In a shared process namespace, other containers see the process, and it is not PID 1.
+  const isVisible = pod.shareProcessNamespace || createsFolders(pod, spec) || (needsConfig && !config);
+  return isVisible ? "acts" : activity;
+}
 
 /**
- * Decides when a container's program starts: "acts" means immediately, "waits" means when a client or probe needs it,
- * and "none" means that the program is not simulated.
+ * Whether a server is certain to get its ports. If another program in its network namespace could take one, the order
+ * of their starts decides, so the server must not be deferred.
  */
-export function classifyContainer(
-  containers: Pick<Containers, "classifyCommand">,
-  container: ContainerRuntime,
-  pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
-  launchConfig: () => LaunchConfig,
-): ProgramActivity {
-  const { spec } = container;
-  // The launch configuration has the command line with its `$(VAR)` references expanded.
-  const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
-  const { command, args } = hasReferences ? launchConfig() : spec;
-  const commandContext = { volumeMounts: spec.volumeMounts, writeRestriction: findWriteRestriction(pod, spec) };
-  const activity = containers.classifyCommand(
-    resolveImage(spec.image ?? "").canonicalName,
-    command,
-    args,
-    commandContext,
-  );
-  if (activity === "none") return activity;
-
-  const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
-  if (needsRealProbe(spec, isSilent)) return "acts";
-  if (isSilent) return "waits";
-  return runsToCompletion(container, pod.restartPolicy ?? "Always") ? "acts" : activity;
+export function ownsItsPorts(
+  containers: Classifier,
+  spec: ContainerSpec,
+  pod: PodSpec,
+  { ports }: IdleProgram,
+): boolean {
+  if (ports.length === 0) return true;
+  if (pod.hostNetwork) return false;
+  const sidecars = pod.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always") ?? [];
+  return [...sidecars, ...pod.containers].every((other) => {
+    if (other.name === spec.name) return true;
+    const activity = classifyContainer(containers, other, pod);
+    return activity === "none" || (activity !== "acts" && !activity.ports.some((port) => ports.includes(port)));
+  });
 }

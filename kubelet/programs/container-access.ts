@@ -1,43 +1,22 @@
 /**
- * Gives API clients and other containers access to a container. Many programs start lazily, so each access first
+ * Gives API clients and other containers access to a container. Many programs are deferred, so each access first
  * "wakes" (starts) the program.
  */
 import type { RunningContainer } from "../../containers/container.js";
-import { allContainers, type ContainerRuntime, type PodRuntime } from "../runtime-manager/runtime.js";
-import { waitAtMost } from "./pod-work.js";
-import type { ContainerProgram } from "./program.js";
+import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
 import type { ContainerAccess } from "./types.js";
-
-/**
- * Creates a function that starts a container's program on first use. After the start, it calls `onChange` for the pod,
- * because the pod's probes can now reach the program.
- */
-export function createLazyStarter(onChange: (runtime: PodRuntime) => void) {
-  /** Programs that are starting, so that concurrent clients wait for the same start. */
-  const starting = new Map<ContainerProgram, Promise<void>>();
-  return async (runtime: PodRuntime, { program }: ContainerRuntime): Promise<RunningContainer | undefined> => {
-    const wasRunning = program?.isRunning;
-    const container = program?.ensureStarted();
-    if (!program || !container) return undefined;
-    const finishStart = async (): Promise<void> => {
-      await waitAtMost(container.whenIdle());
-      starting.delete(program);
-      onChange(runtime);
-    };
-    if (!wasRunning) starting.set(program, finishStart());
-    await starting.get(program);
-    return container;
-  };
-}
 
 interface ContainerAccessDeps {
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
   /** Starts a container's program, unless it is already running. */
-  readonly wake: ReturnType<typeof createLazyStarter>;
+  wake(runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined>;
   /** Whether the pod has `shareProcessNamespace`. */
   sharesProcessNamespace(runtime: PodRuntime): boolean;
 }
+
+const isSlowServer = ({ ready, program, spec }: ContainerRuntime): boolean =>
+  ready && spec.readinessProbe !== undefined && program?.runsCommand === true && !program.idle && !program.isPrompt;
 
 export function createContainerAccess({
   pods,
@@ -45,20 +24,26 @@ export function createContainerAccess({
   wake,
   sharesProcessNamespace,
 }: ContainerAccessDeps): Omit<ContainerAccess, "skippedCommands"> {
+  // A connection does not start a program that waits for its turn after mockube has restarted.
   const wakeAll = (runtime: PodRuntime) =>
-    runtime.containers.map((container) => container.state.kind === "running" && wake(runtime, container));
+    runtime.containers
+      .filter((container) => isRunning(container) && !(container.isResuming && container.program?.mustStartInOrder))
+      .map((container) => wake(runtime, container));
   return {
     async container(uid, name) {
       const runtime = find(uid);
       const container =
-        runtime &&
-        allContainers(runtime).find((candidate) => candidate.spec.name === name && candidate.state.kind === "running");
+        runtime && allContainers(runtime).find((candidate) => candidate.spec.name === name && isRunning(candidate));
       if (!container) return undefined;
       // With a shared process namespace, the container can see the other containers' processes, so start those too.
       if (sharesProcessNamespace(runtime)) await Promise.allSettled(wakeAll(runtime));
       return wake(runtime, container);
     },
     hasSynced: (uid) => find(uid) !== undefined,
+    hasSlowServer() {
+      for (const runtime of pods()) if (runtime.containers.some(isSlowServer)) return true;
+      return false;
+    },
     writtenBytes(uid, name) {
       const runtime = find(uid);
       const container = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);

@@ -64,17 +64,17 @@ function decodeStatus(response: Buffer): string {
 function toProbeResult(code: number, text: string, response: Buffer): ProbeResult {
   if (code === UNIMPLEMENTED) {
     const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;
-    return { result: "failed", output };
+    return { result: "failure", output };
   }
   if (code !== 0) {
     return {
-      result: "failed",
+      result: "failure",
       output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}`,
     };
   }
   const state = decodeStatus(response);
-  if (state === "SERVING") return { result: "passed", output: "service healthy" };
-  return { result: "failed", output: `service unhealthy (responded with "${state}")` };
+  if (state === "SERVING") return { result: "success", output: "service healthy" };
+  return { result: "failure", output: `service unhealthy (responded with "${state}")` };
 }
 
 /** Sends a health check for a service. Rejects if there is no response. */

@@ -1,90 +1,95 @@
-/** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
+/** Runs the `exec` and `httpGet` hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
 
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
-import type { Clock } from "../../client/component/types.js";
-import type { Containers, OnSkipped } from "../../containers/container.js";
 import { httpFallbackEvent, type PodEvent } from "../events.js";
-import { resolveProbePort } from "../ports.js";
-import type { ContainerRuntime } from "../runtime-manager/runtime.js";
+import { execID } from "../identity.js";
+import { networkErrorMessage, portNameError, probeHost, probePort } from "../ports.js";
+import { execErrorMessage } from "../prediction.js";
+import { formatPod, type PodRuntime } from "../runtime-manager/runtime.js";
+import { dialFromNode, UnknownTargetError } from "./dial.js";
 import { execInContainer } from "./exec.js";
-import { gatewayOf, NotTlsError, type ProbeRequest, sendHttpGet } from "./http.js";
+import { NotTlsError, type ProbeRequest, sendHttpGet } from "./http.js";
+import { describeNetworkError, type HandlerTarget } from "./run-probe.js";
 
 interface HookContext {
-  readonly kubernetesVersion: string;
-  readonly containers: Containers;
-  readonly clock: Clock;
-  readonly container: ContainerRuntime;
-  readonly ip: string;
-  /** The pod has `hostNetwork`. */
-  readonly usesHostNetwork: boolean;
-  /** Reports a program that the hook needed but that is not simulated. */
-  readonly onSkipped: OnSkipped;
+  readonly runtime: PodRuntime;
+  /** The container's name. */
+  readonly name: string;
   recordEvent(event: PodEvent): void;
 }
 
-const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || host.startsWith("127.");
-
-/**
- * Runs an HTTP hook, for which any response counts as success. The request comes from the node, so it can reach pod and
- * Service IPs but does not use cluster DNS.
- */
+/** Runs an HTTP hook, for which any response counts as success. Resolves to the error if it fails. */
 async function runHttpHook(
-  { containers, container, ip, usesHostNetwork, recordEvent, onSkipped, kubernetesVersion }: HookContext,
-  { httpGet }: LifecycleHandler,
-): Promise<boolean> {
-  const { host: explicitHost, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
-  // The node's loopback address reaches the pod only if the pod shares the node's network.
-  if (explicitHost && isLoopback(explicitHost) && !usesHostNetwork) return false;
-  const host = !explicitHost || isLoopback(explicitHost) ? ip : explicitHost;
-  const port = resolveProbePort(container.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
-  // Fail if the hook names a port that the container does not declare. Source: resolvePort.
-  if (port === undefined) return false;
+  target: HandlerTarget,
+  handler: LifecycleHandler,
+  { recordEvent }: HookContext,
+): Promise<string | undefined> {
+  const { container, runtime, kubernetesVersion, onSkipped } = target;
+  const { path = "/", scheme, httpHeaders: headers = [] } = handler.httpGet ?? {};
+  const host = probeHost(handler) ?? runtime.ip ?? "";
+  const port = probePort(container.spec, handler);
+  if (port === undefined) return portNameError(container.spec, handler);
 
-  const isSecure = scheme === "HTTPS";
-  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${kubernetesVersion}` };
-  // Any address other than the pod's own is dialled from the node.
-  const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
-  const send = (request: ProbeRequest): Promise<unknown> => sendHttpGet(network, request, new AbortController().signal);
-
+  const agent = `kube-lifecycle/${kubernetesVersion}`;
+  const request = { isSecure: scheme === "HTTPS", address: host, port, path, headers, agent };
+  const send = async (next: ProbeRequest): Promise<unknown> =>
+    sendHttpGet(await dialFromNode(target, host, port), next, new AbortController().signal);
   try {
-    await send(target).catch(async (error) => {
+    await send(request).catch(async (error) => {
       // If the server answers an HTTPS request in plain HTTP, retry without TLS, and without the Authorization header.
       if (!(error instanceof NotTlsError && error.isHttp)) throw error;
       await send({
-        ...target,
+        ...request,
         isSecure: false,
         headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization"),
       });
       recordEvent(httpFallbackEvent(`${host}:${port}`));
     });
-    return true;
-  } catch {
-    // If mockube does not fully simulate the pod's server, the real one might have answered. The hook then counts as
-    // successful. Passing undefined to `onSkipped` reports that the whole hook was skipped.
-    const isResultUnknown =
-      host === ip && (!containers.isListening(host) || container.program?.hasSkippedProgram === true);
-    if (isResultUnknown) onSkipped(undefined);
-    return isResultUnknown;
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof UnknownTargetError))
+      return networkErrorMessage(handler, host, port, describeNetworkError(error));
+    // A real server might have answered, so the hook counts as successful. Passing no name reports it as skipped.
+    onSkipped(undefined);
+    return undefined;
   }
 }
 
-/** Runs a lifecycle hook and resolves to whether it succeeded. */
-export async function runHook(context: HookContext, handler: LifecycleHandler): Promise<boolean> {
-  const { clock, container, onSkipped } = context;
-  if (handler.sleep) {
-    const ms = handler.sleep.seconds * 1000;
-    await new Promise<void>((resolve) => clock.setTimeout(resolve, ms));
-    return true;
-  }
-  if (handler.httpGet) return runHttpHook(context, handler);
-  const command = handler.exec?.command ?? [];
+/** Runs a command as a hook. Resolves to the error and the output if it fails. */
+async function runExecHook(target: HandlerTarget, command: readonly string[]): Promise<[string, string] | undefined> {
   try {
-    const runningContainer = container.program?.ensureStarted();
-    // Without a simulated program or a command, nothing can fail.
-    if (!runningContainer || !handler.exec) return true;
-    const outcome = await execInContainer(runningContainer, command, clock, onSkipped);
-    return !outcome || outcome.exitCode === 0;
-  } catch {
-    return false;
+    const { exitCode = 0, output = "" } =
+      (await execInContainer(target.running, command, target.clock, target.onSkipped)) ?? {};
+    return exitCode === 0 ? undefined : [`command '${command.join(" ")}' exited with ${exitCode}: `, output];
+  } catch (error) {
+    const id = execID(target.container.spec.name, command, 0);
+    return [
+      `rpc error: code = Unknown desc = ${execErrorMessage(id, command[0] ?? "", (error as { code?: string }).code)}`,
+      "",
+    ];
   }
+}
+
+const NOT_RUNNING =
+  "rpc error: code = Unknown desc = failed to exec in container: container is in CONTAINER_EXITED state";
+
+/** Runs a hook, and resolves to its error message if it fails. `target` is undefined if the container has exited. */
+export async function runHook(
+  target: HandlerTarget | undefined,
+  handler: LifecycleHandler,
+  context: HookContext,
+): Promise<string | undefined> {
+  const subject = `for Container "${context.name}" in Pod "${formatPod(context.runtime)}"`;
+  if (handler.httpGet) {
+    const error = target ? await runHttpHook(target, handler, context) : "EOF";
+    return error && `HTTP lifecycle hook (${handler.httpGet.path ?? ""}) ${subject} failed - error: ${error}`;
+  }
+  // The API accepts `tcpSocket`, but the kubelet does not support it.
+  if (!handler.exec) return "Cannot run handler: invalid handler";
+  const { command = [] } = handler.exec;
+  const [error, output] = (target ? await runExecHook(target, command) : [NOT_RUNNING, ""]) ?? [];
+  return (
+    error &&
+    `Exec lifecycle hook ([${command.join(" ")}]) ${subject} failed - error: ${error}, message: ${JSON.stringify(output)}`
+  );
 }

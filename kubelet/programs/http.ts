@@ -2,7 +2,6 @@
 import { request } from "node:http";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import type { Containers } from "../../containers/container.js";
 
 export interface ProbeRequest {
   /** Uses TLS. The kubelet does not verify the certificate. */
@@ -24,9 +23,6 @@ export interface ProbeResponse {
 
 /** Source: pkg/probe/http maxRespBodyLength. */
 const MAX_BODY_BYTES = 10 * 1024;
-
-/** Returns the first address of a pod's subnet, which is the source of connections from its node. */
-export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/, "1");
 
 /** Thrown if the server responds with something other than TLS. The message is the same as in Go. */
 export class NotTlsError extends Error {
@@ -65,13 +61,12 @@ function startTls(connection: Duplex): Promise<Duplex> {
   });
 }
 
-/** Sends a GET request. Rejects on a connection or TLS error, or when `signal` aborts. */
+/** Sends a GET request over a new connection. Rejects on a TLS error, or when `signal` aborts. */
 export async function sendHttpGet(
-  containers: Pick<Containers, "connect">,
+  socket: Duplex,
   { isSecure, address, port, path, headers, agent }: ProbeRequest,
   signal: AbortSignal,
 ): Promise<ProbeResponse> {
-  const socket = await containers.connect(address, port, gatewayOf(address));
   const end = (): void => void socket.destroy();
   signal.addEventListener("abort", end, { once: true });
   const connection = isSecure ? await startTls(socket) : socket;

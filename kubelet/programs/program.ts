@@ -3,7 +3,7 @@
  * "placeholder" runs instead of a command that is not simulated, and a "skip" is the record of such a command. A
  * "stand-in" is a program that the cluster supplies in place of the image's own.
  */
-import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
+import type { IdleProgram, OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import {
   type ContainerRuntime,
@@ -14,7 +14,7 @@ import {
 import { isForeignVolume } from "./foreign-volumes.js";
 import type { StartSnapshot } from "./launch-config/start.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
-import type { ContainerAttempt, LogWriter, ProgramOptions } from "./types.js";
+import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "./types.js";
 
 /** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength, …LogLines, …LogLength. */
 const MAX_TERMINATION_MESSAGE_BYTES = 4096;
@@ -24,8 +24,11 @@ const MAX_RECORDED_SKIPS = 100;
 
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
-  /** Called when the program exits without being stopped. */
-  onExit(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
+  now(): number;
+  /** Called when the program exits, unless the kubelet has killed it. */
+  onExit(runtime: PodRuntime): void;
+  /** Called when the program opens a port. */
+  onListen(runtime: PodRuntime): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
   onAbandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
   /** Records that a command, probe or hook was not simulated. */
@@ -37,7 +40,10 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
 interface ProgramStart {
   /** The API objects that the container reads only once, at its start. */
   readonly snapshot: StartSnapshot;
-  readonly startedAt: number;
+  /** Set if the program only waits, and says what is certain about it. */
+  readonly idle: IdleProgram | undefined;
+  /** Whether the program need not start until something needs it. */
+  readonly isDeferrable: boolean;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
   readonly isBackgroundWork: boolean;
   /**
@@ -49,15 +55,12 @@ interface ProgramStart {
   readonly standIn?: StandIn | undefined;
 }
 
-/** The state of a container that is being stopped. */
-export interface Stopping {
-  /** The time of the stop request and the grace period, both in milliseconds. */
-  readonly requestedAt: number;
-  readonly graceMs: number;
-  /** Whether the container is still running its preStop hook or handling SIGTERM. */
-  readonly isBusy: boolean;
-  /** When SIGTERM was sent, in milliseconds after `requestedAt`. Undefined until then. */
-  readonly sigtermAfterMs?: number;
+interface ProgramExit {
+  readonly exitCode: number;
+  /** The termination reason, if it does not follow from the exit code. */
+  readonly reason?: string;
+  /** The time of the exit, in milliseconds. */
+  readonly at: number;
 }
 
 export class ContainerProgram {
@@ -67,8 +70,18 @@ export class ContainerProgram {
    */
   runsCommand: boolean;
   readonly placeholder: SkippedCommand | undefined;
-  stopping: Stopping | undefined;
+  readonly idle: IdleProgram | undefined;
+  readonly isDeferrable: boolean;
+  readonly isBackgroundWork: boolean;
   hasExited = false;
+  /** How the program exited. It is not set if the kubelet has killed the program. */
+  exit: ProgramExit | undefined;
+  /** Whether the program had no handler for the stop signal when it got it. Undefined until then. */
+  hasIgnoredSignal: boolean | undefined;
+  /** Set while a deferred program starts and catches up. */
+  waking: Promise<void> | undefined;
+  /** Whether the first readiness probe succeeded, right after the start. */
+  isPrompt = false;
   /** True until the first attempt to start the program. */
   private wasNeverStarted = true;
   /** Whether anything has asked for the running container through `ensureStarted`. */
@@ -81,8 +94,6 @@ export class ContainerProgram {
   private log: LogWriter | undefined;
   private readonly spec: ContainerRuntime["spec"];
   private readonly snapshot: StartSnapshot;
-  private readonly startedAt: number;
-  private readonly isRoutine: boolean;
   private readonly mustEnd: boolean;
   /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
   private recordedSkips: Set<string> | undefined;
@@ -92,12 +103,13 @@ export class ContainerProgram {
     private readonly host: ProgramHost,
     private readonly runtime: PodRuntime,
     private readonly containerRuntime: ContainerRuntime,
-    { snapshot, startedAt, isBackgroundWork, placeholder, standIn, isExpectedToExit }: ProgramStart,
+    { snapshot, idle, isDeferrable, isBackgroundWork, placeholder, standIn, isExpectedToExit }: ProgramStart,
   ) {
     this.spec = containerRuntime.spec;
     this.snapshot = snapshot;
-    this.startedAt = startedAt;
-    this.isRoutine = isBackgroundWork;
+    this.idle = idle;
+    this.isDeferrable = isDeferrable;
+    this.isBackgroundWork = isBackgroundWork;
     this.runsCommand = placeholder === undefined;
     this.placeholder = placeholder;
     this.standIn = standIn;
@@ -116,6 +128,20 @@ export class ContainerProgram {
   /** Whether the program has not started yet, because no client has needed it. */
   get isDeferred(): boolean {
     return this.wasNeverStarted && !this.hasExited;
+  }
+
+  get isWaking(): boolean {
+    return this.waking !== undefined;
+  }
+
+  /** When a deferred program has finished sleeping, in milliseconds. */
+  get idleUntil(): number {
+    return this.containerRuntime.runningSince + (this.idle?.seconds ?? Number.POSITIVE_INFINITY) * 1000;
+  }
+
+  /** Whether the program does work when it starts, which may depend on the containers before it. */
+  get mustStartInOrder(): boolean {
+    return this.runsCommand && !this.idle;
   }
 
   /** Whether the real container might run a server that the simulation skipped. */
@@ -157,30 +183,27 @@ export class ContainerProgram {
     return this.isRunning ? (this.container?.rootFsUsedBytes() ?? 0) : 0;
   }
 
-  /**
-   * Starts the program if needed, and returns the running container. Undefined if it has ended. Throws SystemError if
-   * it cannot start.
-   */
+  /** Starts the program if needed, and returns the running container. Undefined if it has ended or cannot start. */
   ensureStarted(): RunningContainer | undefined {
     if (this.hasExited) return undefined;
     this.hasClients = true;
     try {
       return this.container ?? this.start();
-    } catch (error) {
+    } catch {
       // The container has already been reported as running. Report a start error, so that it does not stay ready
       // without a program.
-      if (this.runsCommand) {
-        this.hasExited = true;
-        this.host.onExit(this.runtime, this.containerRuntime, START_ERROR_EXIT_CODE, START_ERROR);
-      }
-      throw error;
+      if (this.runsCommand) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR });
+      return undefined;
     }
   }
 
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
+    const { containerRuntime, host } = this;
+    // Only a program that waits is backdated. Any other runs from the beginning, also after mockube has restarted.
+    if (this.mustStartInOrder) containerRuntime.runningSince = host.now();
     this.wasNeverStarted = false;
-    const log = this.host.logs.openWriter(this.attempt, this.startedAt);
+    const log = host.logs.openWriter(this.attempt, containerRuntime.runningSince);
     try {
       this.container = this.launch(log);
     } catch (error) {
@@ -190,23 +213,37 @@ export class ContainerProgram {
     this.log = log;
 
     const { container } = this;
-    void container.whenIdle().then(() => log.endStartup());
-    void container.exited.then((code) => this.reportExit(container, code));
+    void container.whenIdle().then(() => log.backdate(undefined));
+    void container.exited.then((exitCode) => {
+      // Do not report an exit that `end` or `release` caused.
+      if (this.hasExited || this.container !== container) return;
+      this.reportExit(container.isOomKilled ? { exitCode, reason: "OOMKilled" } : { exitCode });
+    });
     return container;
   }
 
+  launchConfig(): LaunchConfig {
+    return this.host.launchConfigOf(this.runtime, this.containerRuntime, this.spec, this.snapshot);
+  }
+
+  /** Sets the time that the program and its log see, or returns them to the cluster's time. */
+  backdate(time: number | undefined): void {
+    this.container?.backdate(time);
+    this.log?.backdate(time);
+  }
+
   private launch(log: LogWriter): RunningContainer {
-    const { host, runtime, containerRuntime, startedAt, isRoutine, standIn, mustEnd } = this;
-    const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
+    const { host, runtime, containerRuntime, isBackgroundWork, standIn, mustEnd } = this;
+    const launchConfig = this.launchConfig();
     // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
     const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
     const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
-    const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
+    const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
     return host.containers.start({
       ...launchConfig,
       stdin,
-      startedAt,
-      isBackgroundWork: isRoutine,
+      startedAt: containerRuntime.runningSince,
+      isBackgroundWork,
       standIn,
       isExpectedToExit: mustEnd,
       placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
@@ -214,6 +251,7 @@ export class ContainerProgram {
       hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
       onSkipped: this.createSkipRecorder("command"),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
+      onListen: () => host.onListen(runtime),
       stdout: log.stdout,
       stderr: log.stderr,
     });
@@ -227,11 +265,10 @@ export class ContainerProgram {
     if (canRelease) void this.whenIdle().then(() => this.release());
   }
 
-  private reportExit(container: RunningContainer, code: number): void {
-    // Do not report an exit that `end` or `release` caused.
-    if (this.hasExited || this.container !== container) return;
+  private reportExit(exit: Omit<ProgramExit, "at">): void {
     this.hasExited = true;
-    this.host.onExit(this.runtime, this.containerRuntime, code, container.isOomKilled ? "OOMKilled" : undefined);
+    this.exit = { ...exit, at: this.host.now() };
+    this.host.onExit(this.runtime);
   }
 
   /**
@@ -240,7 +277,7 @@ export class ContainerProgram {
    */
   private release(): void {
     const { container, log } = this;
-    if (!container || container.hasWrittenToRootFs || this.hasClients || this.hasExited || this.stopping) return;
+    if (!container || container.hasWrittenToRootFs || this.hasClients || this.hasExited) return;
     this.container = undefined;
     this.log = undefined;
     this.isReleased = true;
@@ -256,17 +293,11 @@ export class ContainerProgram {
     await this.container?.exited;
   }
 
-  /** Whether the program ignores SIGTERM because it has no handler. */
-  get ignoresSigterm(): boolean {
-    return this.isRunning && this.container?.handlesSignal("TERM") === false;
-  }
-
-  /** Sends SIGTERM. Resolves when the program exits, or immediately if it ignores the signal. */
-  async terminate(): Promise<void> {
-    if (!this.container || this.hasExited) return;
-    const { ignoresSigterm } = this;
+  /** Sends the stop signal, once. A placeholder is not signalled, because the kubelet decides how it ends. */
+  terminate(): void {
+    if (!this.container || this.hasExited || !this.runsCommand || this.hasIgnoredSignal !== undefined) return;
+    this.hasIgnoredSignal = !this.container.handlesSignal("TERM");
     this.container.signal("TERM");
-    if (!ignoresSigterm) await this.container.exited;
   }
 
   /**

@@ -1,131 +1,195 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
+import type { Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
-import { execID } from "../identity.js";
-import { connectionRefusedMessage, resolveProbePort } from "../ports.js";
+import { execID, resolveImage } from "../identity.js";
+import type { SkippedCommands } from "../logs/skipped.js";
+import { connectionRefusedMessage, networkErrorMessage, ownProbePort, probeHost, probePort } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
-import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/runtime.js";
+import { DialError, dialFromNode, mayHideServer, UnknownTargetError } from "./dial.js";
 import { execInContainer } from "./exec.js";
-import { gatewayOf, NotTlsError, type ProbeResponse, sendHttpGet } from "./http.js";
+import { isForeignVolume } from "./foreign-volumes.js";
+import { NotTlsError, type ProbeResponse, sendHttpGet } from "./http.js";
+import { expandReferences } from "./launch-config/expand.js";
+import { normalizePath } from "./launch-config/folders.js";
 
 export interface ProbeResult {
-  /** The outcome. `errored` means that the probe could not be run, and counts as neither success nor failure. */
-  readonly result: "passed" | "warned" | "failed" | "errored";
+  /**
+   * `unknown` means that the result depends on something that is not simulated, and counts as success. `error` means
+   * that the probe could not be run, and counts as neither success nor failure.
+   */
+  readonly result: "success" | "failure" | "unknown" | "error";
   readonly output: string;
+  /** Set for a success that gets a ProbeWarning Event. */
+  readonly isWarning?: true;
+  /** Set for a failure because nothing listens on the port. */
+  readonly isRefused?: boolean;
 }
 
-/** The container that is probed. */
-interface ProbeTarget {
+/** The container that a probe or hook runs against. */
+export interface HandlerTarget {
   readonly kubernetesVersion: string;
-  readonly container: RunningContainer;
-  readonly containers: Pick<Containers, "connect">;
-  /** Reports a program that the probe needed but that is not simulated. */
+  readonly pod: Pod;
+  readonly runtime: PodRuntime;
+  readonly container: ContainerRuntime;
+  readonly running: RunningContainer;
+  readonly containers: Containers;
+  readonly skipped: Pick<SkippedCommands, "list">;
+  /** Reports something that the probe or hook needed but that is not simulated. */
   readonly onSkipped: OnSkipped;
-  readonly spec: Spec;
-  readonly ip: string;
   readonly clock: Clock;
 }
 
-const userAgent = ({ kubernetesVersion }: ProbeTarget): string => `kube-probe/${kubernetesVersion}`;
+const userAgent = ({ kubernetesVersion }: HandlerTarget): string => `kube-probe/${kubernetesVersion}`;
 /** Source: pkg/probe/http RedirectChecker. */
 const MAX_REDIRECTS = 10;
 
-const PASSED: ProbeResult = { result: "passed", output: "" };
-const failed = (output: string): ProbeResult => ({ result: "failed", output });
+export const SUCCESS: ProbeResult = { result: "success", output: "" };
+export const UNKNOWN: ProbeResult = { result: "unknown", output: "" };
+const failed = (output: string): ProbeResult => ({ result: "failure", output });
+export const refused = (probe: Probe, ip: string, port: number): ProbeResult => ({
+  ...failed(connectionRefusedMessage(probe, ip, port)),
+  isRefused: true,
+});
 
-async function execProbe(
-  { container, spec, clock, onSkipped }: ProbeTarget,
-  argv: readonly string[],
-  timeoutSeconds: number,
-): Promise<ProbeResult> {
+/**
+ * Expands `$(NAME)` in a probe's command. Only the literal values in `env` are used, so a variable with `valueFrom` is
+ * empty. Source: container/helpers.go ExpandContainerCommandOnlyStatic.
+ */
+const expandCommand = ({ env = [] }: ContainerSpec, command: readonly string[] = []): string[] =>
+  command.map((word) =>
+    expandReferences(word, (reference) => {
+      const variable = env.findLast(({ name }) => name === reference);
+      return variable && (variable.value ?? "");
+    }),
+  );
+
+async function execProbe(target: HandlerTarget, argv: readonly string[], timeoutSeconds: number): Promise<ProbeResult> {
+  let hasSkipped = false;
+  const onSkipped: OnSkipped = (missing) => {
+    hasSkipped = true;
+    target.onSkipped(missing);
+  };
   try {
-    const outcome = await execInContainer(container, argv, clock, onSkipped, timeoutSeconds * 1000);
+    const outcome = await execInContainer(target.running, argv, target.clock, onSkipped, timeoutSeconds * 1000);
     if (!outcome)
       return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
-    return { result: outcome.exitCode === 0 ? "passed" : "failed", output: outcome.output };
+    if (outcome.exitCode !== 0) return failed(outcome.output);
+    return hasSkipped ? UNKNOWN : SUCCESS;
   } catch (error) {
     // Derive the ID from time 0, so that repeated failures have the same message and their Events are aggregated.
-    const id = execID(spec.name, argv, 0);
+    const id = execID(target.container.spec.name, argv, 0);
     const output = `rpc error: code = Unknown desc = ${execErrorMessage(id, argv[0] ?? "", (error as { code?: string }).code)}`;
-    return { result: "errored", output };
+    return { result: "error", output };
   }
 }
 
 const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
-function httpResult({ status, body }: ProbeResponse): ProbeResult {
-  if (status >= 200 && status < 300) return { result: "passed", output: body };
-  if (isRedirect(status)) return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
-  return failed(`HTTP probe failed with statuscode: ${status}`);
+/** Whether an HTTP error may be due to something that mockube has skipped. */
+function isErrorUncertain({ runtime, container, containers, skipped }: HandlerTarget, status: number): boolean {
+  if (containers.isStrict) return false;
+  // A skipped program may have written the page, or may be the backend of a proxy.
+  const isForeign = ({ mountPath }: { mountPath: string }): boolean =>
+    isForeignVolume(runtime, container, normalizePath(mountPath), skipped);
+  if (mayHideServer(container) || container.spec.volumeMounts?.some(isForeign)) return true;
+  return (status >= 500 || container.hasSkipped === true) && runtime.containers.some(mayHideServer);
+}
+
+function httpResult(target: HandlerTarget, { status, body }: ProbeResponse): ProbeResult {
+  if (status >= 200 && status < 300) return SUCCESS;
+  if (isRedirect(status))
+    return { result: "success", isWarning: true, output: `Probe terminated redirects, Response body: ${body}` };
+  return isErrorUncertain(target, status) ? UNKNOWN : failed(`HTTP probe failed with statuscode: ${status}`);
 }
 
 /** Runs an HTTP probe, following redirects to the same host. `signal` aborts the probe. */
 async function httpProbe(
-  probed: ProbeTarget,
+  target: HandlerTarget,
   { httpGet }: Probe,
+  host: string,
   port: number,
   signal: AbortSignal,
 ): Promise<ProbeResult> {
   const { path = "/", scheme = "HTTP", httpHeaders: headers = [] } = httpGet ?? {};
-  let url = new URL(path, `${scheme}://${probed.ip}:${port}`);
+  let url = new URL(path, `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`);
   for (let redirects = 0; ; redirects++) {
     const isSecure = url.protocol === "https:";
-    const target = {
+    const request = {
       isSecure,
-      address: probed.ip,
+      address: host,
       port: Number(url.port || (isSecure ? 443 : 80)),
       path: `${url.pathname}${url.search}`,
       headers,
-      agent: userAgent(probed),
+      agent: userAgent(target),
     };
-    const reply = await sendHttpGet(probed.containers, target, signal);
-    if (!isRedirect(reply.status) || !reply.location) return httpResult(reply);
+    const reply = await sendHttpGet(await dialFromNode(target, host, request.port), request, signal);
+    if (!isRedirect(reply.status) || !reply.location) return httpResult(target, reply);
 
     const next = new URL(reply.location, url);
-    if (next.hostname !== url.hostname) return httpResult(reply);
+    if (next.hostname !== url.hostname) return httpResult(target, reply);
     if (redirects === MAX_REDIRECTS) return failed(`Get "${next.href}": stopped after ${MAX_REDIRECTS} redirects`);
     url = next;
   }
 }
 
-/** Describes why a network probe failed, in the words of Go's net package. */
-function networkErrorMessage(probed: ProbeTarget, probe: Probe, error: unknown, hasTimedOut: boolean): string {
-  const refusedMessage = connectionRefusedMessage(probed.spec, probe, probed.ip);
-  if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return refusedMessage;
-
-  let cause = "EOF";
-  if (hasTimedOut) cause = "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
-  else if (error instanceof NotTlsError) cause = error.message;
-  // Keep the `Get "<url>": ` prefix, and replace the dial error with the actual cause.
-  return refusedMessage.replace(/dial tcp .*$/, cause);
+/** Describes why a request got no response, in the words of Go's net packages. */
+export function describeNetworkError(error: unknown, hasTimedOut = false): string {
+  if (hasTimedOut) return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
+  return error instanceof DialError || error instanceof NotTlsError ? error.message : "EOF";
 }
 
 /** Runs an HTTP, gRPC or TCP probe. */
-async function networkProbe(probed: ProbeTarget, probe: Probe, timeoutSeconds: number): Promise<ProbeResult> {
-  const port = probe.grpc?.port ?? resolveProbePort(probed.spec, probe);
-  if (port === undefined) return PASSED;
+async function networkProbe(target: HandlerTarget, probe: Probe, timeoutSeconds: number): Promise<ProbeResult> {
+  const host = probeHost(probe) ?? target.runtime.ip ?? "";
+  const port = probePort(target.container.spec, probe) ?? 0;
   const timeout = new AbortController();
-  const timer = probed.clock.setTimeout(() => timeout.abort(), timeoutSeconds * 1000, "periodic");
+  const timer = target.clock.setTimeout(() => timeout.abort(), timeoutSeconds * 1000, "periodic");
   try {
-    if (probe.httpGet) return await httpProbe(probed, probe, port, timeout.signal);
+    if (probe.httpGet) return await httpProbe(target, probe, host, port, timeout.signal);
     // Import lazily, because HTTP/2 is slow to load and few probes need it.
     const grpc = probe.grpc && (await import("./grpc.js"));
-    const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
-    if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", userAgent(probed), timeout.signal);
+    const connection = await dialFromNode(target, host, port);
+    if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", userAgent(target), timeout.signal);
     // A TCP probe only needs the connection to open.
     connection.destroy();
-    return PASSED;
+    return SUCCESS;
   } catch (error) {
-    return failed(networkErrorMessage(probed, probe, error, timeout.signal.aborted));
+    if (error instanceof UnknownTargetError) return UNKNOWN;
+    const message = networkErrorMessage(probe, host, port, describeNetworkError(error, timeout.signal.aborted));
+    return { ...failed(message), isRefused: error instanceof DialError && error.isRefused };
   } finally {
-    probed.clock.clearTimeout(timer);
+    target.clock.clearTimeout(timer);
   }
 }
 
-export function runProbe(probed: ProbeTarget, probe: Probe): Promise<ProbeResult> {
+export async function runProbe(target: HandlerTarget, probe: Probe): Promise<ProbeResult> {
   const timeoutSeconds = probe.timeoutSeconds || 1;
-  return probe.exec
-    ? execProbe(probed, probe.exec.command ?? [], timeoutSeconds)
-    : networkProbe(probed, probe, timeoutSeconds);
+  if (probe.exec) return execProbe(target, expandCommand(target.container.spec, probe.exec.command), timeoutSeconds);
+  const result = await networkProbe(target, probe, timeoutSeconds);
+  // Passing no name reports the whole probe as skipped.
+  if (result.result === "unknown") target.onSkipped(undefined);
+  return result;
+}
+
+/** Returns the result of a probe against a deferred program, or undefined if the program must start to give it. */
+export function predictDeferredProbe(
+  containers: Pick<Containers, "isNoOp">,
+  { program, spec }: ContainerRuntime,
+  probe: Probe,
+): ProbeResult | undefined {
+  const idle = program?.isDeferred ? program.idle : undefined;
+  if (!idle) return undefined;
+  if (probe.exec) {
+    const image = resolveImage(spec.image ?? "").canonicalName;
+    return containers.isNoOp(image, probe.exec.command ?? []) ? SUCCESS : undefined;
+  }
+
+  const port = ownProbePort(spec, probe);
+  if (port === undefined || probe.grpc || !idle.ports.includes(port)) return undefined;
+  const { path = "/", scheme = "HTTP", httpHeaders = [] } = probe.httpGet ?? {};
+  const isPlainRequest = path === "/" && scheme === "HTTP" && httpHeaders.length === 0;
+  return !probe.httpGet || (isPlainRequest && idle.servesRoot) ? SUCCESS : undefined;
 }

@@ -1,19 +1,17 @@
 /**
- * Runs the programs of the containers on all nodes. A program starts immediately if its activity is "acts", and is
- * deferred until a client needs it if it is "waits". With "none", the command is not simulated and a placeholder runs
- * instead, as in every container in opaque mode. A "stand-in" is a program that the cluster supplies in place of the
- * image's own. Throughout, `c` is the kubelet's state of one container.
+ * Runs the programs of the containers on all nodes. An idle program is deferred until something needs it. A placeholder
+ * runs instead of a command that is not simulated, as in every container in opaque mode. A "stand-in" is a program that
+ * the cluster supplies in place of the image's own. Throughout, `c` is the kubelet's state of one container.
  */
 
-import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { Clock } from "../../client/component/types.js";
+import type { ActivityTracker, Clock } from "../../client/component/types.js";
+import type { ProgramActivity, RunningContainer } from "../../containers/container.js";
 import { readContainerMode } from "../annotations.js";
-import type { PodEvent } from "../events.js";
+import { hookFailedEvent, type PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
 import { affectsCommand, type SkippedCommand } from "../logs/skipped.js";
-import { resolveProbePort } from "../ports.js";
-import { FOREVER, predictPlaceholder, SIGKILL_EXIT_CODE, startErrorMessage } from "../prediction.js";
+import { FOREVER, predictPlaceholder, startErrorMessage } from "../prediction.js";
 import {
   allContainers,
   type ContainerRuntime,
@@ -23,21 +21,21 @@ import {
   type Probe,
   type ProbeType,
 } from "../runtime-manager/runtime.js";
-import { classifyContainer, hasMountBelowReadOnly, runsToCompletion } from "./classify.js";
-import { createContainerAccess, createLazyStarter } from "./container-access.js";
+import { classifyContainer, hasMountBelowReadOnly, ownsItsPorts } from "./classify.js";
+import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";
 import { runHook } from "./hooks.js";
 import { PodWork, waitAtMost } from "./pod-work.js";
-import { findPortConflicts } from "./port-conflicts.js";
 import { ContainerProgram, type ProgramHost } from "./program.js";
-import { type ProbeResult, runProbe } from "./run-probe.js";
+import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, UNKNOWN } from "./run-probe.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
-import { createStopper, startDeferred } from "./stopping.js";
-import type { ContainerAccess, LaunchConfig, ProgramOptions } from "./types.js";
+import type { ContainerAccess, ProgramOptions } from "./types.js";
+import { createWaker } from "./waking.js";
 
 interface RunnerOptions extends ProgramOptions {
   readonly kubernetesVersion: string;
   readonly clock: Clock;
+  readonly activity: Pick<ActivityTracker, "begin" | "end">;
   readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf" | "mountPointErrorMessage">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
@@ -46,31 +44,37 @@ interface RunnerOptions extends ProgramOptions {
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
+interface ProbeRequest {
+  readonly type: ProbeType;
+  readonly probe: Probe;
+  /** Whether to let the program finish starting first. */
+  readonly waitsForIdle: boolean;
+}
+
 export interface Runner extends ContainerAccess {
   /** Starts a container's program, or prepares it to start on demand. Returns an error message if it cannot start. */
   start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
-  /** Runs the container's postStart hook. */
-  runPostStartHook(runtime: PodRuntime, c: ContainerRuntime): void;
-  /**
-   * Stops containers by running their preStop hooks and then sending SIGTERM. Sidecars are stopped last. The kubelet
-   * kills any container that outlasts the grace period. Unless the whole pod is being killed, deferred programs are
-   * started first, so that they leave a log.
-   */
-  stop(runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void;
-  /** Starts a deferred program, so that it leaves a log. `whenIdle` waits for its first output. */
-  startDeferred(runtime: PodRuntime, c: ContainerRuntime): void;
-  /** Whether the probe can be run against the container's simulated program. */
-  canProbe(runtime: PodRuntime, c: ContainerRuntime, probe: Probe): boolean;
-  probe(
+  /** Prepares the program of a container that was already running when mockube started. */
+  restore(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Starts a restored program, unless it can be deferred. */
+  resume(runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Starts a deferred program. */
+  wake(runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Runs an `exec` or `httpGet` hook. `done` gets the error message if it fails, and the pod is then synced. */
+  runHook(
     runtime: PodRuntime,
     c: ContainerRuntime,
-    probe: Probe,
-    done: (answer: ProbeResult) => void,
-    type: ProbeType,
+    type: "postStart" | "preStop",
+    done: (error?: string) => void,
   ): void;
+  /** Sends the stop signal. A deferred program gets it only if it starts later. */
+  signal(runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Returns the result of a probe against a deferred program, if it is certain. */
+  predictProbe(c: ContainerRuntime, probe: Probe): ProbeResult | undefined;
+  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRequest, done: (result: ProbeResult) => void): void;
   /**
-   * Returns a promise that resolves when the programs, hooks and probes started since the previous call are idle or
-   * finished. Returns undefined if none were started.
+   * Returns a promise that resolves when the programs, hooks and probes that have just started are idle or finished.
+   * Returns undefined if there are none.
    */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
   /** Ends the programs of a deleted pod, and removes its logs. */
@@ -80,16 +84,17 @@ export interface Runner extends ContainerAccess {
 }
 
 /**
- * The maximum real time that a container's first probe waits for the program to finish starting. A probe sent too early
- * would fail, and would not be repeated until its next period.
+ * The maximum real time that a probe or an `httpGet` hook waits for the program to finish starting. A probe sent too
+ * early would fail, and would not be repeated until its next period.
  */
-const FIRST_PROBE_WAIT_MS = 5_000;
+const STARTUP_WAIT_MS = 5_000;
+
+const restartsAlways = (pod: Pod, c: ContainerRuntime): boolean =>
+  (c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always";
 
 /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
 const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
-  c.role !== "init" &&
-  ((c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always" ||
-    c.prediction?.run?.seconds === Number.POSITIVE_INFINITY);
+  c.role !== "init" && (restartsAlways(pod, c) || c.prediction?.run?.seconds === Number.POSITIVE_INFINITY);
 
 /**
  * The records of why a container's command was not simulated. They are shared objects, because there can be thousands
@@ -107,10 +112,11 @@ function placeholderSkip({ spec }: ContainerRuntime, opaque: boolean): SkippedCo
 }
 
 function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onChange"]): ProgramHost {
-  const { containers, logs, clock, helper, find } = options;
+  const { containers, logs, clock, helper } = options;
   return {
     containers,
     logs,
+    now: () => clock.now(),
     launchConfigOf: helper.launchConfigOf,
     recordSkip(runtime, c, skip) {
       if (affectsCommand(skip)) c.hasSkipped = true;
@@ -124,22 +130,15 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
       );
     },
     onAbandoned(runtime, c) {
-      // An idle process has replaced the program, so the predicted ports and signal handling no longer apply.
-      const { ignoresSigterm: _, ports: __, ...prediction } = c.prediction ?? {};
-      c.prediction = { ...prediction, stopCode: 0 };
+      // An idle process has replaced the program, so nothing that was estimated for the command applies.
+      c.prediction = { user: c.prediction?.user, run: FOREVER, stopCode: 0 };
       onChange(runtime);
     },
-    onExit(runtime, c, exitCode, reason) {
-      if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlivesProgram) return;
-      // The lifecycle stages read exits from the prediction, so overwrite it with the actual result.
-      const { ignoresSigterm: _, ...prediction } = c.prediction ?? { stopCode: exitCode };
-      c.prediction = {
-        ...prediction,
-        run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 },
-        stopCode: exitCode,
-      };
-      onChange(runtime);
+    onListen(runtime) {
+      runtime.listenCount = (runtime.listenCount ?? 0) + 1;
+      if (runtime.containers.some(({ probes, ready }) => probes && !ready)) onChange(runtime);
     },
+    onExit: onChange,
   };
 }
 
@@ -149,282 +148,232 @@ const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec
   (readContainerMode(pod, spec) ?? containerMode) === "opaque" &&
   !containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
 
-function canProbe(
-  { containers }: RunnerOptions,
-  runtime: PodRuntime,
-  { program, spec }: ContainerRuntime,
-  probe: Probe,
-): boolean {
-  // Do not probe a container that is stopping for a restart. Containers of a deleted pod still get readiness probes.
-  if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.isStopRequested)) return false;
-  if (probe.exec) return true;
-  const hasPort = probe.grpc !== undefined || resolveProbePort(spec, probe) !== undefined;
-  // A failed connection proves nothing if a skipped program might have listened on the port.
-  const areAllListenersKnown =
-    program.standIn !== undefined ||
-    runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
-  return hasPort && areAllListenersKnown && runtime.ip !== undefined && containers.isListening(runtime.ip);
-}
+class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
+  private readonly work: PodWork;
+  private readonly host: ProgramHost;
+  readonly wakeContainer: ReturnType<typeof createWaker>;
+  private hasStartedAnyContainer = false;
 
-/** The parts of the runner with which programs are started. */
-interface ProgramStarterDependencies {
-  readonly host: ProgramHost;
-  /** Tracks the work for which `Runner.whenIdle` waits. */
-  readonly work: PodWork;
-  /** Starts a deferred program. */
-  readonly wake: ReturnType<typeof createLazyStarter>;
-  readonly onChange: RunnerOptions["onChange"];
-  /** Pods with `hostNetwork`. */
-  readonly usesHostNetwork: WeakSet<PodRuntime>;
-}
-
-type StartActivity = ReturnType<typeof classifyContainer>;
-
-/** The steps of one start of a container's program. */
-class ProgramStarter {
-  private readonly snapshot: ReturnType<RuntimeHelper["takeSnapshot"]>;
-
-  constructor(
-    private readonly options: RunnerOptions,
-    private readonly dependencies: ProgramStarterDependencies,
-    private readonly pod: Pod,
-    private readonly runtime: PodRuntime,
-    private readonly c: ContainerRuntime,
-  ) {
-    this.snapshot = options.helper.takeSnapshot(pod, c);
+  constructor(private readonly options: RunnerOptions) {
+    this.work = new PodWork(options.activity);
+    this.host = createProgramHost(options, this.onChange);
+    this.wakeContainer = createWaker({
+      clock: options.clock,
+      work: this.work,
+      sendProbe: (runtime, c, running, probe) =>
+        runProbe(
+          this.targetOf(runtime, c, running, () => {}),
+          probe,
+        ),
+      onChange: this.onChange,
+    });
   }
 
-  /** Creates the program, and starts it unless it can be deferred. Returns an error message if it cannot start. */
-  start(): string | undefined {
-    const { options, pod, runtime, c, snapshot } = this;
+  private readonly onChange = (runtime: PodRuntime): void => {
+    if (!this.work.isAwaited(runtime) && this.options.find(runtime.uid) === runtime) this.options.onChange(runtime);
+  };
+
+  /** Creates a container's program without starting it. */
+  private createProgram(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): ContainerProgram | undefined {
+    const { options } = this;
+    this.hasStartedAnyContainer = true;
     const standIn = options.standInFor?.(pod, c.spec);
     const opaque = !standIn && isOpaque(options, pod, c);
     const isBatchMain = c.role === "main" && isBatchPod(pod);
     if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
-    if (c.prediction?.fault !== undefined) return c.prediction.fault;
-    const activity = standIn ? "acts" : this.classify(opaque);
-    if (c.state.kind !== "running") return undefined;
+    if (c.prediction?.fault !== undefined) return undefined;
 
-    if (c.restartCount > 0) options.logs.skipped.clear(runtime.uid, c.spec.name);
+    const snapshot = options.helper.takeSnapshot(pod, c);
+    const launchConfig = () => options.helper.launchConfigOf(runtime, c, c.spec, snapshot);
+    let activity: ProgramActivity = opaque ? "none" : "acts";
+    if (!opaque && !standIn) activity = classifyContainer(options.containers, c.spec, pod.spec, launchConfig);
+    const idle = typeof activity === "object" ? activity : undefined;
     const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
-    if (placeholder) this.reportPlaceholder(placeholder);
+    if (placeholder) this.reportPlaceholder(pod, runtime, c, placeholder);
 
-    c.program = new ContainerProgram(this.dependencies.host, runtime, c, {
+    const isDeferrable = idle
+      ? c.role !== "ephemeral" && ownsItsPorts(options.containers, c.spec, pod.spec, idle)
+      : placeholder !== undefined && !hasMountBelowReadOnly(pod.spec, c.spec);
+    c.program = new ContainerProgram(this.host, runtime, c, {
       snapshot,
-      startedAt: this.startTime(activity, Date.parse(c.state.startedAt)),
+      idle,
+      isDeferrable,
       isBackgroundWork: isRoutine(pod, c),
       placeholder,
       // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
       isExpectedToExit: !placeholder && (c.role === "init" || isBatchMain),
       standIn,
     });
-    if (activity !== "none") this.wakePortConflicts(activity);
-    return this.canDefer(activity) ? undefined : this.startNow(c.program, activity);
+    return c.program;
   }
 
-  private launchConfig(): LaunchConfig {
-    const { options, runtime, c, snapshot } = this;
-    return options.helper.launchConfigOf(runtime, c, c.spec, snapshot);
-  }
-
-  private classify(opaque: boolean): StartActivity {
-    if (opaque) return "none";
-    return classifyContainer(this.options.containers, this.c, this.pod.spec ?? {}, () => this.launchConfig());
-  }
-
-  private willComplete(): boolean {
-    return runsToCompletion(this.c, this.pod.spec?.restartPolicy ?? "Always");
-  }
-
-  private reportPlaceholder(placeholder: SkippedCommand): void {
-    const { options, pod, runtime, c } = this;
+  private reportPlaceholder(pod: Pod, runtime: PodRuntime, c: ContainerRuntime, placeholder: SkippedCommand): void {
+    const { seconds = Number.POSITIVE_INFINITY } = c.prediction?.run ?? {};
+    const willExit = c.role === "init" || seconds === 0 || (Number.isFinite(seconds) && !restartsAlways(pod, c));
     // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
     // keep the record in memory, because there can be thousands of them.
-    if (c.role === "init" || this.willComplete()) this.dependencies.host.recordSkip(runtime, c, placeholder);
-    else options.onSkip?.(pod, c.spec.name, placeholder);
+    if (willExit) this.host.recordSkip(runtime, c, placeholder);
+    else this.options.onSkip?.(pod, c.spec.name, placeholder);
   }
 
-  private startTime(activity: StartActivity, reportedStart: number): number {
-    const { clock } = this.options;
-    // The start time in the status has only whole seconds, so prefer the exact current time. The reported time is
-    // used only for a program that need not run now, and whose container started at least a second ago.
-    return activity === "acts" || clock.now() - reportedStart < 1000 ? clock.now() : reportedStart;
-  }
-
-  /** Starts the deferred programs of containers that use one of this container's ports. */
-  private wakePortConflicts(activity: StartActivity): void {
-    const { runtime, c } = this;
-    const { containers, pods } = this.options;
-    const { work, wake, usesHostNetwork } = this.dependencies;
-    const conflicts = findPortConflicts(runtime, c, {
-      containers,
-      usesHostNetwork: usesHostNetwork.has(runtime),
-      pods,
-    });
-    if (conflicts.length === 0) return;
-
-    const wakeUps = conflicts.map(([other, conflicting]) => wake(other, conflicting));
-    // Let the conflicting containers finish starting before waking this one, so that they get the port.
-    work.track(
-      runtime,
-      Promise.allSettled(wakeUps).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
-    );
-  }
-
-  private canDefer(activity: StartActivity): boolean {
-    const isIdle = activity === "waits" || (activity === "none" && !this.willComplete());
-    return isIdle && !hasMountBelowReadOnly(this.pod.spec, this.c.spec);
-  }
-
-  private startNow(program: ContainerProgram, activity: StartActivity): string | undefined {
-    const { runtime, c } = this;
-    const { work, onChange } = this.dependencies;
+  start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined {
+    const { logs, helper } = this.options;
+    if (c.restartCount > 0) logs.skipped.clear(runtime.uid, c.spec.name);
+    const program = this.createProgram(pod, runtime, c);
+    if (!program) return c.prediction?.fault;
+    if (c.role === "ephemeral") this.wakeForDebugging(runtime, c);
+    if (program.isDeferrable) return undefined;
     try {
       program.start();
     } catch (error) {
-      delete c.program;
-      return this.describeStartError(error);
+      c.program = undefined;
+      const { code, place, message } = error as { code?: string; place?: string; message: string };
+      // `place` is the path of a mount point that could not be created.
+      if (place !== undefined) return helper.mountPointErrorMessage(pod, c, place, message);
+      const { command, args } = program.launchConfig();
+      return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
     }
-
-    // The running program now decides when the container exits, so replace the predicted exit.
-    if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: SIGKILL_EXIT_CODE };
     // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
     // see a running container and try to attach to it.
-    work.track(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
-    // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
-    const hasProbes = Object.values(PROBE_FIELDS).some((type) => c.spec[type]);
-    if (hasProbes) void program.whenIdle().then(() => onChange(runtime));
+    this.work.track(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
     return undefined;
   }
 
-  private describeStartError(error: unknown): string | undefined {
-    const { code, place, message } = error as { code?: string; place?: string; message: string };
-    // `place` is the path of a mount point that could not be created.
-    if (place !== undefined) return this.options.helper.mountPointErrorMessage(this.pod, this.c, place, message);
-    const { command, args } = this.launchConfig();
-    return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
+  /** An ephemeral container sees the ports of the pod's programs, and the processes of its target. */
+  private wakeForDebugging(runtime: PodRuntime, { spec }: ContainerRuntime): void {
+    for (const other of runtime.containers) {
+      if (other.program?.idle || other.spec.name === spec.targetContainerName) this.wake(runtime, other);
+    }
+  }
+
+  restore(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): void {
+    this.createProgram(pod, runtime, c);
+  }
+
+  resume(runtime: PodRuntime, c: ContainerRuntime): void {
+    if (!c.program || c.program.isDeferrable) return;
+    if (c.program.isDeferred) c.program.ensureStarted();
+    this.work.track(runtime, c.program.whenIdle());
+  }
+
+  wake(runtime: PodRuntime, c: ContainerRuntime): void {
+    void this.wakeContainer(runtime, c);
+  }
+
+  signal(runtime: PodRuntime, { program }: ContainerRuntime): void {
+    if (!program?.runsCommand || !program.isRunning) return;
+    program.terminate();
+    this.work.track(runtime, program.whenIdle());
+  }
+
+  private targetOf(
+    runtime: PodRuntime,
+    container: ContainerRuntime,
+    running: RunningContainer,
+    onSkipped: HandlerTarget["onSkipped"],
+  ): HandlerTarget {
+    const { containers, logs, clock, kubernetesVersion, helper } = this.options;
+    const pod = helper.podOf(runtime);
+    return { pod, runtime, container, running, containers, skipped: logs.skipped, clock, kubernetesVersion, onSkipped };
+  }
+
+  /**
+   * Wakes the container, and runs a probe or a hook against it. The pod's sync waits until `run` has finished or is
+   * blocked. `run` gets undefined if the program has ended.
+   */
+  private runHandler(
+    runtime: PodRuntime,
+    c: ContainerRuntime,
+    {
+      source,
+      isCommand,
+      waitsForIdle,
+    }: { source: SkippedCommand["source"]; isCommand: boolean; waitsForIdle: boolean },
+    run: (target: HandlerTarget | undefined) => Promise<void>,
+  ): void {
+    const onSkipped = c.program?.createSkipRecorder(source) ?? (() => {});
+    const begin = async (): Promise<void> => {
+      const running = await this.wakeContainer(runtime, c);
+      if (running && waitsForIdle) await waitAtMost(running.whenIdle(), STARTUP_WAIT_MS);
+      const finished = run(running && this.targetOf(runtime, c, running, onSkipped));
+      // A command that sleeps has blocked. A command that has exited reports its result in the next turn.
+      const blocked = isCommand ? running?.whenIdle().then(() => new Promise(setImmediate)) : undefined;
+      this.work.track(runtime, blocked ? Promise.race([finished, blocked]) : finished);
+    };
+    this.work.track(runtime, begin());
+  }
+
+  runHook(
+    runtime: PodRuntime,
+    c: ContainerRuntime,
+    type: "postStart" | "preStop",
+    done: (error?: string) => void,
+  ): void {
+    const { program, spec } = c;
+    const handler = spec.lifecycle?.[type] ?? {};
+    const recordEvent = (event: PodEvent): void => this.options.recordEvents(runtime, [event]);
+    const isCommand = handler.exec !== undefined;
+    this.runHandler(
+      runtime,
+      c,
+      { source: type, isCommand, waitsForIdle: !isCommand && type === "postStart" },
+      async (target) => {
+        let error = await runHook(target, handler, { runtime, name: spec.name, recordEvent });
+        // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
+        // program that the hook depends on, and then the failure is ignored.
+        if (error !== undefined && program && type === "postStart") await waitAtMost(program.whenIdle());
+        if (!program?.runsCommand) error = undefined;
+        if (error !== undefined && type === "preStop") recordEvent(hookFailedEvent(c, "PreStop"));
+        done(error);
+        this.onChange(runtime);
+      },
+    );
+  }
+
+  predictProbe(c: ContainerRuntime, probe: Probe): ProbeResult | undefined {
+    return predictDeferredProbe(this.options.containers, c, probe);
+  }
+
+  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRequest, done: (result: ProbeResult) => void): void {
+    const { type, probe, waitsForIdle } = request;
+    const handler = { source: PROBE_FIELDS[type], isCommand: probe.exec !== undefined, waitsForIdle };
+    this.runHandler(runtime, c, handler, async (target) => done(target ? await runProbe(target, probe) : UNKNOWN));
+  }
+
+  whenIdle(runtime: PodRuntime): Promise<void> | undefined {
+    return this.work.whenIdle(runtime);
+  }
+
+  forget(runtime: PodRuntime): void {
+    for (const c of allContainers(runtime)) c.program?.end(0);
+    this.options.logs.forget(runtime.uid);
+  }
+
+  stopAll(): void {
+    const { containers, pods } = this.options;
+    // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
+    if (this.hasStartedAnyContainer) containers.checkpoint();
+    for (const runtime of pods()) {
+      for (const c of allContainers(runtime)) c.program?.end(0);
+    }
+    if (this.hasStartedAnyContainer) containers.forgetProcesses();
   }
 }
 
 export function createRunner(options: RunnerOptions): Runner {
-  const { containers, logs, clock, find, kubernetesVersion } = options;
-  const work = new PodWork();
-  const onChange = (runtime: PodRuntime): void => {
-    if (!work.isAwaited(runtime)) options.onChange(runtime);
-  };
-  /** Pods with `shareProcessNamespace`. */
-  const sharedPidPods = new WeakSet<PodRuntime>();
-  /** Pods with `hostNetwork`. */
-  const usesHostNetwork = new WeakSet<PodRuntime>();
-  let hasStartedAnyContainer = false;
-
-  const host = createProgramHost(options, onChange);
-
-  /** Runs a lifecycle hook, and resolves to whether it succeeded. */
-  const hook = (
-    runtime: PodRuntime,
-    c: ContainerRuntime,
-    handler: LifecycleHandler,
-    type: "postStart" | "preStop",
-  ): Promise<boolean> => {
-    const onSkipped = c.program?.createSkipRecorder(type) ?? (() => {});
-    const recordEvent = (event: PodEvent): void => options.recordEvents(runtime, [event]);
-    // Give a server that has just started time to listen before sending the request.
-    const ready = handler.httpGet && c.program?.isRunning ? waitAtMost(c.program.whenIdle()) : undefined;
-    const run = (): Promise<boolean> =>
-      runHook(
-        {
-          kubernetesVersion,
-          containers,
-          clock,
-          container: c,
-          ip: runtime.ip ?? "",
-          usesHostNetwork: usesHostNetwork.has(runtime),
-          recordEvent,
-          onSkipped,
-        },
-        handler,
-      );
-    const done = ready ? ready.then(run) : run();
-    work.track(runtime, handler.httpGet ? done : c.program?.whenIdle());
-    return done;
-  };
-
-  const stop = createStopper({ clock, work, runHook: hook, onChange, recordEvents: options.recordEvents });
-  const wake = createLazyStarter(onChange);
-
-  return {
+  const { logs, find, pods, helper } = options;
+  const runner = new ProgramRunner(options);
+  return Object.assign(runner, {
     ...createContainerAccess({
-      pods: options.pods,
+      pods,
       find,
-      wake,
-      sharesProcessNamespace: (runtime) => sharedPidPods.has(runtime),
+      wake: runner.wakeContainer,
+      sharesProcessNamespace: (runtime) => helper.podOf(runtime).spec.shareProcessNamespace === true,
     }),
-    skippedCommands(uid, name) {
+    skippedCommands(uid: string, name: string) {
       const runtime = find(uid);
       const c = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
       return c?.program?.placeholder ? [c.program.placeholder] : logs.skipped.list(uid, name);
     },
-    start(pod, runtime, c) {
-      hasStartedAnyContainer = true;
-      if (pod.spec?.shareProcessNamespace) sharedPidPods.add(runtime);
-      if (pod.spec?.hostNetwork) usesHostNetwork.add(runtime);
-      // Start the target of an ephemeral container if it was deferred, so that the ephemeral container can see its
-      // processes.
-      const target =
-        c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
-      if (target) void wake(runtime, target).catch(() => {});
-      return new ProgramStarter(options, { host, work, wake, onChange, usesHostNetwork }, pod, runtime, c).start();
-    },
-    runPostStartHook(runtime, c) {
-      const { program, spec } = c;
-      const handler = spec.lifecycle?.postStart;
-      if (!program?.runsCommand || !handler) return;
-      c.postStart = "open";
-      void hook(runtime, c, handler, "postStart").then(async (succeeded) => {
-        // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
-        // program that the hook depends on, and then the failure is ignored.
-        if (!succeeded && program.runsCommand) await waitAtMost(program.whenIdle());
-        if (c.program !== program) return;
-        if (succeeded || !program.runsCommand) delete c.postStart;
-        else c.postStart = "failed";
-        onChange(runtime);
-      });
-    },
-    stop,
-    startDeferred: (runtime, c) => work.track(runtime, startDeferred(c)),
-    canProbe: (runtime, c, probe) => canProbe(options, runtime, c, probe),
-    probe(runtime, c, probe, done, type) {
-      const { program, spec } = c;
-      const container = program?.ensureStarted();
-      if (!program || !container) return;
-      const onSkipped = program.createSkipRecorder(PROBE_FIELDS[type]);
-      const isFirstProbe =
-        !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
-      const ready = isFirstProbe ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
-      const answered = ready
-        .then(() =>
-          runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, onSkipped, kubernetesVersion }, probe),
-        )
-        .then((answer) => {
-          done(answer);
-          onChange(runtime);
-        });
-      work.track(runtime, probe.exec ? program?.whenIdle() : answered);
-    },
-    whenIdle: (runtime) => work.whenIdle(runtime),
-    forget(runtime) {
-      work.forget(runtime);
-      for (const c of allContainers(runtime)) c.program?.end(0);
-      logs.forget(runtime.uid);
-    },
-    stopAll() {
-      // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
-      if (hasStartedAnyContainer) containers.checkpoint();
-      for (const runtime of options.pods()) {
-        for (const c of allContainers(runtime)) c.program?.end(0);
-      }
-      if (hasStartedAnyContainer) containers.forgetProcesses();
-    },
-  };
+  });
 }

@@ -67,10 +67,10 @@ export interface LogWriter {
   readonly stdout: Sink;
   readonly stderr: Sink;
   /**
-   * Marks the end of the startup output. Earlier lines are backdated to the container's start, because a program can
-   * start long after its container.
+   * Sets the timestamp of the following output, or returns to the current time. A new log is backdated to its
+   * container's start, because a program can start long after its container.
    */
-  endStartup(): void;
+  backdate(time: number | undefined): void;
   /** Closes the log when the container exits. */
   end(): void;
 }
@@ -113,6 +113,8 @@ export interface ContainerAccess {
   wakeAddress(address: string): Promise<boolean>;
   /** Whether the kubelet has synced the pod at least once. */
   hasSynced(uid: string): boolean;
+  /** Whether a ready container took a while to pass its readiness probe, and would do so again in a fork. */
+  hasSlowServer(): boolean;
   /** Lists the commands in a container that were skipped because they are not simulated. */
   skippedCommands(uid: string, name: string): readonly SkippedCommand[];
   /** How many bytes a container has written outside of its volumes. */

@@ -17,7 +17,8 @@ import { createRuntimeHelper } from "../programs/runtime-helper.js";
 import { findStorageExcess } from "../programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
 import { recoverRuntime } from "./recover.js";
-import { allContainers, type ContainerRuntime, type PodRuntime } from "./runtime.js";
+import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "./runtime.js";
+import { validateSandboxUser } from "./sandbox.js";
 import { validateSeccompProfile } from "./seccomp.js";
 
 export interface RuntimeManagerOptions {
@@ -48,7 +49,7 @@ export interface RuntimeManager extends RunningController {
   /** The runtime of a pod, which is created on the first call. */
   getOrCreate(pod: Pod): PodRuntime;
   find(uid: string): PodRuntime | undefined;
-  /** Returns an error message if the pod's host name is invalid. */
+  /** Returns an error message if the pod's sandbox cannot be created. */
   checkSandbox(pod: Pod): string | undefined;
   /** Returns an error message if the container's environment variables cannot be resolved. */
   checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
@@ -64,18 +65,21 @@ export interface RuntimeManager extends RunningController {
   forget(pod: Pod): void;
 }
 
-/** Restarts the programs of running containers after a restart of mockube. */
-function resumePrograms(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, { start }: Runner): void {
-  for (const container of allContainers(runtime)) {
-    if (container.state.kind !== "running") continue;
+/** Prepares the running containers to run their commands again, after a restart of mockube. */
+function prepareResume(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, runner: Runner | undefined): void {
+  const toStart: ContainerRuntime[] = [];
+  for (const container of allContainers(runtime).filter(isRunning)) {
     const prediction = behaviour.predict(pod, container.spec, container.role);
     // A prediction is already set here only if an older mockube version started the container (see recover.ts). Such
     // a container must keep running, so do not start its program if that would exit at once.
     const mustKeepRunning = container.prediction !== undefined;
-    if (mustKeepRunning && prediction.run?.seconds === 0) continue;
-    container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER } : prediction;
-    start(pod, runtime, container);
+    container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER, outlivesProgram: true } : prediction;
+    if (!runner || (mustKeepRunning && prediction.run?.seconds === 0)) continue;
+    runner.restore(pod, runtime, container);
+    container.isResuming = true;
+    toStart.push(container);
   }
+  if (toStart.length > 0) runtime.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
 }
 
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
@@ -90,6 +94,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       ...programs,
       helper,
       clock: ctx.clock,
+      activity: ctx.activity,
       kubernetesVersion: ctx.release.version,
       pods: () => runtimes.values(),
       find,
@@ -106,11 +111,12 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       const runtime = recoverRuntime(pod, ctx.clock.now());
       options.onRecovered(pod, runtime);
       runtimes.set(uid, runtime);
-      if (runner) resumePrograms(pod, runtime, options.behaviourOn(runtime.node), runner);
+      if (runtime.sandbox) prepareResume(pod, runtime, options.behaviourOn(runtime.node), runner);
       return runtime;
     },
     find,
-    checkSandbox: (pod) => validateHostname(pod, programs?.environment.dns.domain ?? "cluster.local"),
+    checkSandbox: (pod) =>
+      validateHostname(pod, programs?.environment.dns.domain ?? "cluster.local") ?? validateSandboxUser(pod),
     checkEnvironment: (pod, container) =>
       validateEnvironment(pod, container.spec, configLookup(pod.metadata.namespace ?? "")) ??
       helper.validateStart(pod, container),
@@ -134,6 +140,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     },
     stop() {
       runner?.stopAll();
+      runtimes.clear();
       helper.stop();
     },
   };

@@ -43,12 +43,14 @@ function recoverContainer(container: ContainerRuntime, containerStatus: core.Con
   if (last) container.lastExit = last;
   if (state?.running) {
     container.state = { kind: "running", startedAt: notAfter(now, state.running.startedAt) ?? "" };
+    container.runningSince = Date.parse(container.state.startedAt) || now;
   } else if (state?.terminated) {
     container.state = { kind: "terminated", ...toContainerExit(state.terminated, now) };
-  } else if (state?.waiting?.reason === "CrashLoopBackOff" && last) {
+  } else if (last && container.id) {
     // The status does not say when the back-off ends. Treat the container as just terminated, so that it restarts at
     // once.
     container.state = { kind: "terminated", ...last };
+    container.lastExit = undefined;
   }
 }
 
@@ -63,10 +65,7 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     runtime.ip = status.podIP;
     runtime.sandbox = { ip: status.podIP, running: true };
   }
-  if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) {
-    runtime.isStopRequested = true;
-    runtime.terminated = true;
-  }
+  if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) runtime.terminated = true;
 
   const statusByName = new Map<string, core.ContainerStatus>();
   for (const containerStatus of statusesOf(pod)) statusByName.set(containerStatus.name, containerStatus);

@@ -3,6 +3,7 @@
  * restart rules.
  */
 import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { ContainerRuntime, PodRuntime } from "./runtime.js";
 
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
@@ -23,17 +24,26 @@ const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): Containe
 
 /** Whether a container that exited with this code must be restarted. Source: ContainerShouldRestart. */
 export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
-  if (findRestartRule(container, exitCode)) return true;
   // An init container that has succeeded does not run again, regardless of the restart policy.
   if (container.role === "init" && exitCode === 0) return false;
+  if (findRestartRule(container, exitCode)) return true;
   const policy = container.spec.restartPolicy ?? podPolicy;
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 };
 
+export const podRestartPolicy = ({ spec }: Pod): string => spec.restartPolicy ?? "Always";
+
+/** Whether a container that is not running must be started. Source: helpers.go ShouldContainerBeRestarted. */
+export function shouldContainerStart(pod: Pod, container: ContainerRuntime): boolean {
+  const { state, role } = container;
+  if (pod.metadata.deletionTimestamp || state.kind === "running") return false;
+  if (state.kind === "waiting") return true;
+  return role !== "ephemeral" && shouldRestartContainer(container, podRestartPolicy(pod), state.exitCode);
+}
+
 /** Whether a rule restarts the whole pod because this container has ended. */
 export const restartsAll = (container: ContainerRuntime): boolean =>
   container.state.kind === "terminated" &&
-  !container.forceRestart &&
   findRestartRule(container, container.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */

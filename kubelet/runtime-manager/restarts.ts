@@ -1,11 +1,13 @@
 /**
- * Restarts containers that have ended, with a back-off. Source: kuberuntime_manager.go computePodActions, doBackOff.
+ * The back-off between attempts to start a container. Sources: kuberuntime_manager.go doBackOff,
+ * images/image_manager.go.
  */
-import { type PodEvent, restartBackOffEvent } from "../events.js";
+import { type PodEvent, pullBackOffEvents, restartBackOffEvent } from "../events.js";
 import { atPace, type PacedDuration } from "../pace.js";
+import { earliestStep, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
-import { shouldRestartContainer } from "./restart-policy.js";
-import type { ContainerRuntime } from "./runtime.js";
+import { shouldContainerStart } from "./restart-policy.js";
+import { allContainers, type ContainerRuntime, formatPod } from "./runtime.js";
 
 /**
  * A container's back-off is reset if it runs this long without failing. Source: client-go flowcontrol.Backoff, twice
@@ -15,34 +17,31 @@ const BACKOFF_RESET_MS = 600_000;
 const INITIAL_BACKOFF_SECONDS = 10;
 const MAX_BACKOFF_SECONDS = 300;
 
-export function findContainersToRestart({ pod, runtime }: PodView): ContainerRuntime[] {
-  if (runtime.terminated) return [];
-  const policy = pod.spec?.restartPolicy ?? "Always";
-  return runtime.containers.filter(
-    (container) =>
-      container.state.kind === "terminated" &&
-      (container.forceRestart || shouldRestartContainer(container, policy, container.state.exitCode)),
-  );
-}
-
-/** Whether all main containers have ended permanently. */
-export const hasFinished = (view: PodView): boolean =>
-  view.runtime.containers.every((container) => container.role !== "main" || container.state.kind === "terminated") &&
-  !findContainersToRestart(view).some((container) => container.role === "main");
-
-/** Whether an init container has failed permanently. */
-export const hasInitFailed = (view: PodView): boolean => {
-  const failedInitContainers = view.runtime.containers.filter(
-    (container) => container.role === "init" && container.state.kind === "terminated" && container.state.exitCode !== 0,
-  );
-  return failedInitContainers.some((container) => !findContainersToRestart(view).includes(container));
-};
-
 /**
  * The delay before a container's first restart, in milliseconds for each simulation speed ("pace"). A real kubelet
  * notices an exit only at the next check of its pod lifecycle event generator (PLEG), which runs once a second.
  */
 const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
+/** How long a container shows ErrImagePull before it shows ImagePullBackOff. */
+const PULL_ERROR_MS: PacedDuration = { brisk: 1000, real: 5000 };
+
+/** The time before which the container may not be started, or 0 if no back-off applies. */
+export const nextStartAt = ({ retryAt = 0, configRetryAt = 0, pullBackoff }: ContainerRuntime): number =>
+  Math.max(retryAt, configRetryAt, pullBackoff?.retryAt ?? 0);
+
+export const isBackingOff = (container: ContainerRuntime): boolean => nextStartAt(container) > 0;
+
+/**
+ * Forgets a container's failures when its definition changes. Upstream gets the same effect by including the image and
+ * the resources in its back-off keys.
+ */
+export function clearBackOff(container: ContainerRuntime): void {
+  container.startFailure = undefined;
+  container.pullBackoff = undefined;
+  container.configRetryAt = undefined;
+  container.retryAt = undefined;
+  container.consecutiveCrashes = undefined;
+}
 
 /**
  * Returns the restart backoff in milliseconds. The first restart is immediate. Later delays start at 10 s and double up
@@ -54,23 +53,21 @@ function backOffMs({ consecutiveCrashes = 1 }: ContainerRuntime): number {
   return 1000 * Math.min(INITIAL_BACKOFF_SECONDS * 2 ** doublings, MAX_BACKOFF_SECONDS);
 }
 
-const podName = ({ pod: { metadata }, runtime }: PodView): string =>
-  `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
-
-/** Counts a container's exit as a crash and schedules its restart. Returns a BackOff Event from the second crash on. */
-export function scheduleRestart(view: PodView, container: ContainerRuntime): PodEvent[] {
-  container.ready = false;
-  if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS)
-    container.consecutiveCrashes = 0;
-  container.consecutiveCrashes = (container.consecutiveCrashes ?? 0) + 1;
+/**
+ * Counts a container's exit as a crash and schedules its restart, unless that has been done. Returns a BackOff Event
+ * from the second crash on. A container that the kubelet has just killed restarts without the delay of the PLEG.
+ */
+export function scheduleRestart(view: PodView, container: ContainerRuntime, wasKilled: boolean): PodEvent[] {
+  if (container.state.kind !== "terminated" || container.retryAt !== undefined) return [];
+  const hasRecovered = view.now - container.runningSince > BACKOFF_RESET_MS;
+  container.consecutiveCrashes = (hasRecovered ? 0 : (container.consecutiveCrashes ?? 0)) + 1;
 
   if (container.consecutiveCrashes === 1) {
-    // A container that the kubelet stopped itself is restarted in the same sync, without the PLEG delay.
-    container.retryAt = view.now + (container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace));
+    container.retryAt = view.now + (wasKilled ? 0 : atPace(PLEG_DELAY, view.pace));
     return [];
   }
   container.retryAt = view.now + backOffMs(container);
-  return [restartBackOffEvent(container, podName(view))];
+  return [restartBackOffEvent(container, formatPod(view.runtime))];
 }
 
 /**
@@ -80,25 +77,41 @@ export function scheduleRestart(view: PodView, container: ContainerRuntime): Pod
  */
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
   const delayMs = backOffMs(container);
-  if (container.state.kind !== "terminated" || container.retryAt === undefined || delayMs === 0) return undefined;
+  if (container.retryAt === undefined || delayMs === 0) return undefined;
   const backOffStart = container.retryAt - delayMs;
   return backOffStart + atPace({ brisk: 1000, real: Math.min(delayMs - 1000, 60_000) }, pace);
 }
 
-/** Saves a terminated container's exit as its `lastState`. */
-export function rememberExit(container: ContainerRuntime): void {
-  if (container.state.kind !== "terminated") return;
-  const { kind: _, ...exit } = container.state;
-  container.lastExit = exit;
-}
-
-export function enterCrashLoopBackOff(view: PodView, container: ContainerRuntime): void {
-  rememberExit(container);
+function showCrashLoop({ runtime, now }: PodView, container: ContainerRuntime): PodEvent[] {
   const seconds = backOffMs(container) / 1000;
   const delayText = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-  container.state = {
-    kind: "waiting",
-    reason: "CrashLoopBackOff",
-    message: `back-off ${delayText} restarting failed container=${container.spec.name} pod=${podName(view)}`,
-  };
+  const message = `back-off ${delayText} restarting failed container=${container.spec.name} pod=${formatPod(runtime)}`;
+  container.startFailure = { reason: "CrashLoopBackOff", message, at: now };
+  return [];
+}
+
+function nextReasonChange(view: PodView, container: ContainerRuntime): PodStep | undefined {
+  const { startFailure, pullBackoff } = container;
+  if (pullBackoff && startFailure?.reason === "ErrImagePull")
+    return {
+      dueAt: startFailure.at + atPace(PULL_ERROR_MS, view.pace),
+      apply() {
+        const message = `Back-off pulling image "${pullBackoff.needed.image}": ErrImagePull: ${pullBackoff.message}`;
+        container.startFailure = { reason: "ImagePullBackOff", message, at: view.now };
+        return { events: pullBackOffEvents(container, pullBackoff.needed) };
+      },
+    };
+
+  const dueAt = crashLoopsAt(view, container);
+  const hasNewerFailure = pullBackoff !== undefined || container.configRetryAt !== undefined;
+  if (dueAt === undefined || hasNewerFailure || startFailure?.reason === "CrashLoopBackOff") return undefined;
+  return { dueAt, apply: () => ({ events: showCrashLoop(view, container) }) };
+}
+
+/** Returns the step that changes a container's waiting reason to CrashLoopBackOff or ImagePullBackOff. */
+export function nextBackOffStep(view: PodView): PodStep | undefined {
+  const waiting = allContainers(view.runtime).filter(
+    (container) => isBackingOff(container) && shouldContainerStart(view.pod, container),
+  );
+  return earliestStep(waiting.map((container) => nextReasonChange(view, container)));
 }

@@ -1,15 +1,17 @@
 /**
- * The kubelet's in-memory state of pods and containers. A pod advances through timed "stages", such as creating its
- * sandbox. A container's "program" is mockube's simulation of its image or command.
+ * The kubelet's in-memory state of pods and containers. A container's "program" is mockube's simulation of its image or
+ * command.
  */
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import type { NeededImage } from "../events.js";
 import { containerID, type ResolvedImage, resolveImage } from "../identity.js";
 import type { ContainerPrediction } from "../prediction.js";
+import type { ProbeWorker } from "../prober/worker.js";
 import type { ContainerProgram } from "../programs/program.js";
-import type { ProbeResult } from "../programs/run-probe.js";
+import type { ContainerKill } from "./pod-actions.js";
 
 export type { Probe } from "../../api/kinds/schema/api/core.v1.js";
 
@@ -41,56 +43,76 @@ export const PROBE_FIELDS = {
   liveness: "livenessProbe",
 } as const;
 export type ProbeType = keyof typeof PROBE_FIELDS;
-export interface ProbeState {
-  /** The index of the next periodic run of the probe. */
-  nextRunIndex: number;
-  /** How many probes in a row have passed or failed. */
-  successes: number;
-  failures: number;
-  /** The result from the container's program, or `open` while the probe is in flight. */
-  answer?: ProbeResult | "open";
+
+/** The progress of killing a container. Times are in milliseconds. */
+export interface ContainerStop {
+  readonly requestedAt: number;
+  readonly graceMs: number;
+  /** When the preStop hook ends. Infinite while that is unknown. */
+  hookEndsAt: number;
+  signalledAt?: number;
 }
-type ProbeStates = { [T in ProbeType]?: ProbeState };
+
+/** A postStart hook whose end the kubelet has not handled yet. */
+export interface PostStartHook {
+  /** When the hook ends, in milliseconds. Infinite while that is unknown. */
+  endsAt: number;
+  /** The error message, if the hook has failed. */
+  error?: string | undefined;
+  /** Whether the hook is only repeated because mockube has restarted. */
+  readonly isRepeated: boolean;
+}
 
 /** The state of one container in the simulated container runtime. */
 export interface ContainerRuntime {
   readonly spec: ContainerSpec;
   /** The container's role. A sidecar is an init container with `restartPolicy: Always`. */
   readonly role: "init" | "sidecar" | "main" | "ephemeral";
+  /**
+   * The state of the latest run. A container that waits for a restart stays terminated here, although its status may
+   * say otherwise (see `startFailure`).
+   */
   state:
     | { readonly kind: "waiting"; readonly reason?: string; readonly message?: string }
     | { readonly kind: "running"; readonly startedAt: string }
     | ({ readonly kind: "terminated" } & ContainerExit);
-  /** How the container's previous run ended. */
+  /** How the run before the latest one ended. */
   lastExit?: ContainerExit;
+  /** Why the latest attempt to start the container failed, and when. Source: pkg/kubelet/reason_cache.go. */
+  startFailure?: { readonly reason: string; readonly message: string; readonly at: number };
   restartCount: number;
+  /**
+   * When the container's command started, in milliseconds. That is later than the time in its status if the command was
+   * run again after mockube restarted.
+   */
+  runningSince: number;
   /** Whether startup is complete, including the postStart hook and the startup probe. */
   started: boolean;
   ready: boolean;
   /** Set when the runtime has created the container. */
   id?: string;
-  /** The behaviour that was predicted when the container started. */
+  /** The behaviour that was estimated when the container started. */
   prediction?: ContainerPrediction;
   image?: ResolvedImage;
   /** The program in the container; undefined if mockube has none for it. */
   program?: ContainerProgram;
   /** Whether part of the container's command was skipped. Computed lazily. */
   hasSkipped?: boolean;
-  /**
-   * The state of the postStart hook, which is "open" while it runs. The container counts as started only after the
-   * hook.
-   */
-  postStart?: "open" | "failed";
+  /** Set after mockube restarts, until it is the container's turn to run its command again. */
+  isResuming?: true;
+  postStart?: PostStartHook;
+  /** Set while the container is being killed. */
+  stop?: ContainerStop;
+  /** The state of the probes since the container's command started. */
+  probes?: { [T in ProbeType]?: ProbeWorker };
+  /** The probe that has reached its failure threshold, for which the container must be killed. */
+  failedProbe?: "startup" | "liveness";
+  /** Whether the container's resize policy requires a restart for its new resources. */
+  needsResizeRestart?: true;
   /** Failures in a row, for the back-off. */
   consecutiveCrashes?: number;
-  /** When the container last restarted, in milliseconds. */
-  restartedAt?: number;
   /** When the failed container will restart, in milliseconds. */
   retryAt?: number;
-  /** The container was stopped for a restart, so it restarts regardless of its exit code. */
-  forceRestart?: true;
-  /** The probe results since the container started. */
-  probes?: ProbeStates;
   /** When to retry after a configuration error, such as a missing ConfigMap, in milliseconds. */
   configRetryAt?: number;
   /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
@@ -101,6 +123,35 @@ export interface ContainerRuntime {
     /** The image that could not be pulled. */
     readonly needed: NeededImage;
   };
+}
+
+/** The remaining work of a sync that kills and starts containers. */
+export interface PodSync {
+  readonly toKill: ContainerKill[];
+  readonly toStart: ContainerRuntime[];
+  /** Whether all containers are removed at the end, for a `RestartAllContainers` rule. */
+  readonly resetsContainers?: true;
+  /** Whether the containers are already running, and only run their commands again after mockube has restarted. */
+  readonly isResume?: true;
+  /** When the work may begin, in milliseconds. */
+  readonly notBefore: number;
+  /** The container that was killed or started last. */
+  current?: ContainerRuntime;
+  killed?: readonly ContainerRuntime[];
+}
+
+export interface PodTermination {
+  readonly requestedAt: number;
+  graceMs: number;
+  /** Whether the containers are being killed. */
+  hasBegun: boolean;
+}
+
+/** Why the kubelet failed a pod. If `disruption` is set, the status gets a `DisruptionTarget` condition. */
+export interface PodFailure {
+  readonly reason: string;
+  readonly message: string;
+  readonly disruption?: true;
 }
 
 /**
@@ -123,20 +174,24 @@ export interface PodRuntime {
   readonly containers: ContainerRuntime[];
   /** Ephemeral containers start once, and do not affect the pod's phase. */
   readonly ephemeralContainers: ContainerRuntime[];
-  /** When the pod came into its current stage, in milliseconds. */
+  /** When the pod came into its current stage or last changed its status, in milliseconds. */
   stageStartedAt: number;
-  /** The name of the pod's current stage. */
+  /** The name of the pod's current stage, while it is being prepared for its containers. */
   stageName?: string;
   /** The runtime has changed since the last status write. */
   needsStatusWrite: boolean;
   /** The `metadata.generation` of the spec that this state reflects. */
   generation?: number;
-  /** The containers were told to stop. */
-  isStopRequested: boolean;
+  sync?: PodSync;
+  /** The containers as the status shows them, while a sync or the termination is in progress (see `freezeStatus`). */
+  reportedContainers?: readonly ContainerRuntime[];
+  /** Set once the pod must end. */
+  termination?: PodTermination;
   /** All containers have stopped, and none starts again. */
   terminated: boolean;
-  /** Why the kubelet failed the pod. If `disruption` is set, the status gets a `DisruptionTarget` condition. */
-  failure?: { readonly reason: string; readonly message: string; readonly disruption?: true };
+  failure?: PodFailure;
+  /** How often the pod's programs have opened a port. */
+  listenCount?: number;
   /** When the pod's disk usage is checked next, in milliseconds. */
   usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */
@@ -176,6 +231,7 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
   role,
   state: { kind: "waiting", reason: pod.spec.initContainers?.length ? "PodInitializing" : "ContainerCreating" },
   restartCount: 0,
+  runningSince: 0,
   started: false,
   ready: false,
 });
@@ -199,7 +255,6 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     stageStartedAt: now,
     needsStatusWrite: false,
     ...(pod.metadata.generation !== undefined ? { generation: pod.metadata.generation } : {}),
-    isStopRequested: false,
     terminated: false,
   };
 }
@@ -208,30 +263,39 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
 export const allContainers = ({ containers, ephemeralContainers }: PodRuntime): readonly ContainerRuntime[] =>
   ephemeralContainers.length > 0 ? [...containers, ...ephemeralContainers] : containers;
 
-/** Marks a container as running. */
-export function startContainer(runtime: PodRuntime, container: ContainerRuntime, at: string): void {
+export const isRunning = ({ state }: ContainerRuntime): boolean => state.kind === "running";
+
+/** Names a pod as the kubelet's messages do. Source: pkg/kubelet/util/format Pod. */
+export const formatPod = ({ name, namespace, uid }: PodRuntime): string => `${name}_${namespace}(${uid})`;
+
+/**
+ * Keeps later starts and exits out of the status until `reportedContainers` is cleared. A real kubelet reads the states
+ * of containers only between syncs, and a sync blocks while it kills a container or runs a hook.
+ */
+export function freezeStatus(runtime: PodRuntime): void {
+  runtime.reportedContainers ??= runtime.containers.map((container) => ({ ...container }));
+}
+
+/** Marks a container as running. `now` is in milliseconds. */
+export function startContainer(runtime: PodRuntime, container: ContainerRuntime, now: number): void {
   // If the container already has an ID, it has run before, so this is a restart. Source: kuberuntime_container.go
   // startContainer.
   if (container.id) container.restartCount++;
+  if (container.state.kind === "terminated") container.lastExit = container.state;
   if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
   container.id = containerID(runtime.uid, container.spec.name, container.restartCount);
-  container.state = { kind: "running", startedAt: at };
+  container.state = { kind: "running", startedAt: formatTimestamp(now) };
+  container.runningSince = now;
   // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
   container.started = container.role === "init";
   container.ready = false;
-  delete container.probes;
-  delete container.postStart;
+  clearFields(container, ["startFailure", "retryAt", "configRetryAt", "pullBackoff"]);
 }
 
-/**
- * The running containers in the order in which they stop: sidecars last, in the reverse order of their start. Source:
- * kuberuntime_termination_order.go.
- */
-export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
-  const running = allContainers(runtime).filter((container) => container.state.kind === "running");
-  const isInit = (container: ContainerRuntime): boolean => container.role === "init" || container.role === "sidecar";
-  return [...running.filter((container) => !isInit(container)), ...running.filter(isInit).reverse()];
-};
+/** Clears the fields that are set. Assigning the others would make every container larger. */
+function clearFields(container: ContainerRuntime, fields: readonly (keyof ContainerRuntime)[]): void {
+  for (const field of fields) if (container[field] !== undefined) Object.assign(container, { [field]: undefined });
+}
 
 /**
  * Marks a running container as terminated. The default `reason` is Completed or Error, depending on the exit code. The
@@ -247,7 +311,7 @@ export function stopContainer(
   if (container.state.kind !== "running") return;
   const terminationMessage = container.program?.end(exitCode);
   const exitMessage = message ?? terminationMessage;
-  delete container.program;
+  clearFields(container, ["program", "stop", "probes", "failedProbe", "needsResizeRestart", "isResuming"]);
   container.state = {
     kind: "terminated",
     exitCode,

@@ -2,6 +2,7 @@
  * Creates a pod's sandbox. Without a valid host name and a pod IP there is no sandbox, so no container starts. Source:
  * kuberuntime_manager.go SyncPod.
  */
+import type { Pod } from "../../client/api.js";
 import { sandboxID } from "../identity.js";
 import type { PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
@@ -11,6 +12,17 @@ const BACK_OFF_MS = 10_000;
 
 /** How long creating a sandbox takes at each simulation speed (the `pace` option). At "instant", it takes no time. */
 const CREATION_TIME_MS: PacedDuration = { brisk: 300, real: 800 };
+
+/**
+ * containerd rejects a sandbox that has a group but no user, even if every container names one. Source:
+ * internal/cri/util GenerateUserString.
+ */
+export function validateSandboxUser({ metadata, spec }: Pod): string | undefined {
+  const { runAsUser, runAsGroup } = spec.securityContext ?? {};
+  if (runAsGroup === undefined || runAsUser !== undefined) return undefined;
+  const cause = `failed to generate user string: user group "${runAsGroup}" is specified without user`;
+  return `rpc error: code = Unknown desc = failed to start sandbox "${sandboxID(metadata.uid ?? "")}": failed to generate sandbox container spec options: ${cause}`;
+}
 
 /** In each callback, `runtime` is the kubelet's mutable state for the pod. */
 export const SANDBOX_STAGE: PodStage = {

@@ -4,19 +4,31 @@
  */
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import { creationFailedEvent, type NeededImage, type PodEvent, startedEvents, startFailedEvents } from "../events.js";
+import {
+  creationFailedEvent,
+  hookFailedEvent,
+  killingEvent,
+  type NeededImage,
+  type PodEvent,
+  startedEvents,
+  startFailedEvents,
+} from "../events.js";
+import { NEVER, NO_EFFECTS, type StepEffects } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { verifyRunAsNonRoot } from "../user.js";
 import {
   type ContainerRuntime,
   type ContainerSpec,
+  type PostStartHook,
   START_ERROR,
   START_ERROR_EXIT_CODE,
   startContainer,
   stopContainer,
 } from "./runtime.js";
+import { gracePeriodMs, killContainer } from "./stopping.js";
 
 /** How long the kubelet waits before it retries a failed start. Source: pod_workers.go backOffPeriod. */
 const RETRY_MS = 10_000;
@@ -37,8 +49,7 @@ function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts
 }
 
 /**
- * Pulls an image if needed, and appends to `events`. If the pull fails, sets the container to waiting and returns
- * false.
+ * Pulls an image if needed, and appends to `events`. If the pull fails, records the failure and returns false.
  */
 function ensureImage(
   { pod, behaviour, now, images }: PodView,
@@ -50,8 +61,49 @@ function ensureImage(
   events.push(...pullEvents);
   if (!fault) return true;
   container.pullBackoff = fault.pullBackoff;
-  container.state = { kind: "waiting", reason: fault.reason, message: fault.pullBackoff.message };
+  container.startFailure = { reason: fault.reason, message: fault.pullBackoff.message, at: now };
   return false;
+}
+
+/** Starts the postStart hook, if the container has one. A placeholder runs no hooks. */
+function runPostStart({ runtime, runner, now }: PodView, container: ContainerRuntime, isRepeated: boolean): void {
+  const handler = container.spec.lifecycle?.postStart;
+  if (!handler || !runner || !container.program?.runsCommand) return;
+  if (handler.sleep) {
+    // The sleep has no effect that would need to be repeated.
+    if (!isRepeated) container.postStart = { endsAt: now + secondsToMs(handler.sleep.seconds ?? 0), isRepeated };
+    return;
+  }
+  const hook: PostStartHook = { endsAt: NEVER, isRepeated };
+  container.postStart = hook;
+  runner.runHook(runtime, container, "postStart", (error) => {
+    hook.error = error;
+    hook.endsAt = 0;
+  });
+}
+
+/**
+ * Handles the end of a postStart hook. A failure kills the container. A repeated hook's failure is only reported: the
+ * hook may not expect its own earlier changes to a volume, and a real container would still be running.
+ */
+export function finishPostStart(view: PodView, container: ContainerRuntime): StepEffects {
+  const { error, isRepeated } = container.postStart ?? {};
+  container.postStart = undefined;
+  if (error === undefined) return NO_EFFECTS;
+  const events = [hookFailedEvent(container, "PostStart")];
+  if (isRepeated) return { events, keepsStatus: true };
+
+  container.startFailure = { reason: "PostStartHookError", message: error, at: view.now };
+  killContainer(view, container, gracePeriodMs(view.pod));
+  return { events: [...events, killingEvent(container, "FailedPostStartHook")], keepsStatus: true };
+}
+
+/** Runs the command and the postStart hook of a running container again, after mockube has restarted. */
+export function resumePodContainer(view: PodView, container: ContainerRuntime): void {
+  if (!container.isResuming) return;
+  container.isResuming = undefined;
+  view.runner?.resume(view.runtime, container);
+  runPostStart(view, container, true);
 }
 
 export function startPodContainer(view: PodView, container: ContainerRuntime): PodEvent[] {
@@ -61,7 +113,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     const isPresent = ensureImage(view, container, needed, events);
     if (!isPresent) return events;
   }
-  delete container.pullBackoff;
+  if (container.pullBackoff) container.pullBackoff = undefined;
 
   const prediction = behaviour.predict(pod, container.spec, container.role);
   const configError =
@@ -69,26 +121,24 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
   const fault = configError ?? view.runtimes.checkCreation(pod, container);
   if (fault !== undefined) {
     container.configRetryAt = now + RETRY_MS;
-    container.state = {
-      kind: "waiting",
-      reason: configError === undefined ? "CreateContainerError" : "CreateContainerConfigError",
-      message: fault,
-    };
+    const reason = configError === undefined ? "CreateContainerError" : "CreateContainerConfigError";
+    container.startFailure = { reason, message: fault, at: now };
     return [...events, creationFailedEvent(container, fault)];
   }
 
   container.prediction = prediction;
-  startContainer(runtime, container, formatTimestamp(now));
+  startContainer(runtime, container, now);
   const startError =
     view.runtimes.checkMounts(pod, container) ??
     (view.runner ? view.runner.start(pod, runtime, container) : prediction.fault);
   if (startError === undefined) {
-    view.runner?.runPostStartHook(runtime, container);
+    runPostStart(view, container, false);
     return [...events, ...startedEvents(container)];
   }
 
   // `stopContainer` copies the start time from the running state, so set containerd's zero time there first.
   container.state = { kind: "running", startedAt: ZERO_START_TIME };
   stopContainer(container, START_ERROR_EXIT_CODE, formatTimestamp(now), START_ERROR, startError);
+  container.startFailure = { reason: "RunContainerError", message: startError, at: now };
   return [...events, ...startFailedEvents(container, startError)];
 }

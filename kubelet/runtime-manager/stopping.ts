@@ -1,98 +1,29 @@
 /**
- * Stops containers, and computes how long stopping takes. Durations depend on the "pace", the simulation's speed
- * setting. Source: kuberuntime_container.go killContainer.
+ * Kills a container: first its preStop hook, then the stop signal, and SIGKILL when the grace period is over. Source:
+ * kuberuntime_container.go killContainer, kuberuntime_termination_order.go.
  */
 
 import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
-import { formatTimestamp } from "../../client/helpers/time.js";
 import { analyzeCommand } from "../command.js";
-import { killingEvent } from "../events.js";
-import { atPace, NO_DELAY, type Pace, type PacedDuration } from "../pace.js";
-import type { PodStage } from "../pod-workers/stages.js";
+import { killingEvent, type PodEvent } from "../events.js";
+import { atPace, type PacedDuration } from "../pace.js";
+import { NEVER, NO_EFFECTS, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
-import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
-
-/**
- * Whether the container's program still needs a stop signal. An idle process that only stands in for the container's
- * command is never signalled.
- */
-export const needsStopSignal = ({ program }: ContainerRuntime): boolean =>
-  program?.runsCommand === true && program.isRunning && !program.stopping;
-export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
-  inStopOrder(runtime).filter(needsStopSignal);
+import { allContainers, type ContainerRuntime, type ContainerStop, isRunning } from "./runtime.js";
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const gracePeriodMs = ({ spec }: Pod): number => secondsToMs(spec.terminationGracePeriodSeconds ?? 30);
 
-const deletionGracePeriodMs = ({ metadata }: Pod): number => Number(metadata.deletionGracePeriodSeconds ?? 0) * 1000;
-
-/** The usual time from SIGTERM to a container's exit. */
-const SHUTDOWN_MS = { brisk: 300, real: 1500 };
-
-/** Ends a running container as SIGTERM does. */
-export const endContainer = (
-  { pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">,
-  container: ContainerRuntime,
-): void =>
-  stopContainer(container, behaviour.sigtermExitCode(pod, container) ?? SIGKILL_EXIT_CODE, formatTimestamp(now));
-
-/** Ends all containers of a pod permanently. */
-export function endPod(view: PodView): void {
-  const { runtime } = view;
-  for (const container of inStopOrder(runtime)) endContainer(view, container);
-  if (runtime.sandbox) runtime.sandbox.running = false;
-  runtime.isStopRequested = true;
-  runtime.terminated = true;
-}
-
-/** How long a container's preStop hook takes, in milliseconds. */
-function preStopHookMs({ spec: { lifecycle } }: ContainerRuntime): number {
-  const { exec, sleep } = lifecycle?.preStop ?? {};
-  if (sleep) return secondsToMs(sleep.seconds ?? 0);
-  if (exec) return 1000 * analyzeCommand([...(exec.command ?? [])]).seconds;
-  return 0;
-}
-
 /**
- * A container has at least this time after SIGTERM, even if its preStop hook has used up the grace period. Source:
+ * A container has at least this time after the signal, even if its preStop hook has used up the grace period. Source:
  * minimumGracePeriodInSeconds.
  */
 const MIN_GRACE_MS = 2000;
 
-/**
- * Computes how long a container takes to stop, in milliseconds. `shutdownMs` is the usual time from SIGTERM to exit. At
- * pace `real`, a container that ignores SIGTERM uses its entire grace period.
- */
-export function stopDurationMs(
-  view: PodView,
-  container: ContainerRuntime,
-  graceMs: number,
-  pace: Pace,
-  shutdownMs: number,
-): number {
-  if (container.state.kind !== "running") return 0;
-  const exitCode = view.behaviour.sigtermExitCode(view.pod, container);
-  const stopping = container.program?.stopping;
-  // SIGTERM follows the preStop hook. Until a stopping program gets SIGTERM, assume that its hook takes the whole grace
-  // period.
-  const untilSigtermMs = stopping ? (stopping.sigtermAfterMs ?? graceMs) : Math.min(graceMs, preStopHookMs(container));
-  const untilSigkillMs = Math.max(graceMs, untilSigtermMs + MIN_GRACE_MS);
-
-  const ignoresSigterm = pace === "real" && container.prediction?.ignoresSigterm && exitCode === SIGKILL_EXIT_CODE;
-  const needsSigkill = exitCode === undefined || stopping?.isBusy || ignoresSigterm;
-  return needsSigkill ? untilSigkillMs : Math.min(untilSigkillMs, untilSigtermMs + shutdownMs);
-}
-
-/** The time (ms) at which a container that is being stopped individually will have exited. */
-export function expectedStopTime(view: PodView, container: ContainerRuntime): number | undefined {
-  const stopping = container.state.kind === "running" ? container.program?.stopping : undefined;
-  if (!stopping) return undefined;
-  return (
-    stopping.requestedAt + stopDurationMs(view, container, stopping.graceMs, view.pace, atPace(SHUTDOWN_MS, view.pace))
-  );
-}
+/** The usual time from the signal until the kubelet sees the container's exit. */
+const SHUTDOWN_MS: PacedDuration = { brisk: 300, real: 1500 };
 
 /**
  * Stop times are rounded up to a multiple of this, so that pods that are deleted together disappear together. kubectl
@@ -100,49 +31,126 @@ export function expectedStopTime(view: PodView, container: ContainerRuntime): nu
  */
 const STOP_ALIGNMENT_MS = 100;
 
-const podStopDuration = (view: PodView): PacedDuration => {
-  const graceMs = deletionGracePeriodMs(view.pod);
-  const slowestStopMs = (pace: Pace, shutdownMs: number): number =>
-    allContainers(view.runtime).reduce(
-      (max, container) => Math.max(max, stopDurationMs(view, container, graceMs, pace, shutdownMs)),
-      0,
-    );
-  return {
-    instant: slowestStopMs("instant", view.shortestStopMs),
-    brisk: slowestStopMs("brisk", SHUTDOWN_MS.brisk),
-    real: slowestStopMs("real", SHUTDOWN_MS.real),
-  };
-};
+/** Runs the preStop hook, and returns when it ends. `NEVER` means that the hook sets the time when it returns. */
+function runPreStop({ runtime, runner, now }: PodView, container: ContainerRuntime, stop: ContainerStop): number {
+  const handler = stop.graceMs > 0 ? container.spec.lifecycle?.preStop : undefined;
+  if (!handler) return now;
+  if (handler.sleep) return now + secondsToMs(handler.sleep.seconds ?? 0);
+  // A placeholder runs no hook, but waits as long as the hook would sleep.
+  if (!runner || !container.program?.runsCommand)
+    return now + 1000 * analyzeCommand(handler.exec?.command ?? []).seconds;
+  runner.runHook(runtime, container, "preStop", () => {
+    stop.hookEndsAt = 0;
+  });
+  return NEVER;
+}
 
-/** The stages of a pod that is being deleted. */
-export const STOPPING_STAGES: readonly PodStage[] = [
-  {
-    name: "told to stop",
-    match: ({ runtime }) => !runtime.isStopRequested,
-    duration: () => NO_DELAY,
-    apply: ({ runtime, runner, pod }) => {
-      runtime.isStopRequested = true;
-      const running = inStopOrder(runtime);
-      runner?.stop(runtime, running, deletionGracePeriodMs(pod));
-      return running.map((container) => killingEvent(container));
+/** Begins to kill a running container. The steps of this file and exits.ts do the rest. */
+export function killContainer(
+  view: PodView,
+  container: ContainerRuntime,
+  graceMs: number,
+  message?: string,
+): PodEvent[] {
+  if (!isRunning(container) || container.stop) return [];
+  const stop: ContainerStop = { requestedAt: view.now, graceMs, hookEndsAt: NEVER };
+  container.stop = stop;
+  container.postStart = undefined;
+  stop.hookEndsAt = runPreStop(view, container, stop);
+  return [killingEvent(container, message)];
+}
+
+function graceEndsAt({ runtime: { termination } }: PodView, { requestedAt, graceMs }: ContainerStop): number {
+  return requestedAt + (termination?.hasBegun ? Math.min(graceMs, termination.graceMs) : graceMs);
+}
+
+/** How a container that got the stop signal ends. */
+export interface StopOutcome {
+  readonly exitCode: number;
+  readonly reason?: string | undefined;
+  /** When its process ends. */
+  readonly endsAt: number;
+  /** When the kubelet sees the exit. */
+  readonly at: number;
+}
+
+/** "busy" means that a program is still handling the signal, and "ignored" that it has no handler for it. */
+type SignalReaction =
+  | "busy"
+  | "ignored"
+  | { readonly exitCode: number; readonly reason?: string; readonly at?: number };
+
+function reactionToSignal({ program, prediction }: ContainerRuntime): SignalReaction {
+  if (program?.exit) return program.exit;
+  if (program?.runsCommand && program.isRunning) return program.hasIgnoredSignal ? "ignored" : "busy";
+  // The program was never started, or the container has none.
+  const { stopCode = SIGKILL_EXIT_CODE, ignoresSigterm } = (program?.runsCommand ? program.idle : prediction) ?? {};
+  return ignoresSigterm ? "ignored" : { exitCode: stopCode };
+}
+
+/** The time at which an exit is seen if the process ends as soon as it is signalled. */
+function earliestSeenAt({ pod, pace, shortestStopMs }: PodView, signalledAt: number): number {
+  const hasMinimum = shortestStopMs > 0 && pod.metadata.deletionTimestamp !== undefined;
+  if (!hasMinimum) return signalledAt + atPace(SHUTDOWN_MS, pace);
+  const at = signalledAt + atPace({ ...SHUTDOWN_MS, instant: shortestStopMs }, pace);
+  return Math.ceil(at / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS;
+}
+
+/** Returns how a container ends because of the stop signal, or undefined if it has not been signalled. */
+export function stopOutcome(view: PodView, container: ContainerRuntime): StopOutcome | undefined {
+  const { stop } = container;
+  if (stop?.signalledAt === undefined) return undefined;
+  const killAt = Math.max(graceEndsAt(view, stop), stop.signalledAt + MIN_GRACE_MS);
+  const seenAt = Math.min(killAt, earliestSeenAt(view, stop.signalledAt));
+  const annotated = view.behaviour.annotatedStop?.(view.pod, container.spec);
+  if (annotated === "ignored") return { exitCode: SIGKILL_EXIT_CODE, endsAt: killAt, at: killAt };
+
+  const reaction = reactionToSignal(container);
+  if (typeof reaction === "object") {
+    const endsAt = reaction.at ?? stop.signalledAt;
+    const { exitCode, reason } = annotated === undefined ? reaction : { exitCode: annotated, reason: undefined };
+    return { exitCode, reason, endsAt, at: Math.max(endsAt, seenAt) };
+  }
+  // At the faster paces, a process that ignores the signal is killed without waiting for the grace period.
+  const isShortened = reaction === "ignored" && (view.pace !== "real" || annotated !== undefined);
+  const at = isShortened ? seenAt : killAt;
+  return { exitCode: annotated ?? SIGKILL_EXIT_CODE, endsAt: isShortened ? stop.signalledAt : at, at };
+}
+
+/**
+ * Returns when each container is due for its stop signal. When the whole pod is killed, a sidecar waits for the main
+ * containers and for the sidecars that started after it, as long as its grace period lasts.
+ */
+function signalTimes(view: PodView): [ContainerRuntime, number][] {
+  const { runtime } = view;
+  const times: [ContainerRuntime, number][] = [];
+  let turnAt = 0;
+  for (const container of allContainers(runtime).toReversed()) {
+    const { stop, role, program } = container;
+    if (!stop) continue;
+    if (stop.signalledAt === undefined && !program?.isWaking) {
+      const readyAt = Math.max(stop.hookEndsAt, role === "sidecar" && runtime.termination?.hasBegun ? turnAt : 0);
+      times.push([container, Math.max(view.now, Math.min(readyAt, graceEndsAt(view, stop)))]);
+    }
+    if (role === "main" || role === "sidecar") turnAt = Math.max(turnAt, stopOutcome(view, container)?.endsAt ?? NEVER);
+  }
+  return times;
+}
+
+/** Returns the step that sends the stop signal to the containers that are next. */
+export function nextSignalStep(view: PodView): PodStep | undefined {
+  const { runtime, runner, now } = view;
+  if (!runtime.sync && !runtime.termination) return undefined;
+  const times = signalTimes(view);
+  return {
+    dueAt: times.reduce((min, [, at]) => Math.min(min, at), NEVER),
+    apply() {
+      for (const [container, at] of times) {
+        if (at > now || !container.stop) continue;
+        container.stop.signalledAt = now;
+        runner?.signal(runtime, container);
+      }
+      return NO_EFFECTS;
     },
-    keepsStatus: true,
-  },
-  {
-    name: "stopped",
-    match: ({ runtime }) => !runtime.terminated,
-    duration: podStopDuration,
-    // Align the stop time only if stopping takes time. A pod without running containers must stop immediately, even on
-    // a manual clock.
-    notBefore: (view) => {
-      const duration = view.shortestStopMs > 0 ? atPace(podStopDuration(view), view.pace) : 0;
-      return duration > 0
-        ? Math.ceil((view.runtime.stageStartedAt + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS
-        : 0;
-    },
-    apply: (view) => {
-      endPod(view);
-      return [];
-    },
-  },
-];
+  };
+}

@@ -1,6 +1,8 @@
 import { couldRestartAll } from "../../api/kinds/core/pod/status.js";
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
+import { podCondition } from "../../client/helpers/pod-util.js";
 import { needsPodRestart } from "../runtime-manager/restart-policy.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
@@ -20,6 +22,14 @@ export const KUBELET_CONDITIONS = [
   "AllContainersRestarting",
 ] as const;
 
+/** What a pod's status depends on, apart from the pod. */
+export interface StatusContext {
+  readonly hostIP: string;
+  /** The current time in RFC 3339 format. */
+  readonly now: string;
+  readonly features: Features;
+}
+
 const DISRUPTION_TARGET = "DisruptionTarget";
 
 type ConditionState = Pick<PodCondition, "status" | "reason" | "message">;
@@ -31,14 +41,21 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
 });
 const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
+/** Source: GeneratePodReadyToStartContainersCondition, kuberuntime/util PodSandboxChanged. */
+function sandboxCondition({ sandbox }: PodRuntime, features: Features): ConditionState {
+  if (sandbox?.running) return TRUE;
+  if (!features.PodSandboxNotReadyReason) return { status: "False" };
+  return falseBecause("PodSandboxNotReady", sandbox ? "pod sandbox is not ready" : "no pod sandbox exists");
+}
+
 /** Computes the Initialized condition. Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
-function initializedCondition(runtime: PodRuntime, phase: string): ConditionState {
+function initializedCondition(pod: Pod, runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
-  // Initialization is complete once any main container has run.
+  // Initialization is complete once any main container has run, and stays so when all containers restart.
   const hasMainContainerRun = runtime.containers.some(
-    ({ role, state, lastExit: previousRun }) => role === "main" && (state.kind !== "waiting" || previousRun),
+    ({ role, state, lastExit }) => role === "main" && (state.kind !== "waiting" || lastExit),
   );
-  if (hasMainContainerRun) return TRUE;
+  if (hasMainContainerRun || (runtime.sandbox && podCondition(pod, "Initialized")?.status === "True")) return TRUE;
 
   const incomplete = runtime.containers
     .filter(({ role, ready, started }) => (role === "init" && !ready) || (role === "sidecar" && !started))
@@ -117,9 +134,14 @@ function buildCondition(pod: Pod, type: string, state: ConditionState, now: stri
  * Builds the pod's conditions: first those written by other clients, then the kubelet's own. Source: kubelet_pods.go
  * generateAPIPodStatus, status_manager.go mergePodStatus.
  */
-export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now: string): PodCondition[] {
+export function podConditions(
+  pod: Pod,
+  runtime: PodRuntime,
+  phase: string,
+  { now, features }: StatusContext,
+): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
-  const disruption = runtime.failure?.disruption ? runtime.failure : undefined;
+  const disruption = runtime.terminated && runtime.failure?.disruption ? runtime.failure : undefined;
   const isWrittenHere = (type: string): boolean =>
     (KUBELET_CONDITIONS as readonly string[]).includes(type) ||
     (disruption !== undefined && type === DISRUPTION_TARGET);
@@ -131,8 +153,8 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
   };
   if (disruption)
     add(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disruption.message });
-  add("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" });
-  add("Initialized", initializedCondition(runtime, phase));
+  add("PodReadyToStartContainers", sandboxCondition(runtime, features));
+  add("Initialized", initializedCondition(pod, runtime, phase));
   add("Ready", readyConditionState(pod, runtime, phase, otherConditions));
   add("ContainersReady", containersReadyCondition(runtime, phase));
   add("PodScheduled", TRUE);

@@ -1,5 +1,6 @@
 /** Writes the status of pods. Source: pkg/kubelet/status/status_manager.go. */
 
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
@@ -17,6 +18,7 @@ interface StatusManagerOptions {
   client(node: string): Pick<ResourceClient<Pod>, "modify">;
   hostIP(node: string): string;
   now(): number;
+  readonly features: Features;
   readonly resizing: Pick<Resizing, "podForStatus" | "addResizeStatus">;
   /** Looks up a ResourceClaim. */
   deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
@@ -34,6 +36,7 @@ export function createStatusManager({
   client,
   hostIP,
   now,
+  features,
   resizing,
   deviceClaim,
   terminations,
@@ -52,12 +55,8 @@ export function createStatusManager({
   };
 
   const computeStatus = (current: Pod, runtime: PodRuntime): PodStatus => {
-    const status = podStatus(
-      resizing.podForStatus(current, runtime),
-      runtime,
-      hostIP(runtime.node),
-      formatTimestamp(now()),
-    );
+    const context = { hostIP: hostIP(runtime.node), now: formatTimestamp(now()), features };
+    const status = podStatus(resizing.podForStatus(current, runtime), runtime, context);
     const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
     return withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
   };

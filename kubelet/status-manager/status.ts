@@ -2,10 +2,11 @@ import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
-import { RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
-import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import { podRestartPolicy, RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
+import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { buildContainerUser } from "../user.js";
-import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
+import { KUBELET_CONDITIONS, NO_TIME, podConditions, type StatusContext } from "./conditions.js";
+import { reportedRuntime, withUnknownExits } from "./reported.js";
 
 /** Returns how a container last exited, or undefined if it is running or has never run. */
 function lastExitOf({ state, lastExit }: ContainerRuntime): ContainerExit | undefined {
@@ -15,7 +16,7 @@ function lastExitOf({ state, lastExit }: ContainerRuntime): ContainerExit | unde
 
 function isStoppedPermanently(container: ContainerRuntime, policy: string): boolean {
   const exit = lastExitOf(container);
-  if (!exit || exit.reason === RESTARTING_ALL_REASON || container.forceRestart) return false;
+  if (!exit || exit.reason === RESTARTING_ALL_REASON) return false;
   return !shouldRestartContainer(container, policy, exit.exitCode);
 }
 
@@ -33,11 +34,12 @@ const isStartingSidecar = ({ role, state, started }: ContainerRuntime): boolean 
 
 const hasSucceeded = ({ state }: ContainerRuntime): boolean => state.kind === "terminated" && state.exitCode === 0;
 
-/** Computes a pod's phase from the states of its containers. Source: kubelet_pods.go getPhase. */
+/** Computes a pod's phase from the reported states of its containers. Source: kubelet_pods.go getPhase. */
 export function podPhase(pod: Pod, runtime: PodRuntime): string {
-  if (runtime.failure) return "Failed";
-  const policy: string = pod.spec?.restartPolicy ?? "Always";
-  const { containers, terminated: isPodStopped } = runtime;
+  const { containers, failure, terminated: isPodStopped } = runtime;
+  // The deadline fails the pod's conditions at once. Source: generateAPIPodStatus.
+  if (failure && (isPodStopped || failure.reason === "DeadlineExceeded")) return "Failed";
+  const policy = podRestartPolicy(pod);
   if (containers.some((container) => hasInitFailed(container, policy))) return "Failed";
   // A pod that is stopped before all of its containers have run is Failed. Source: status_manager.go TerminatePod.
   if (containers.some(isPending)) return isPodStopped ? "Failed" : "Pending";
@@ -66,25 +68,6 @@ function volumeMounts(container: ContainerRuntime): Pick<ContainerStatus, "volum
   };
 }
 
-/**
- * Reports a container that failed to start, and will be retried, as RunContainerError. Source: kubelet_pods.go
- * convertToAPIContainerStatuses.
- */
-function withStartError(container: ContainerRuntime): ContainerRuntime {
-  if (
-    container.state.kind !== "terminated" ||
-    container.state.reason !== START_ERROR ||
-    container.retryAt === undefined
-  )
-    return container;
-  const { kind: _, ...last } = container.state;
-  return {
-    ...container,
-    lastExit: last,
-    state: { kind: "waiting", reason: "RunContainerError", message: last.message },
-  };
-}
-
 function toApiState(state: ContainerRuntime["state"]): ContainerStatus["state"] {
   if (state.kind === "running") return { running: { startedAt: state.startedAt } };
   if (state.kind === "terminated") return { terminated: toTerminatedState(state) };
@@ -92,8 +75,7 @@ function toApiState(state: ContainerRuntime["state"]): ContainerStatus["state"] 
   return { waiting: { ...(reason ? { reason } : {}), ...(message ? { message } : {}) } };
 }
 
-function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
-  const container = withStartError(actual);
+function containerStatus(pod: Pod, container: ContainerRuntime): ContainerStatus {
   const exists = container.id !== undefined;
   const state = toApiState(container.state);
   const user = exists ? buildContainerUser(pod, container.spec, container.prediction?.user) : undefined;
@@ -142,38 +124,24 @@ const FOREIGN_FIELDS = [
 const foreignFields = (status: PodStatus): Partial<PodStatus> =>
   Object.fromEntries(FOREIGN_FIELDS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
 
-/**
- * Returns the runtime as it should be reported: a container counts as waiting until its postStart hook has finished.
- * Source: kuberuntime_container.go startContainer.
- */
-function withPendingHooks(runtime: PodRuntime): PodRuntime {
-  if (!runtime.containers.some((container) => container.postStart === "open")) return runtime;
-  // Init containers come first, so a main container at index 0 means that the pod has none.
-  const state = {
-    kind: "waiting",
-    reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing",
-  } as const;
-  return {
-    ...runtime,
-    containers: runtime.containers.map((container) =>
-      container.postStart === "open" ? { ...container, state } : container,
-    ),
-  };
-}
+const isTerminal = (phase: string | undefined): phase is string => phase === "Succeeded" || phase === "Failed";
 
 /**
  * Builds a pod's status. Preserves other clients' conditions, a terminal phase, and transition times. Source:
  * kubelet_pods.go generateAPIPodStatus.
  */
-export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: string): PodStatus {
-  const runtime = withPendingHooks(actual);
+export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): PodStatus {
+  const { hostIP } = node;
+  const runtime = reportedRuntime(pod, actual);
   const old = pod.status ?? {};
-  let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
-  if (old.phase === "Succeeded" || old.phase === "Failed") phase = old.phase;
+  const finalPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);
+  // A terminal phase is written only when no container runs any more. Source: status_manager.go mergePodStatus.
+  const phase = isTerminal(finalPhase) && !runtime.terminated ? (old.phase ?? "Pending") : finalPhase;
 
-  const initContainers = runtime.containers.filter((container) => container.role !== "main");
-  const mainContainers = runtime.containers.filter((container) => container.role === "main").sort(byName);
+  const containers = runtime.terminated ? withUnknownExits(runtime.containers) : runtime.containers;
+  const initContainers = containers.filter((container) => container.role !== "main");
+  const mainContainers = containers.filter((container) => container.role === "main").sort(byName);
   const ephemeralContainers = [...runtime.ephemeralContainers].sort(byName);
   const statusesOf = (containers: readonly ContainerRuntime[]): ContainerStatus[] =>
     containers.map((container) => containerStatus(pod, container));
@@ -183,14 +151,15 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
    * value is kept if the phase is unchanged.
    */
   const failureField = (field: "message" | "reason"): object => {
-    const text = runtime.failure?.[field] ?? (old.phase === phase ? old[field] : undefined);
+    const text =
+      (runtime.terminated ? runtime.failure?.[field] : undefined) ?? (old.phase === phase ? old[field] : undefined);
     return text ? { [field]: text } : {};
   };
 
   const status: PodStatus = {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
-    conditions: podConditions(pod, runtime, phase, now),
+    conditions: podConditions(pod, runtime, finalPhase, node),
     ...failureField("message"),
     ...failureField("reason"),
     hostIP,

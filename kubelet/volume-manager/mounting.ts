@@ -1,10 +1,10 @@
 /** The stages in which a pod's volumes are mounted. */
 import { NO_DELAY } from "../pace.js";
-import type { Interrupt } from "../pod-workers/interrupts.js";
 import type { PodStage } from "../pod-workers/stages.js";
+import type { PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
+import { isBackingOff } from "../runtime-manager/restarts.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
-import { isBackingOff } from "../runtime-manager/start-order.js";
 import { createFailedMountEvent } from "./volumes.js";
 
 // The backoff between attempts to mount a volume. Source: exponentialbackoff.go.
@@ -50,11 +50,11 @@ const RESYNC_MS = 60_000;
  * Creates a function that schedules a pod's next repeated warning, if it needs one. Warnings about unmountable volumes
  * and missing pull secrets repeat until the problem is fixed.
  */
-export function createEventRepeater(): (view: PodView) => Interrupt | undefined {
+export function createEventRepeater(): (view: PodView) => PodStep | undefined {
   const nextChecks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
   return (view) => {
     const { runtime, now, pod, volumes, images } = view;
-    if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
+    if (!runtime.startTime) return undefined;
     const isMounted = runtime.areVolumesMounted;
     const problems = isMounted ? images.syncWarnings(pod) : volumes.unprocessed(pod);
     if (problems.length === 0) return undefined;

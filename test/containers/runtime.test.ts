@@ -1,6 +1,6 @@
 import { PassThrough, Writable } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import type { ProgramActivity } from "../../containers/container.js";
+import { type StartTime, startTimeOf } from "./start-time.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster, execute, START } from "./containers.js";
 
@@ -249,7 +249,7 @@ describe("scripts in volumes", () => {
 
 describe("classifyCommand", () => {
   const { containers } = cluster();
-  const cases: [ProgramActivity, string, string[]?, string[]?][] = [
+  const cases: [StartTime, string, string[]?, string[]?][] = [
     ["waits", "docker.io/library/nginx:1.27"],
     ["waits", "registry.k8s.io/pause:3.10"],
     ["waits", "docker.io/library/redis:7", ["docker-entrypoint.sh", "redis-server"]],
@@ -258,7 +258,12 @@ describe("classifyCommand", () => {
     ["waits", "docker.io/library/busybox:1.36", ["sh", "-c", "echo hello && sleep 3600"]],
     ["waits", "docker.io/library/alpine:3.20", ["/bin/sh"], ["-c", "while true; do sleep 30; done"]],
     ["waits", "example.com/shop:2", ["tail", "-f", "/dev/null"]],
-    ["acts", "docker.io/library/busybox:1.36", ["sleep", "5"]],
+    ["waits", "docker.io/library/busybox:1.36", ["sleep", "5"]],
+    ["acts", "docker.io/library/busybox:1.36", ["sh", "-c", "sleep 5; echo done"]],
+    ["acts", "docker.io/library/busybox:1.36", ["sh", "-uc", "echo $UNSET; sleep 3600"]],
+    ["acts", "registry.k8s.io/pause:3.10", ["sleep", "3600"]],
+    ["acts", "docker.io/library/redis:7", ["redis-server", "--no-such-option"]],
+    ["acts", "docker.io/hashicorp/http-echo:1.0"],
     ["acts", "docker.io/library/busybox:1.36", ["sh", "-c", "echo hello > /data/x; sleep 3600"]],
     ["acts", "docker.io/library/busybox:1.36", ["sh", "-c", "while true; do echo hello; sleep 5; done"]],
     ["acts", "docker.io/library/busybox:1.36", ["no-such-program"]],
@@ -277,7 +282,7 @@ describe("classifyCommand", () => {
     ["acts", "docker.io/library/debian:12", ["sh", "-c", "if true; then"]],
     ["waits", "docker.io/library/debian:12", ["sh", "-c", "echo hello >&2; exec sleep infinity"]],
     ["waits", "docker.io/library/debian:12", ["sh", "-c", "trap : TERM; sleep infinity 2> /dev/null"]],
-    ["waits", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"]],
+    ["acts", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"]],
     ["acts", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'echo bye; exit 0' TERM; while :; do sleep 1; done"]],
     ["acts", "docker.io/library/nginx:1.27", ["sh", "-c", "echo ls > /v/own.sh; chmod +x /v/own.sh; /v/own.sh"]],
     ["acts", "docker.io/library/nginx:1.27", ["sh", "-c", "chmod +x /v/own.sh; /v/own.sh"]],
@@ -301,7 +306,7 @@ describe("classifyCommand", () => {
   for (const [nature, image, command, args] of cases) {
     const line = [...(command ?? []), ...(args ?? [])].join(" ").replaceAll("\n", " ");
     it(`returns '${nature}' for ${image} with ${line || "its default command"}`, () => {
-      expect(containers.classifyCommand(image, command, args, { volumeMounts: [] })).toBe(nature);
+      expect(startTimeOf(containers.classifyCommand(image, command, args, { volumeMounts: [] }))).toBe(nature);
     });
   }
 });

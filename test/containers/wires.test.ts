@@ -44,7 +44,7 @@ describe("a placeholder container's ports", () => {
     await expect(containers.connect(SIMULATED.address, 9200)).rejects.toThrow("Connection refused");
     container.signal("TERM");
     await container.exited;
-    expect(containers.isListening(SIMULATED.address)).toBe(false);
+    await expect(containers.connect(SIMULATED.address, 9100)).rejects.toThrow("Connection refused");
   });
 });
 

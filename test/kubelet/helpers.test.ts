@@ -125,7 +125,7 @@ describe("the pod phase", () => {
     const runtime = newRuntime(pod, 0);
     exits.forEach((exit, i) => {
       if (exit === "waiting") return;
-      startContainer(runtime, runtime.containers[i], "t");
+      startContainer(runtime, runtime.containers[i], 0);
       if (exit !== "running") stopContainer(runtime.containers[i], exit, "t");
     });
     runtime.terminated = terminated;

@@ -68,7 +68,7 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
     },
     allocations: { admit: () => undefined, release: () => calls.push("released") },
-    resizing: { needsSync: () => false, sync: (pod) => ({ pod, events: [] }), nextInterrupt: () => undefined },
+    resizing: { needsSync: () => false, sync: (pod) => ({ pod, events: [] }), nextStep: () => undefined },
     ...neighbours,
   });
   /** Syncs the pod, and returns the recorded calls. */

@@ -97,7 +97,8 @@ describe("probe periods and thresholds", () => {
     ["Always", "Container c failed liveness probe, will be restarted", "Running", ["running", true, true, 1]],
     // whatever the exit code
     ["OnFailure", "Container c failed liveness probe, will be restarted", "Running", ["running", true, true, 1]],
-    ["Never", "Container c failed liveness probe", "Succeeded", ["terminated", false, false, 0]],
+    // the last container ends with its pod
+    ["Never", "Stopping container c", "Succeeded", ["terminated", false, false, 0]],
   ])(
     "kills the container on liveness failure with restartPolicy %s",
     async (restartPolicy, message, phase, container) => {

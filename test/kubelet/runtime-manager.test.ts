@@ -73,14 +73,14 @@ describe("the runtime manager", () => {
           }),
         },
       },
-      { state: { kind: "waiting", reason: "ErrImagePull", message: "no" }, pullBackoff: { retryAt: 7 } },
+      { startFailure: { reason: "ErrImagePull", message: "no" }, pullBackoff: { retryAt: 7 } },
       [],
     ],
     [
       "waits for a ConfigMap",
       faulty({ checkEnvironment: () => 'configmap "m" not found' }),
       {
-        state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' },
+        startFailure: { reason: "CreateContainerConfigError", message: 'configmap "m" not found' },
         configRetryAt: NOW + 10_000,
       },
       ["Failed"],
@@ -89,7 +89,7 @@ describe("the runtime manager", () => {
       "retries after CreateContainerError",
       faulty({ checkCreation: () => "no such file" }),
       {
-        state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" },
+        startFailure: { reason: "CreateContainerError", message: "no such file" },
         configRetryAt: NOW + 10_000,
       },
       ["Failed"],
@@ -121,10 +121,9 @@ describe("the runtime manager", () => {
   ])("backs off after %i failures for %i seconds", (crashes, seconds, shown) => {
     const { view, c } = viewOf();
     for (let i = 0; i < crashes; i++) {
-      delete c.retryAt;
-      startContainer(view.runtime, c, new Date(NOW).toISOString());
+      startContainer(view.runtime, c, NOW);
       stopContainer(c, 1, new Date(NOW).toISOString());
-      scheduleRestart(view, c);
+      scheduleRestart(view, c, false);
     }
     expect(c.state).toMatchObject({ kind: "terminated", reason: "Error" });
     expect([c.retryAt, crashLoopsAt(view, c)]).toEqual([NOW + seconds * 1000, shown && NOW + shown * 1000]);

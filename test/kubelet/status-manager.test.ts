@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
 import { newRuntime, type PodRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
 import { createStatusManager } from "../../kubelet/status-manager/index.js";
@@ -24,6 +25,7 @@ function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?:
       },
     }),
     hostIP: () => "10.0.0.1",
+    features: DEFAULT_RELEASE.features,
     now: () => Date.parse(NOW),
     resizing: { podForStatus: (of) => of, addResizeStatus: (status) => status },
     deviceClaim: () => undefined,
@@ -37,7 +39,7 @@ const dirty = (move: (runtime: PodRuntime) => void = () => {}): PodRuntime => {
   runtime.needsStatusWrite = true;
   return runtime;
 };
-const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.containers[0], NOW);
+const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.containers[0], Date.parse(NOW));
 
 describe("the status manager", () => {
   it.each<[string, (runtime: PodRuntime) => void, object]>([

@@ -92,6 +92,8 @@ export const UNGATED_FEATURES = {
   PullSecretWarningOnlyOnFailure: "1.37",
   /** FailedScheduling messages name the outcome of a preemption, and mention ResourceClaims only if one is released. */
   RewordedPostFilterMessages: "1.37",
+  /** A false PodReadyToStartContainers condition has a reason and a message. */
+  PodSandboxNotReadyReason: "1.37",
   /** The kubelet allows the sysctls `tcp_slow_start_after_idle` and `tcp_notsent_lowat`. */
   SafeTCPLatencySysctls: "1.37",
   /** The Event `Multi-Attach error` is called `Waiting for detach`. */

@@ -15,6 +15,7 @@ import { reconcileApiEndpoints } from "../../components/bootstrap.js";
 import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
+import { waitForControllers } from "../../network/host-access/index.js";
 import { createShutdownStack, type ShutdownStack } from "../../shutdown-stack.js";
 import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
@@ -94,6 +95,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
   const { store, folder } = copyState(origin, shutdown);
+  const hasSlowServer = origin.pods?.kubelet.containerAccess.hasSlowServer();
   const clock = forkClock(origin.clock);
   let url = "";
   const audit =
@@ -157,6 +159,9 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     // If the origin's controllers are busy, the copied state contains unfinished work, so start the fork's controllers
     // now.
     if (origin.controllerContext.activity.isBusy) void ensureStarted();
+    // A slow server starts over in the fork, so its pod must be unready before a client can see it.
+    if (hasSlowServer) await waitForControllers(plane);
+    if (stopping) throw clusterStoppedError();
     return {
       server,
       cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }),

@@ -32,7 +32,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 };
 
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
-async function settle({ controllerContext: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
+export async function waitForControllers({ controllerContext: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
   await (deferredStart ? deferredStart.whenAcceptingWork() : ensureStarted?.());
   // `defer` calls back when no other work remains. It must be called between `begin` and `end`.
   activity.begin();
@@ -46,7 +46,7 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
 
   /** Opens a connection once the controllers have caught up. The connection is closed when the cluster stops. */
   const open = async (connect: () => Promise<Duplex>): Promise<Duplex> => {
-    await settle(plane);
+    await waitForControllers(plane);
     const connection = await connect();
     // `childForks` closes when the cluster begins to stop, which may have happened while connecting.
     if (childForks.isClosed) connection.destroy();

@@ -1,6 +1,7 @@
 /** Servers that cannot start: how they are classified in advance, and what they log. */
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig, Mount, ProgramActivity } from "../../../containers/container.js";
+import { type StartTime, startTimeOf } from "../start-time.js";
+import type { ContainerConfig, Mount } from "../../../containers/container.js";
 import { cluster } from "../containers.js";
 
 const NGINX = "docker.io/library/nginx:1.27";
@@ -20,11 +21,11 @@ describe("servers without write access", () => {
     uid: number | undefined,
     isRootReadOnly: boolean,
     open: readonly string[],
-  ): ProgramActivity =>
-    containers.classifyCommand(image, undefined, undefined, {
+  ): StartTime =>
+    startTimeOf(containers.classifyCommand(image, undefined, undefined, {
       writeRestriction: { uid, isRootReadOnly, writablePaths: open },
-    });
-  it.each<[string, ProgramActivity, string, number | undefined, boolean, string[]]>([
+    }));
+  it.each<[string, StartTime, string, number | undefined, boolean, string[]]>([
     ["starts nginx eagerly as a non-root user", "acts", NGINX, 1000, false, []],
     ["starts nginx eagerly as the nginx user", "acts", NGINX, 101, false, []],
     ["defers nginx as root", "waits", NGINX, 0, false, []],
@@ -153,7 +154,7 @@ describe("a port conflict within a pod", () => {
 
 describe("commands that the image does not have", () => {
   const places = [{ mountPath: "/scripts" }];
-  it.each<[string, ProgramActivity, string, string[]]>([
+  it.each<[string, StartTime, string, string[]]>([
     ["fails for a misspelt command", "acts", NGINX, ["ngnix"]],
     ["fails for a misspelt path", "acts", NGINX, ["/usr/sbin/ngnix", "-g", "daemon off;"]],
     ["fails for ps in nginx", "acts", NGINX, ["ps"]],
@@ -168,7 +169,7 @@ describe("commands that the image does not have", () => {
     ["simulates gunicorn in python", "none", "docker.io/library/python:3.13", ["gunicorn"]],
   ])("%s", (_name, nature, image, command) => {
     const { containers, start } = cluster();
-    expect(containers.classifyCommand(image, command, undefined, { volumeMounts: places })).toBe(nature);
+    expect(startTimeOf(containers.classifyCommand(image, command, undefined, { volumeMounts: places }))).toBe(nature);
     const run = () => start({ image, command, mounts: [written("/scripts/readme", "")] }).container;
     if (nature === "acts") expect(run).toThrow("No such file or directory");
     else run().kill();

@@ -78,7 +78,7 @@ describe("container logs", () => {
     now += 60_000;
     const writer = logs.openWriter(ATTEMPT, START);
     say(writer.stdout, "ready\n");
-    writer.endStartup();
+    writer.backdate(undefined);
     say(writer.stdout, "seen\n");
     expect(await read({ timestamps: true })).toBe(
       "2026-01-02T03:04:05.000000000Z ready\n2026-01-02T03:05:05.000000000Z seen\n",
@@ -115,7 +115,7 @@ describe("container logs", () => {
     for (const text of ["before\n", "after\n"]) {
       const writer = createLogs({ folder, now: () => now }).openWriter(ATTEMPT, START);
       say(writer.stdout, "ready\n");
-      writer.endStartup();
+      writer.backdate(undefined);
       say(writer.stdout, text);
       writer.end();
     }

@@ -1,7 +1,7 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
 import type { Clock } from "../../../client/component/types.js";
-import type { ContainerConfig, Containers, ProgramActivity, RunningContainer } from "../../../containers/container.js";
+import type { ContainerConfig, Containers, IdleProgram, RunningContainer } from "../../../containers/container.js";
 import { SystemError } from "../../../containers/errors.js";
 import { executable, file, folder } from "../../../containers/files/layer.js";
 import { memoryVolume } from "../../../containers/files/memory.js";
@@ -13,6 +13,9 @@ import { VirtualNetwork } from "../../../containers/kernel/network.js";
 import { toByteSink } from "../../../containers/kernel/node-streams.js";
 import { TimeSlicer } from "../../../containers/kernel/turns.js";
 import type { Program } from "../../../containers/program.js";
+import type { StartTime } from "../../containers/start-time.js";
+
+const IDLE_SERVER: IdleProgram = { seconds: Number.POSITIVE_INFINITY, ports: [80], servesRoot: true, stopCode: 0 };
 
 export interface FakeOptions {
   readonly clock: Clock;
@@ -20,7 +23,7 @@ export interface FakeOptions {
   /** What containers can run, in any image. */
   readonly programs: Readonly<Record<string, Program>>;
   /** By a command's first word, or the last part of an image's name; `acts` where neither is listed. */
-  readonly natures?: Readonly<Record<string, ProgramActivity>>;
+  readonly natures?: Readonly<Record<string, StartTime>>;
   wake?(address: string): Promise<boolean>;
 }
 
@@ -56,7 +59,12 @@ export function fakeContainers({
         clock.setTimeout(run, ms, config.isBackgroundWork ? "periodic" : undefined),
       clearTimeout: (timer: unknown) => clock.clearTimeout(timer),
     };
-    const network = wires.createStack(config.address, async () => new Uint8Array());
+    const stack = wires.createStack(config.address, async () => new Uint8Array());
+    const listen: typeof stack.listen = (...args) => {
+      config.onListen?.();
+      return stack.listen(...args);
+    };
+    const network = { ...stack, listen };
     const kernel = new Kernel({ hostname: config.hostname, network, clock: time, turns, activity: work });
     const run = (args: readonly string[], stdout: Descriptor, stderr: Descriptor) => {
       const descriptors = new Map([
@@ -90,6 +98,7 @@ export function fakeContainers({
         };
       },
       markLogRead() {},
+      backdate() {},
       attach() {
         throw new Error("nobody attaches here");
       },
@@ -107,8 +116,13 @@ export function fakeContainers({
   return {
     started,
     start,
-    classifyCommand: (image, command) =>
-      natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
+    classifyCommand(image, command) {
+      const nature = natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts";
+      return nature === "waits" ? IDLE_SERVER : nature;
+    },
+    isNoOp: () => false,
+    isStrict: false,
+    isOnInternet: () => false,
     usedBytes: () => 0,
     ensureVolumeSource() {},
     hostPath: (folder, path) => `${folder}/${path}`,
@@ -121,6 +135,5 @@ export function fakeContainers({
     connect: (address, port) => wires.connect(address, port),
     dial: (address, port, from) => wires.dial(address, port, from),
     bindUdp: (address, hear) => wires.bindUdp(address, hear),
-    isListening: (address) => wires.isListening(address),
   };
 }

@@ -19,7 +19,7 @@ it.each([
   await once(server, "listening");
   const connection = connect((server.address() as AddressInfo).port, "127.0.0.1");
   expect(await checkHealth(connection, "", "test", new AbortController().signal)).toEqual({
-    result: "failed",
+    result: "failure",
     output: `error: health rpc probe failed: rpc error: code = ${name} desc = no`,
   });
 });

@@ -120,7 +120,7 @@ describe("a container that runs a simulated program", () => {
     };
     await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
     await all.w.pass(5_000);
-    expect([now(all), all.containers.started.length]).toEqual(["Running running 137 1", 2]);
+    expect([now(all), all.containers.started.length]).toEqual(["Running running 0 1", 2]);
   });
 
   it("gets SIGTERM and is restarted when its image changes", async () => {
@@ -199,8 +199,6 @@ describe("lazy program start", () => {
   it.each<[string, object]>([
     ["an unsimulated image", { image: "other", command: ["say"] }],
     ["an unused server", { image: "server" }],
-    ["a command that only waits", { command: ["sleep", "3600"] }],
-    ["a script that only waits", { command: ["sh", "-c", "while true; do sleep 30; done"] }],
   ])("runs no program for %s", async (_what, container) => {
     const all = await run(container, {}, { natures: { other: "none", server: "waits" } });
     await all.w.pass(600_000);

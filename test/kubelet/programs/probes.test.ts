@@ -96,6 +96,12 @@ it.each<[string, object, object, string]>([
     'Get "https://10.244.0.2:80/": context deadline exceeded (Client.Timeout exceeded while awaiting headers)',
   ],
   [
+    "a program without any listener",
+    { command: ["forever"] },
+    { httpGet: { port: 80 } },
+    'Get "http://10.244.0.2:80/": dial tcp 10.244.0.2:80: connect: connection refused',
+  ],
+  [
     "a closed TCP port",
     { command: ["serve"] },
     { tcpSocket: { port: 81 } },
@@ -121,7 +127,6 @@ it.each<[string, object, object, string]>([
 it.each<[string, object, object]>([
   ["a healthy server", { command: ["serve"] }, { httpGet: { port: 80 } }],
   ["a lazily started server that has not run yet", { image: "server" }, { httpGet: { port: 80 } }],
-  ["a program without any listener", { command: ["forever"] }, { httpGet: { port: 80 } }],
 ])("passes an HTTP liveness probe for %s", async (_what, container, probe) => {
   const all = await run({ ...container, livenessProbe: { ...probe, failureThreshold: 1 } }, { server: "waits" });
   await all.w.pass(120_000);

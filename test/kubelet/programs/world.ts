@@ -1,11 +1,11 @@
 /** A node whose containers run programs. */
 import { posix } from "node:path";
 import type { RunningController } from "../../../client/component/types.js";
-import type { ProgramActivity } from "../../../containers/container.js";
 import type { Program } from "../../../containers/program.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
 import type { Folders } from "../../../kubelet/programs/folders.js";
 import type { ContainerAttempt, LogStorage } from "../../../kubelet/programs/types.js";
+import type { StartTime } from "../../containers/start-time.js";
 import { PODS } from "../one-pod.js";
 import { World } from "../world.js";
 import { fakeContainers } from "./containers.js";
@@ -25,7 +25,7 @@ function memoryLogs(): LogStorage & { readonly texts: Record<string, string> } {
           return () => {};
         },
       };
-      return { stdout: sink, stderr: sink, endStartup() {}, end() {} };
+      return { stdout: sink, stderr: sink, backdate() {}, end() {} };
     },
     skipped: { add() {}, list: () => [], clear() {} },
     tail: (attempt, lines, bytes) => (texts[keyOf(attempt)] ?? "").split("\n").slice(-lines).join("\n").slice(-bytes),
@@ -57,7 +57,7 @@ export interface Inhabited {
 
 export interface InhabitedOptions {
   readonly programs: Readonly<Record<string, Program>>;
-  readonly natures?: Readonly<Record<string, ProgramActivity>>;
+  readonly natures?: Readonly<Record<string, StartTime>>;
   readonly pace?: Pace;
 }
 

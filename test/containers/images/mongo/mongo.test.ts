@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { startTimeOf } from "../../start-time.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
 
 const state = mkdtempSync(join(tmpdir(), "mongo-"));
@@ -133,10 +134,10 @@ describe("mongo: a replica set", () => {
     for (const { container } of all) container.kill();
   });
 
-  it("starts members lazily", () => {
+  it("starts members at once, because an option can make the server fail", () => {
     expect(
-      cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined),
-    ).toBe("waits");
+      startTimeOf(cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined)),
+    ).toBe("acts");
   });
 
   it("reads replSetName from a config file", async () => {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { startTimeOf } from "../../start-time.js";
 import type { RunningContainer } from "../../../../containers/container.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
 
@@ -235,8 +236,8 @@ Waiting for the cluster to join
 
   it("starts cluster nodes eagerly", () => {
     const natureOf = (...args: readonly string[]): string =>
-      cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args);
-    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server", "--save", "")]).toEqual([
+      startTimeOf(cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args));
+    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server")]).toEqual([
       "acts",
       "waits",
     ]);

@@ -1,0 +1,90 @@
+/** The limits for which the kubelet fails a pod: its active deadline, the node's memory and its ephemeral storage. */
+import { atPace, type PacedDuration } from "../pace.js";
+import { hasStorageLimit } from "../programs/storage.js";
+import { allContainers, type PodFailure } from "../runtime-manager/runtime.js";
+import { gracePeriodMs } from "../runtime-manager/stopping.js";
+import { requestTermination } from "../runtime-manager/termination.js";
+import { earliestStep, NO_EFFECTS, type PodStep, type StepEffects } from "./step.js";
+import type { PodView } from "./view.js";
+
+/** Source: eviction_manager.go immediateEvictionGracePeriodSeconds. */
+const EVICTION_GRACE_MS = 1000;
+
+const evict = (view: PodView, failure: PodFailure): StepEffects =>
+  requestTermination(view, EVICTION_GRACE_MS, failure, [
+    { type: "Warning", reason: failure.reason, message: failure.message },
+  ]);
+
+const DEADLINE = {
+  reason: "DeadlineExceeded",
+  message: "Pod was active on the node longer than the specified deadline",
+} as const;
+
+/**
+ * Creates a step that is due `seconds` after the pod's start. Returns undefined if `seconds` is not set, or the
+ * pod has not started.
+ */
+const scheduleAfterStart = (
+  { runtime: { startTime } }: PodView,
+  seconds: number | undefined,
+  apply: () => StepEffects,
+): PodStep | undefined =>
+  seconds === undefined || !startTime ? undefined : { dueAt: Date.parse(startTime) + seconds * 1000, apply };
+
+/** Schedules the failure of a pod that exceeds its `activeDeadlineSeconds`. Source: pkg/kubelet/active_deadline.go. */
+const scheduleDeadline = (view: PodView): PodStep | undefined =>
+  scheduleAfterStart(view, view.pod.spec.activeDeadlineSeconds, () =>
+    requestTermination(view, gracePeriodMs(view.pod), DEADLINE, [{ type: "Normal", ...DEADLINE }]),
+  );
+
+/** A made-up amount of available memory for the eviction message. It is below the eviction threshold of 100Mi. */
+const AVAILABLE_MEMORY = "89364Ki";
+
+/**
+ * Builds the eviction message, with a simulated memory usage for each running container. Source:
+ * pkg/kubelet/eviction/helpers.go evictionMessage.
+ */
+function evictionMessage(view: PodView): string {
+  const usages = view.runtime.containers
+    .filter((container) => container.role !== "init" && container.state.kind === "running")
+    .map(
+      (container) =>
+        `Container ${container.spec.name} was using 1048576Ki, request is ${container.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `,
+    );
+  return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${AVAILABLE_MEMORY}. ${usages.join("")}`;
+}
+
+const scheduleMemoryEviction = (view: PodView): PodStep | undefined =>
+  scheduleAfterStart(view, view.behaviour.evictedAfterSeconds?.(view.pod), () => {
+    const message = evictionMessage(view);
+    view.onEviction(view.runtime.node);
+    return evict(view, { reason: "Evicted", message, disruption: true });
+  });
+
+/** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
+const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
+
+/** Schedules the next ephemeral storage check. Only pods in which a program may have written files are checked. */
+function scheduleStorageCheck(view: PodView): PodStep | undefined {
+  const { runtime, pod, pace, now } = view;
+  const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
+  if (programs.length === 0 || !hasStorageLimit(pod)) {
+    delete runtime.usageCheckAt;
+    return undefined;
+  }
+  runtime.usageCheckAt ??= now + atPace(MONITORING_PERIOD, pace);
+  return {
+    dueAt: runtime.usageCheckAt,
+    isRoutine: true,
+    apply() {
+      delete runtime.usageCheckAt;
+      for (const program of programs) program.markUsageChecked();
+      const message = view.runtimes.checkDiskUsage(pod, runtime);
+      return message === undefined ? NO_EFFECTS : evict(view, { reason: "Evicted", message });
+    },
+  };
+}
+
+/** Returns the next step that may fail the pod. */
+export const nextEvictionStep = (view: PodView): PodStep | undefined =>
+  earliestStep([scheduleDeadline(view), scheduleMemoryEviction(view), scheduleStorageCheck(view)]);

@@ -1,0 +1,36 @@
+import type { PodEvent } from "../events.js";
+
+export interface StepEffects {
+  readonly events: readonly PodEvent[];
+  /** Set if the step has not changed the pod's status. */
+  readonly keepsStatus?: true;
+}
+
+/** A change of a pod's runtime that is due at a known time. */
+export interface PodStep {
+  /** When the step is due, in milliseconds on the cluster's clock. */
+  readonly dueAt: number;
+  /** Whether the step recurs indefinitely, so that `settle()` must not wait for it. */
+  readonly isRoutine?: boolean;
+  apply(): StepEffects;
+}
+
+/** The due time of something that only an outside event can bring about. */
+export const NEVER = Number.POSITIVE_INFINITY;
+
+export const NO_EFFECTS: StepEffects = { events: [], keepsStatus: true };
+
+/**
+ * Returns the step that is due first, or the first one listed on a tie. It is routine only if all steps are. Otherwise,
+ * a routine step could hide a later one that `settle()` must wait for.
+ */
+export function earliestStep(steps: readonly (PodStep | undefined)[]): PodStep | undefined {
+  let first: PodStep | undefined;
+  let isRoutine = true;
+  for (const step of steps) {
+    if (!step || step.dueAt === NEVER) continue;
+    if (!step.isRoutine) isRoutine = false;
+    if (!first || step.dueAt < first.dueAt) first = step;
+  }
+  return first?.isRoutine && !isRoutine ? { ...first, isRoutine } : first;
+}

@@ -1,0 +1,226 @@
+/**
+ * Runs startup, readiness and liveness probes on timers of their own. A probe causes a sync of its pod only if it
+ * changes a container's state. No timer runs for a probe that is predicted to keep succeeding, so idle pods cost
+ * nothing. Source: pkg/kubelet/prober/prober_manager.go.
+ */
+import type { Pod } from "../../client/api.js";
+import type { Clock, Timer } from "../../client/component/types.js";
+import type { PodEvent } from "../events.js";
+import { earliestStep, NEVER, NO_EFFECTS, type PodStep } from "../pod-workers/step.js";
+import type { ProbeResult } from "../programs/run-probe.js";
+import {
+  type ContainerRuntime,
+  isRunning,
+  type PodRuntime,
+  PROBE_FIELDS,
+  type ProbeType,
+} from "../runtime-manager/runtime.js";
+import { hasProgram, type ProbedPod, type ProbeTask, predictResult, reportedStart } from "./predict.js";
+import { applyResult, type ProbeAttempt } from "./results.js";
+import { createWorker, endsBeforeProbe, hasPassedStartup, type ProbeWorker, skipRoundsUntil } from "./worker.js";
+
+interface ProberOptions {
+  readonly clock: Clock;
+  /** Returns undefined if the pod is gone, or its node is stopped. */
+  viewOf(runtime: PodRuntime): ProbedPod | undefined;
+  recordEvents(pod: Pod, events: readonly PodEvent[]): void;
+  /** Called when a probe has changed a container outside of a sync of its pod. */
+  onChange(runtime: PodRuntime): void;
+}
+
+/** A server that passes its readiness probe later than this after its start counts as slow. */
+const PROMPT_START_MS = 1000;
+
+const stateOf = ({ started, ready, failedProbe }: ContainerRuntime): string => `${started} ${ready} ${failedProbe}`;
+
+/** Whether the container's start is complete. Upstream's workers see a container only once it is in the status. */
+function canProbe({ reportedContainers }: PodRuntime, container: ContainerRuntime, index: number): boolean {
+  const isReported = !reportedContainers || reportedContainers[index].id === container.id;
+  return isReported && !container.postStart && !container.isResuming;
+}
+
+/** The probes that are active. Only the readiness probe goes on while a container is being killed. */
+function activeProbes({ termination }: PodRuntime, container: ContainerRuntime): readonly ProbeType[] {
+  const isEnding = termination?.hasBegun || container.stop || container.failedProbe;
+  if (!hasPassedStartup(container)) return isEnding ? [] : ["startup"];
+  return isEnding ? ["readiness"] : ["readiness", "liveness"];
+}
+
+/** Whether the probe will keep succeeding without a change to the container, so that it needs no timer. */
+function isSteady({ type, annotated }: ProbeTask, worker: ProbeWorker, predicted: ProbeResult | undefined): boolean {
+  if (predicted?.result !== "success" && predicted?.result !== "unknown") return false;
+  if (type === "liveness") return !annotated && worker.failures === 0;
+  return worker.hasPassed && worker.successes > 0;
+}
+
+/** Whether `settle()` need not wait for the probe, because it is not expected to change anything. */
+function isRoutine(task: ProbeTask, worker: ProbeWorker, predicted: ProbeResult | undefined): boolean {
+  if (predicted?.result === "error") return worker.hasRun;
+  if (task.annotated || predicted?.result === "failure") return false;
+  return task.type === "liveness" || (task.type === "readiness" && task.container.ready);
+}
+
+/** A step that changes the status directly, for a container without the probe in question. */
+const statusStep = (runtime: PodRuntime, dueAt: number, change: () => void): PodStep => ({
+  dueAt,
+  apply() {
+    change();
+    runtime.needsStatusWrite = true;
+    return NO_EFFECTS;
+  },
+});
+
+/** Without a startup probe, a container has started at once. Without a readiness probe, it is then ready. */
+function nextUnprobedStep({ pod, runtime, behaviour }: ProbedPod, container: ContainerRuntime): PodStep | undefined {
+  const { spec, started, ready } = container;
+  if (!started)
+    return spec.startupProbe
+      ? undefined
+      : statusStep(runtime, 0, () => {
+          container.started = true;
+        });
+  if (ready || spec.readinessProbe || container.stop) return undefined;
+  const delaySeconds = behaviour.readyAfterSeconds?.(pod, spec) ?? 0;
+  return statusStep(runtime, delaySeconds > 0 ? reportedStart(container) + delaySeconds * 1000 : 0, () => {
+    container.ready = true;
+  });
+}
+
+/** After mockube restarts, a container stays ready only if its readiness probe can confirm that right away. */
+function nextUnreadyStep(runtime: PodRuntime, container: ContainerRuntime): PodStep | undefined {
+  const { ready, spec, probes } = container;
+  const isUnconfirmed = ready && spec.readinessProbe && !probes?.readiness && hasProgram(container);
+  const isWaiting = container.postStart || container.isResuming || probes?.startup?.hasRun;
+  if (!isUnconfirmed || !isWaiting) return undefined;
+  return statusStep(runtime, 0, () => {
+    container.ready = false;
+  });
+}
+
+export class Prober {
+  /** The timer for the next probe of each pod, by its UID. */
+  private readonly timers = new Map<string, Timer>();
+  private isStopped = false;
+
+  constructor(private readonly options: ProberOptions) {}
+
+  /** Runs the pod's probes that are due, and sets the timer for the next. Returns whether any was due. */
+  sync(view: ProbedPod): boolean {
+    const { runtime, now } = view;
+    this.forget(runtime.uid);
+    const steps = runtime.containers.flatMap((container, index) => this.stepsOf(view, container, index));
+    const due = steps.filter((step) => step !== undefined && step.dueAt <= now);
+    for (const step of due) step?.apply();
+    if (due.length > 0) return true;
+
+    const next = earliestStep(steps);
+    if (next && !this.isStopped) {
+      const repeats = next.isRoutine ? "periodic" : undefined;
+      const timer = this.options.clock.setTimeout(() => this.run(runtime), next.dueAt - now, repeats);
+      this.timers.set(runtime.uid, timer);
+    }
+    return false;
+  }
+
+  forget(uid: string): void {
+    if (!this.timers.has(uid)) return;
+    this.options.clock.clearTimeout(this.timers.get(uid));
+    this.timers.delete(uid);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    for (const uid of this.timers.keys()) this.forget(uid);
+  }
+
+  /** Runs a pod's probes outside of its sync, after a timer or a result. */
+  private run(runtime: PodRuntime): void {
+    const view = this.isStopped ? undefined : this.options.viewOf(runtime);
+    if (!view) return;
+    while (this.sync(view));
+    if (runtime.needsStatusWrite) this.options.onChange(runtime);
+  }
+
+  private stepsOf(view: ProbedPod, container: ContainerRuntime, index: number): (PodStep | undefined)[] {
+    const { runtime } = view;
+    if (container.role === "init" || !isRunning(container) || container.program?.isWaking) return [];
+    if (!canProbe(runtime, container, index)) return [nextUnreadyStep(runtime, container)];
+    return [
+      ...activeProbes(runtime, container).map((type) => this.nextAttempt(view, container, type)),
+      nextUnprobedStep(view, container),
+      nextUnreadyStep(runtime, container),
+    ];
+  }
+
+  private nextAttempt(view: ProbedPod, container: ContainerRuntime, type: ProbeType): PodStep | undefined {
+    const { pod, runtime, now, pace, behaviour } = view;
+    const probe = container.spec[PROBE_FIELDS[type]];
+    if (!probe) return undefined;
+    const task = { container, type, probe, annotated: behaviour.probeFailureWindow?.(pod, container.spec, type) };
+    // The kubelet is about to see the exit, unless an annotation keeps the container running.
+    const isExiting = container.program?.hasExited
+      ? !container.prediction?.outlivesProgram
+      : !hasProgram(container) && endsBeforeProbe(container, probe);
+    if (isExiting && !task.annotated && !behaviour.annotatedExit?.(pod, container)) return undefined;
+
+    container.probes ??= {};
+    container.probes[type] ??= createWorker(container, type, probe, { now, pace, isAnnotated: !!task.annotated });
+    const worker = container.probes[type];
+    const predicted = predictResult(view, task);
+    worker.isParked = isSteady(task, worker, predicted);
+    if (worker.isParked || worker.isInFlight) return undefined;
+
+    const hasNewListener = worker.refusedAt !== undefined && worker.refusedAt !== (runtime.listenCount ?? 0);
+    const earlyAt = hasNewListener ? now : worker.earlyAt;
+    const isEarly = worker.earlyAttemptsLeft > 0 && earlyAt <= worker.roundAt;
+    return {
+      dueAt: isEarly ? earlyAt : worker.roundAt,
+      isRoutine: isRoutine(task, worker, predicted),
+      apply: () => {
+        this.attempt(view, task, worker, { startedAt: now, isEarly, listenCount: runtime.listenCount ?? 0 }, predicted);
+        return NO_EFFECTS;
+      },
+    };
+  }
+
+  private attempt(
+    { pod, runtime, runner }: ProbedPod,
+    task: ProbeTask,
+    worker: ProbeWorker,
+    attempt: ProbeAttempt,
+    predicted: ProbeResult | undefined,
+  ): void {
+    const { container, type, probe } = task;
+    const finish = (result: ProbeResult): void => {
+      const before = stateOf(container);
+      const isFirst = !worker.hasRun;
+      const wasListening = runtime.listenCount !== undefined;
+      this.options.recordEvents(pod, applyResult(task, worker, result, { ...attempt, wasListening }));
+      // A successful early attempt stands in for a round that is due at the same time.
+      if (worker.hasPassed) skipRoundsUntil(worker, probe, attempt.startedAt);
+      if (stateOf(container) !== before) runtime.needsStatusWrite = true;
+      if (type === "readiness" && isFirst && container.program)
+        container.program.isPrompt =
+          worker.successes > 0 && attempt.startedAt - container.runningSince < PROMPT_START_MS;
+    };
+
+    worker.earlyAt = NEVER;
+    if (attempt.isEarly) worker.earlyAttemptsLeft--;
+    else skipRoundsUntil(worker, probe, attempt.startedAt);
+    if (predicted) {
+      const isUnsent = predicted.result === "success" && !task.annotated;
+      if (isUnsent) worker.unsentAt = [...(worker.unsentAt ?? []), attempt.startedAt];
+      finish(predicted);
+      return;
+    }
+
+    worker.isInFlight = true;
+    runner?.probe(runtime, container, { type, probe, waitsForIdle: attempt.isEarly || !worker.hasRun }, (result) => {
+      worker.isInFlight = false;
+      // The container may have exited or restarted while the probe ran.
+      if (container.probes?.[type] !== worker || container.program?.hasExited) return;
+      finish(result);
+      this.run(runtime);
+    });
+  }
+}

@@ -1,0 +1,49 @@
+/** The results of probes that need not be sent. */
+import type { ProbeFailureWindow } from "../behaviour.js";
+import type { PodView } from "../pod-workers/view.js";
+import { connectionRefusedMessage, isProbeRefused, portNameError, probePort } from "../ports.js";
+import { type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
+import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/runtime.js";
+
+export type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
+
+/** One probe of a container. */
+export interface ProbeTask {
+  readonly container: ContainerRuntime;
+  readonly type: ProbeType;
+  readonly probe: Probe;
+  /** When an annotation makes the probe fail. If set, the annotation alone decides the result. */
+  readonly annotated: ProbeFailureWindow | undefined;
+}
+
+/** The start time in the container's status, from which annotations count. */
+export const reportedStart = ({ state }: ContainerRuntime): number =>
+  state.kind === "running" ? Date.parse(state.startedAt) : 0;
+
+/** The output of a probe that an annotation fails. Sources: pkg/probe/http, tcp, grpc. A command has none. */
+function annotatedOutput({ container, probe, type }: ProbeTask, ip = ""): string {
+  if (probe.tcpSocket) return connectionRefusedMessage(probe, ip, probePort(container.spec, probe) ?? 0);
+  if (probe.httpGet) return `HTTP probe failed with statuscode: ${type === "liveness" ? 500 : 503}`;
+  return probe.grpc ? 'service unhealthy (responded with "NOT_SERVING")' : "";
+}
+
+/** Whether a simulated program runs in the container, or will when it is needed. */
+export const hasProgram = ({ program }: ContainerRuntime): boolean =>
+  program?.runsCommand === true && !program.hasExited;
+
+/** Returns the result that a probe has now, or undefined if it must be sent to find out. */
+export function predictResult({ pod, runtime, now, runner }: ProbedPod, task: ProbeTask): ProbeResult | undefined {
+  const { container, probe, annotated } = task;
+  if (annotated) {
+    const seconds = (now - reportedStart(container)) / 1000;
+    const fails = seconds >= annotated.fromSeconds && seconds < annotated.untilSeconds;
+    return fails ? { result: "failure", output: annotatedOutput(task, runtime.ip) } : SUCCESS;
+  }
+  const error = portNameError(container.spec, probe);
+  if (error) return { result: "error", output: error };
+  if (hasProgram(container)) return runner?.predictProbe(container, probe);
+
+  // Without a program, only the ports of a well-known image are known.
+  const isRefused = isProbeRefused(pod, container.spec, probe, container.prediction?.ports);
+  return isRefused ? refused(probe, runtime.ip ?? "", probePort(container.spec, probe) ?? 0) : UNKNOWN;
+}

@@ -1,0 +1,86 @@
+/** Applies the result of a probe to its container. Sources: prober/prober.go probe, prober/worker.go doProbe. */
+import { createProbeWarningEvent, type PodEvent, unhealthyEvent } from "../events.js";
+import type { ProbeResult } from "../programs/run-probe.js";
+import type { ProbeTask } from "./predict.js";
+import { type ProbeWorker, periodMs } from "./worker.js";
+
+const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
+
+/**
+ * How long a server may take to open its first port before a round fails for it. A real kubelet's first round comes at
+ * some point of the first period, and not in the moment in which the container starts.
+ */
+const FIRST_ROUND_DELAY_MS = 3000;
+
+/** One run of a probe. */
+export interface ProbeAttempt {
+  readonly startedAt: number;
+  readonly isEarly: boolean;
+  /** The pod's `listenCount` when the attempt began. */
+  readonly listenCount: number;
+  /** Whether a program of the pod had opened a port when the attempt ended. */
+  readonly wasListening?: boolean;
+}
+
+function applySuccess(task: ProbeTask, worker: ProbeWorker, { result }: ProbeResult, attempt: ProbeAttempt): void {
+  const { container, type, probe } = task;
+  worker.failures = 0;
+  worker.successes++;
+  // Repeating a probe adds nothing if its result is unknown, or if it only confirms the status.
+  const isEnough = result === "unknown" || worker.needsRecheck || worker.successes >= (probe.successThreshold ?? 1);
+  if (!isEnough) {
+    // A command is not repeated early, because it may have side effects.
+    if (!probe.exec && !worker.hasPassed && worker.earlyAttemptsLeft > 0) worker.earlyAt = attempt.startedAt;
+    return;
+  }
+  worker.hasPassed = true;
+  worker.earlyAttemptsLeft = 0;
+  if (type === "startup") container.started = true;
+  else if (type === "readiness") container.ready = true;
+}
+
+function applyFailure({ container, type, probe }: ProbeTask, worker: ProbeWorker): void {
+  worker.successes = 0;
+  worker.failures++;
+  if (worker.failures < (probe.failureThreshold ?? 3)) return;
+  if (type === "readiness") container.ready = false;
+  else container.failedProbe = type;
+}
+
+/** Postpones a first round that came before the container could open any port. Returns whether it did. */
+function postponeFirstRound(task: ProbeTask, worker: ProbeWorker, result: ProbeResult, attempt: ProbeAttempt): boolean {
+  const { container, probe } = task;
+  const postponedTo = container.runningSince + Math.min(periodMs(probe), FIRST_ROUND_DELAY_MS);
+  const mayOpenPort = result.isRefused && !attempt.wasListening && container.prediction?.ports === undefined;
+  if (!mayOpenPort || attempt.startedAt >= postponedTo) return false;
+  worker.roundAt = postponedTo;
+  return true;
+}
+
+/** Updates the worker and its container, and returns the Events to record. */
+export function applyResult(
+  task: ProbeTask,
+  worker: ProbeWorker,
+  result: ProbeResult,
+  attempt: ProbeAttempt,
+): PodEvent[] {
+  const { container, type } = task;
+  const name = PROBE_NAME[type];
+  const events: PodEvent[] = [];
+  worker.refusedAt = result.isRefused ? attempt.listenCount : undefined;
+
+  if (result.result === "success" || result.result === "unknown") {
+    if (result.isWarning) events.push(createProbeWarningEvent(container, name, result.output));
+    applySuccess(task, worker, result, attempt);
+  } else if (attempt.isEarly) {
+    if (worker.needsRecheck && type === "readiness") container.ready = false;
+  } else if (result.result === "error") {
+    events.push(unhealthyEvent(container, `${name} probe errored and resulted in unknown state`, result.output));
+  } else if (!postponeFirstRound(task, worker, result, attempt)) {
+    events.push(unhealthyEvent(container, `${name} probe failed`, result.output));
+    applyFailure(task, worker);
+  }
+  worker.hasRun = true;
+  worker.needsRecheck = false;
+  return events;
+}

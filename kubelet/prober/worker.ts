@@ -1,0 +1,123 @@
+/**
+ * The schedule and the counters of one probe of one container. A "round" is a periodic run of the probe. An "early
+ * attempt" is an extra run that speeds up a start: its failure records no Event and does not count. Source:
+ * pkg/kubelet/prober/worker.go.
+ */
+import { atPace, type Pace, type PacedDuration } from "../pace.js";
+import { NEVER } from "../pod-workers/step.js";
+import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/runtime.js";
+
+export interface ProbeWorker {
+  /** When the next round and the next early attempt are due, in milliseconds. */
+  roundAt: number;
+  earlyAt: number;
+  /** How many early attempts may still be made. */
+  earlyAttemptsLeft: number;
+  /** How many probes in a row have succeeded or failed. */
+  successes: number;
+  failures: number;
+  /** Whether the probe has reached its success threshold since the container's command started. */
+  hasPassed: boolean;
+  hasRun: boolean;
+  isInFlight: boolean;
+  /** Set while the status still shows a result from before mockube restarted. */
+  needsRecheck: boolean;
+  /** If the last connection was refused: the pod's `listenCount` at that time. */
+  refusedAt?: number | undefined;
+  /** The times of the requests that a deferred server was predicted to answer, and has not received. */
+  unsentAt?: number[] | undefined;
+  /** Set while no timer runs, because the probe is predicted to keep succeeding. */
+  isParked?: boolean;
+}
+
+/**
+ * At paces faster than `real`, a probe's initial delay is skipped unless it exceeds this limit. A longer delay means
+ * that the pod is meant to stay unready, as in Kubernetes' e2e tests, which use PodStartTimeout plus 30 seconds.
+ */
+const MAX_SKIPPED_DELAY_SECONDS = 300;
+const FIRST_EARLY_ATTEMPT_MS: PacedDuration = { brisk: 250, real: 0 };
+/** A server can open a port for each connection, so the attempts that a new port triggers need a limit. */
+const MAX_EARLY_ATTEMPTS = 10;
+/** How many of a probe's unsent requests a deferred server receives when it starts. */
+const MAX_REPLAYED_REQUESTS = 100;
+
+export const periodMs = ({ periodSeconds = 10 }: Probe): number => periodSeconds * 1000;
+
+/** Whether the container is estimated to exit within the probe's initial delay, so that it must never pass. */
+export const endsBeforeProbe = ({ prediction }: ContainerRuntime, probe: Probe): boolean =>
+  (prediction?.run?.seconds ?? NEVER) <= (probe.initialDelaySeconds ?? 0);
+
+export function createWorker(
+  container: ContainerRuntime,
+  type: ProbeType,
+  probe: Probe,
+  { now, pace, isAnnotated }: { readonly now: number; readonly pace: Pace; readonly isAnnotated: boolean },
+): ProbeWorker {
+  const { initialDelaySeconds = 0 } = probe;
+  const roundAt = Math.max(now, container.runningSince + initialDelaySeconds * 1000);
+  const needsRecheck = type === "startup" ? container.started : type === "readiness" && container.ready;
+  const mayTryEarly =
+    type !== "liveness" &&
+    pace !== "real" &&
+    !isAnnotated &&
+    initialDelaySeconds <= MAX_SKIPPED_DELAY_SECONDS &&
+    !endsBeforeProbe(container, probe);
+
+  let earlyAt = mayTryEarly ? container.runningSince + atPace(FIRST_EARLY_ATTEMPT_MS, pace) : NEVER;
+  if (needsRecheck) earlyAt = now;
+  else if (roundAt <= Math.max(now, earlyAt)) earlyAt = NEVER;
+  return {
+    roundAt,
+    earlyAt,
+    earlyAttemptsLeft: mayTryEarly || needsRecheck ? MAX_EARLY_ATTEMPTS : 0,
+    successes: 0,
+    failures: 0,
+    hasPassed: false,
+    hasRun: false,
+    isInFlight: false,
+    needsRecheck,
+  };
+}
+
+/** Moves the next round past `now`. As with Go's ticker, rounds that were missed are dropped. */
+export function skipRoundsUntil(worker: ProbeWorker, probe: Probe, now: number): void {
+  if (worker.roundAt > now) return;
+  const period = periodMs(probe);
+  worker.roundAt += (Math.floor((now - worker.roundAt) / period) + 1) * period;
+}
+
+/** Whether the container's startup probe, if it has one, has passed since its command started. */
+export const hasPassedStartup = ({ spec, probes }: ContainerRuntime): boolean =>
+  !spec.startupProbe || probes?.startup?.hasPassed === true;
+
+export interface UnsentProbe {
+  readonly probe: Probe;
+  /** When the request would have been sent, in milliseconds. */
+  readonly at: number;
+}
+
+function takeUnsentTimes(worker: ProbeWorker, probe: Probe, now: number): number[] {
+  const times = worker.unsentAt ?? [];
+  worker.unsentAt = undefined;
+  if (!worker.isParked) return times;
+  const period = periodMs(probe);
+  const firstAt = worker.roundAt;
+  skipRoundsUntil(worker, probe, now);
+  for (let at = Math.max(firstAt, worker.roundAt - MAX_REPLAYED_REQUESTS * period); at < worker.roundAt; at += period)
+    times.push(at);
+  return times;
+}
+
+/**
+ * Returns the requests that a deferred server would have received by now, oldest first. Sending them when it starts
+ * gives it the same log as a server that has run all along.
+ */
+export function takeUnsentProbes({ spec, probes = {} }: ContainerRuntime, now: number): UnsentProbe[] {
+  const unsent = (["startup", "readiness", "liveness"] as const).flatMap((type) => {
+    const [worker, probe] = [probes[type], spec[PROBE_FIELDS[type]]];
+    if (!worker || !probe) return [];
+    const times = takeUnsentTimes(worker, probe, now).slice(-MAX_REPLAYED_REQUESTS);
+    return probe.exec ? [] : times.map((at) => ({ probe, at }));
+  });
+  return unsent.sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,82 @@
+/**
+ * Connects from a node to the target of a probe or hook. The node can reach pod and Service IPs, but does not use the
+ * cluster's DNS. Its loopback address is the pod's only with `hostNetwork`.
+ */
+import { isIP } from "node:net";
+import type { Duplex } from "node:stream";
+import { resolveImage } from "../identity.js";
+import { type ContainerRuntime, isRunning } from "../runtime-manager/runtime.js";
+import type { HandlerTarget } from "./run-probe.js";
+
+/** A failed connection. The message is that of Go's net package. */
+export class DialError extends Error {
+  constructor(
+    message: string,
+    readonly isRefused = false,
+  ) {
+    super(message);
+  }
+}
+
+/** Thrown if mockube cannot know what a real node would reach. */
+export class UnknownTargetError extends Error {}
+
+const CAUSES: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "connect: connection refused",
+  EHOSTUNREACH: "connect: no route to host",
+  ETIMEDOUT: "i/o timeout",
+};
+
+/** Returns the first address of a pod's subnet, which is the source of connections from its node. */
+export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/, "1");
+
+const isLoopback = (host: string): boolean => /^(?:localhost|::1|0\.0\.0\.0|127\.[\d.]+)$/.test(host);
+
+/** Whether a running container may have a server that mockube has skipped. */
+export const mayHideServer = (container: ContainerRuntime): boolean =>
+  isRunning(container) && container.program?.hasSkippedProgram !== false;
+
+/** Whether no skipped program of another container can have the port, because the container's own server needs it. */
+function isOwnPort({ container, containers }: HandlerTarget, port: number): boolean {
+  const image = resolveImage(container.spec.image ?? "").canonicalName;
+  return !mayHideServer(container) && containers.portsOf(image).includes(port);
+}
+
+/** Whether the real pod may listen on a port on which its simulated programs do not. */
+function mayRealPodListen(target: HandlerTarget, port: number): boolean {
+  const { runtime, container, containers } = target;
+  const { outlivesProgram, ports } = container.prediction ?? {};
+  if (outlivesProgram && !runtime.listenCount) return true;
+  // A simulated server opens only the first of its image's ports: MySQL, for example, lacks the X protocol.
+  if (!containers.isStrict && (ports?.indexOf(port) ?? 0) > 0) return true;
+  return runtime.containers.some(mayHideServer) && !isOwnPort(target, port);
+}
+
+function open({ pod, runtime, containers }: HandlerTarget, host: string, port: number) {
+  const { ip = "", node } = runtime;
+  const hostIP = pod.status?.hostIP ?? "";
+  if (host === ip) return containers.connect(ip, port, gatewayOf(ip));
+  if (isLoopback(host)) return containers.dial("127.0.0.1", port, hostIP);
+  if (host === node || isIP(host)) return containers.dial(host === node ? hostIP : host, port, gatewayOf(ip));
+  if (containers.isOnInternet(host) && !containers.isStrict) throw new UnknownTargetError();
+  throw new DialError(`dial tcp: lookup ${host}: no such host`);
+}
+
+/** Throws DialError or UnknownTargetError. */
+export async function dialFromNode(target: HandlerTarget, host: string, port: number): Promise<Duplex> {
+  const { ip } = target.runtime;
+  const isOwnPod = host === ip || (isLoopback(host) && target.pod.spec.hostNetwork === true);
+  let code = "ECONNREFUSED";
+  try {
+    const connection = await open(target, host, port);
+    if (!connection.isPlaceholder) return connection;
+    connection.destroy();
+    if (!isOwnPod || !isOwnPort(target, port)) throw new UnknownTargetError();
+  } catch (error) {
+    if (error instanceof DialError || error instanceof UnknownTargetError) throw error;
+    code = (error as { code?: string }).code ?? code;
+    if (isOwnPod && mayRealPodListen(target, port)) throw new UnknownTargetError();
+  }
+  const address = host === "localhost" ? "127.0.0.1" : host;
+  throw new DialError(`dial tcp ${address}:${port}: ${CAUSES[code] ?? CAUSES.ECONNREFUSED}`, code === "ECONNREFUSED");
+}

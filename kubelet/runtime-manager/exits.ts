@@ -1,0 +1,103 @@
+/**
+ * Notices that containers have exited, as upstream's pod lifecycle event generator (PLEG) does. The exit of a simulated
+ * program is never predicted: a deferred program is started when its time has come, and then exits by itself.
+ */
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { atPace, type PacedDuration } from "../pace.js";
+import { NEVER, NO_EFFECTS, type PodStep, type StepEffects } from "../pod-workers/step.js";
+import type { PodView } from "../pod-workers/view.js";
+import type { ContainerEnding } from "../prediction.js";
+import { podRestartPolicy } from "./restart-policy.js";
+import { allContainers, type ContainerRuntime, isRunning, stopContainer } from "./runtime.js";
+import { stopOutcome } from "./stopping.js";
+
+interface PendingExit {
+  /** When the kubelet sees the exit, in milliseconds. */
+  readonly at: number;
+  readonly exitCode: number;
+  readonly reason?: string | undefined;
+  /** Whether the container will exit again and again, so that `settle()` must not wait for it. */
+  readonly isRoutine?: boolean;
+}
+
+/** The shortest run of a container whose exit is annotated or estimated. */
+const SHORTEST_RUN_MS: PacedDuration = { brisk: 1000, real: 2500 };
+/** How long a placeholder runs as an init container. */
+const PLACEHOLDER_INIT_MS: PacedDuration = { brisk: 300, real: 2000 };
+
+function timedExit({ pace }: PodView, container: ContainerRuntime, ending: ContainerEnding): PendingExit {
+  const startedAt = container.state.kind === "running" ? Date.parse(container.state.startedAt) : 0;
+  const earliest = container.runningSince + atPace(SHORTEST_RUN_MS, pace);
+  const { exitCode, reason, seconds } = ending;
+  return { exitCode, reason, at: Math.max(startedAt + Math.round(seconds * 1000), earliest) };
+}
+
+/** Returns the exit that does not depend on the stop signal, if one is known. */
+function ownExit(view: PodView, container: ContainerRuntime): PendingExit | undefined {
+  const { pod, behaviour, pace } = view;
+  const { program, prediction, role, stop } = container;
+  const annotated = behaviour.annotatedExit?.(pod, container);
+  if (annotated) return timedExit(view, container, annotated);
+  if (program?.exit) return prediction?.outlivesProgram || stop?.signalledAt !== undefined ? undefined : program.exit;
+  if (program?.runsCommand) return undefined;
+
+  if (prediction?.run)
+    return {
+      ...timedExit(view, container, prediction.run),
+      isRoutine: role !== "init" && podRestartPolicy(pod) === "Always",
+    };
+  return role === "init" ? { exitCode: 0, at: container.runningSince + atPace(PLACEHOLDER_INIT_MS, pace) } : undefined;
+}
+
+function nextExit(view: PodView, container: ContainerRuntime): PendingExit | undefined {
+  const own = ownExit(view, container);
+  const stopped = stopOutcome(view, container);
+  return stopped && (!own || stopped.at < own.at) ? stopped : own;
+}
+
+/**
+ * Whether a deferred program can be stopped without starting it. Its log and its files must vanish with the pod, and its
+ * exit code must be known.
+ */
+function canStopUnseen({ pod: { metadata } }: PodView, { program, spec }: ContainerRuntime): boolean {
+  const vanishes = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length;
+  const isExitKnown = !program?.runsCommand || program.idle?.stopCode !== undefined;
+  return vanishes && isExitKnown && spec.terminationMessagePolicy !== "FallbackToLogsOnError";
+}
+
+/** When a deferred program must start, because its container is stopped, exits or has finished sleeping. */
+function wakeAt(view: PodView, container: ContainerRuntime): number {
+  if (!container.program?.isDeferred) return NEVER;
+  if (container.stop && !canStopUnseen(view, container)) return 0;
+  return Math.min(container.program.idleUntil, ownExit(view, container)?.at ?? NEVER);
+}
+
+/** Starts the deferred programs that are due, or else records the exits that are due. */
+function observe(view: PodView): StepEffects {
+  const { runtime, runner, now } = view;
+  const running = allContainers(runtime).filter((container) => isRunning(container) && !container.program?.isWaking);
+  const toWake = running.filter((container) => wakeAt(view, container) <= now);
+  for (const container of toWake) runner?.wake(runtime, container);
+  if (toWake.length > 0) return NO_EFFECTS;
+
+  for (const container of running) {
+    const exit = nextExit(view, container);
+    if (exit && exit.at <= now) stopContainer(container, exit.exitCode, formatTimestamp(now), exit.reason);
+  }
+  return { events: [] };
+}
+
+/** Returns the step for the next exit of any container of the pod. */
+export function nextExitStep(view: PodView): PodStep | undefined {
+  let dueAt = NEVER;
+  let isRoutine = true;
+  for (const container of allContainers(view.runtime)) {
+    if (!isRunning(container) || container.program?.isWaking) continue;
+    const exit = nextExit(view, container);
+    const exitAt = exit?.at ?? NEVER;
+    const startAt = wakeAt(view, container);
+    dueAt = Math.min(dueAt, exitAt, startAt);
+    if (exitAt < NEVER ? !exit?.isRoutine : startAt < NEVER && !container.program?.isBackgroundWork) isRoutine = false;
+  }
+  return dueAt === NEVER ? undefined : { dueAt, isRoutine, apply: () => observe(view) };
+}

@@ -1,0 +1,106 @@
+/**
+ * Carries out the actions of pod-actions.ts, one after another. As upstream, nothing else is decided for the pod while
+ * a container is being killed or a postStart hook runs. Source: kuberuntime_manager.go SyncPod.
+ */
+import { secondsToMs } from "../../api/machinery/int64.js";
+import type { PodEvent } from "../events.js";
+import { atPace, type PacedDuration } from "../pace.js";
+import { NO_EFFECTS, type PodStep, type StepEffects } from "../pod-workers/step.js";
+import type { PodView } from "../pod-workers/view.js";
+import { hasPassedStartup } from "../prober/worker.js";
+import { computePodActions, type PodActions } from "./pod-actions.js";
+import { resetContainers, resetDueAt } from "./restart-all.js";
+import { nextStartAt, scheduleRestart } from "./restarts.js";
+import { type ContainerRuntime, freezeStatus, isRunning, type PodSync } from "./runtime.js";
+import { finishPostStart, resumePodContainer, startPodContainer } from "./starting.js";
+import { gracePeriodMs, killContainer } from "./stopping.js";
+import { requestTermination } from "./termination.js";
+
+/** How long it takes to pull and create containers that are new to the node. */
+const FIRST_START_MS: PacedDuration = { brisk: 400, real: 1500 };
+
+const isNew = ({ id, startFailure }: ContainerRuntime): boolean => !id && !startFailure;
+
+function beginSync({ runtime, now, pace }: PodView, actions: PodActions): StepEffects {
+  const toStart = actions.toStart.filter((container) => nextStartAt(container) <= now);
+  runtime.sync = {
+    toKill: [...actions.toKill],
+    toStart,
+    resetsContainers: actions.resetContainers,
+    notBefore: now + (toStart.some(isNew) ? atPace(FIRST_START_MS, pace) : 0),
+  };
+  if (actions.toKill.length > 0 || toStart.some(({ spec }) => spec.lifecycle?.postStart)) freezeStatus(runtime);
+  return NO_EFFECTS;
+}
+
+/** Returns the step that begins the next sync, if the pod needs one. */
+function planSync(view: PodView): PodStep | undefined {
+  const { pod, runtime, now } = view;
+  const actions = computePodActions(pod, runtime);
+  if (actions.killPod) return { dueAt: now, apply: () => requestTermination(view, gracePeriodMs(pod)) };
+
+  let dueAt = now;
+  if (actions.resetContainers) dueAt = resetDueAt(view);
+  else if (actions.toKill.length === 0)
+    dueAt = actions.toStart.reduce((min, container) => Math.min(min, nextStartAt(container)), Number.POSITIVE_INFINITY);
+  return { dueAt: Math.max(now, dueAt), apply: () => beginSync(view, actions) };
+}
+
+function startOrBackOff(view: PodView, container: ContainerRuntime, wasKilled: boolean): PodEvent[] {
+  const events = scheduleRestart(view, container, wasKilled);
+  return nextStartAt(container) > view.now ? events : [...events, ...startPodContainer(view, container)];
+}
+
+/**
+ * Starts containers up to the first that has a running program or a hook. The program then gets the time to start up,
+ * as it does while a real runtime creates the next container.
+ */
+function startNext(view: PodView, sync: PodSync): StepEffects {
+  const events: PodEvent[] = [];
+  for (let container = sync.toStart.shift(); container; container = sync.toStart.shift()) {
+    if (sync.isResume) resumePodContainer(view, container);
+    else events.push(...startOrBackOff(view, container, sync.killed?.includes(container) === true));
+    sync.current = container;
+    if (container.program?.isRunning || container.postStart || container.role === "sidecar") break;
+  }
+  return { events, keepsStatus: sync.isResume };
+}
+
+function continueSync(view: PodView, sync: PodSync): StepEffects {
+  const { pod, runtime } = view;
+  const kill = sync.toKill.shift();
+  if (kill) {
+    const { container, message, graceSeconds } = kill;
+    const graceMs = graceSeconds === undefined ? gracePeriodMs(pod) : secondsToMs(graceSeconds);
+    sync.current = container;
+    sync.killed = [...(sync.killed ?? []), container];
+    return { events: killContainer(view, container, graceMs, message), keepsStatus: true };
+  }
+  if (sync.toStart.length > 0) return startNext(view, sync);
+
+  if (sync.resetsContainers) resetContainers(runtime);
+  const keepsStatus = runtime.reportedContainers === undefined || undefined;
+  runtime.sync = undefined;
+  runtime.reportedContainers = undefined;
+  return { events: [], keepsStatus };
+}
+
+/** After mockube restarts, the containers behind a sidecar wait again for its startup probe. */
+const holdsBackResume = (sidecar: ContainerRuntime, { isResume, toStart }: PodSync): boolean =>
+  sidecar.role === "sidecar" &&
+  isResume === true &&
+  toStart.length > 0 &&
+  isRunning(sidecar) &&
+  !sidecar.failedProbe &&
+  !hasPassedStartup(sidecar);
+
+/** Returns the next step of the sync that is in progress, or else the step that begins one. */
+export function nextSyncStep(view: PodView): PodStep | undefined {
+  const { sync, termination } = view.runtime;
+  if (!sync) return termination ? undefined : planSync(view);
+
+  const { current } = sync;
+  if (current?.postStart) return { dueAt: current.postStart.endsAt, apply: () => finishPostStart(view, current) };
+  if (current && (current.stop || holdsBackResume(current, sync))) return undefined;
+  return { dueAt: Math.max(view.now, sync.notBefore), apply: () => continueSync(view, sync) };
+}

@@ -1,0 +1,69 @@
+/**
+ * The one way in which a pod ends, whether it is deleted, evicted, past its deadline or finished. Source:
+ * pod_workers.go UpdatePod, kubelet.go SyncTerminatingPod.
+ */
+import { secondsToMs } from "../../api/machinery/int64.js";
+import type { PodEvent } from "../events.js";
+import type { PodStep, StepEffects } from "../pod-workers/step.js";
+import type { PodView } from "../pod-workers/view.js";
+import { allContainers, freezeStatus, isRunning, type PodFailure, type PodTermination } from "./runtime.js";
+import { killContainer } from "./stopping.js";
+
+/** Source: pod_workers.go calculateEffectiveGracePeriod. */
+const MIN_POD_GRACE_MS = 1000;
+
+/** Marks the pod for termination. `failure` makes it fail whatever the exit codes of its containers. */
+export function requestTermination(
+  { runtime, now }: PodView,
+  graceMs: number,
+  failure?: PodFailure,
+  events: readonly PodEvent[] = [],
+): StepEffects {
+  runtime.termination = { requestedAt: now, graceMs: Math.max(graceMs, MIN_POD_GRACE_MS), hasBegun: false };
+  if (!failure) return { events, keepsStatus: true };
+  runtime.failure = failure;
+  return { events };
+}
+
+/** Requests the termination of a deleted pod. Deleting it again can shorten the grace period, but not extend it. */
+export function observeDeletion(view: PodView): void {
+  const { pod, runtime } = view;
+  if (!pod.metadata.deletionTimestamp || runtime.terminated) return;
+  const graceMs = Math.max(secondsToMs(pod.metadata.deletionGracePeriodSeconds ?? 0), MIN_POD_GRACE_MS);
+  if (runtime.termination) runtime.termination.graceMs = Math.min(runtime.termination.graceMs, graceMs);
+  else requestTermination(view, graceMs);
+}
+
+/** Kills all containers at once. Only the signal of a sidecar waits for its turn (see stopping.ts). */
+function killPod(view: PodView, termination: PodTermination): StepEffects {
+  const { runtime } = view;
+  termination.hasBegun = true;
+  runtime.sync = undefined;
+  const running = allContainers(runtime).filter(isRunning);
+  if (running.length > 0) freezeStatus(runtime);
+  const sidecars = running.filter(({ role }) => role === "sidecar").reverse();
+  const inStopOrder = [...running.filter(({ role }) => role !== "sidecar"), ...sidecars];
+  const events = inStopOrder.flatMap((container) => killContainer(view, container, termination.graceMs));
+  return { events, keepsStatus: true };
+}
+
+function finishTermination({ runtime }: PodView): StepEffects {
+  if (runtime.sandbox) runtime.sandbox.running = false;
+  runtime.reportedContainers = undefined;
+  runtime.terminated = true;
+  return { events: [] };
+}
+
+export function nextTerminationStep(view: PodView): PodStep | undefined {
+  const { runtime, now, pace } = view;
+  const { termination, sync } = runtime;
+  if (!termination) return undefined;
+  if (termination.hasBegun)
+    return allContainers(runtime).some(isRunning) ? undefined : { dueAt: now, apply: () => finishTermination(view) };
+
+  // A real kubelet first finishes its sync, even if a postStart hook never returns. At the `real` pace, mockube waits
+  // for one grace period at most.
+  const waitsForSync = pace === "real" && (sync?.current?.postStart ?? sync?.current?.stop) !== undefined;
+  const dueAt = waitsForSync ? termination.requestedAt + termination.graceMs : now;
+  return { dueAt, apply: () => killPod(view, termination) };
+}

@@ -1,0 +1,70 @@
+/** How the status shows containers, where that differs from their state in the runtime. */
+import type { Pod } from "../../client/api.js";
+import { SIGKILL_EXIT_CODE } from "../prediction.js";
+import { shouldContainerStart } from "../runtime-manager/restart-policy.js";
+import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+
+/**
+ * Shows a container that will be started again as waiting, with the reason why its last start failed. Source:
+ * kubelet_pods.go convertToAPIContainerStatuses.
+ */
+export function withStartFailure(pod: Pod, container: ContainerRuntime): ContainerRuntime {
+  const { startFailure, state } = container;
+  if (!startFailure || !shouldContainerStart(pod, container)) return container;
+  const { reason, message } = startFailure;
+  const lastExit = state.kind === "terminated" ? state : container.lastExit;
+  return { ...container, lastExit, state: { kind: "waiting", reason, message } };
+}
+
+/** Combines a container from `freezeStatus` with the results of its probes, which reach the status at any time. */
+function withProbeResults(frozen: ContainerRuntime, actual: ContainerRuntime): ContainerRuntime {
+  if (frozen.id === actual.id && isRunning(actual)) return actual;
+  return isRunning(frozen) && frozen.spec.readinessProbe ? { ...frozen, ready: false } : frozen;
+}
+
+/** Returns the runtime as the pod's status shows it. */
+export function reportedRuntime(pod: Pod, runtime: PodRuntime): PodRuntime {
+  const { reportedContainers, ephemeralContainers, terminated } = runtime;
+  const known =
+    reportedContainers?.map((frozen, i) => withProbeResults(frozen, runtime.containers[i])) ?? runtime.containers;
+  // The sync that creates the sandbox also starts the first containers, so the IP appears only after their hooks.
+  const hasSynced = terminated || known.some(({ id, startFailure, lastExit }) => id ?? startFailure ?? lastExit);
+  return {
+    ...runtime,
+    ip: hasSynced ? runtime.ip : undefined,
+    containers: known.map((container) => withStartFailure(pod, container)),
+    ephemeralContainers: ephemeralContainers.map((container) => withStartFailure(pod, container)),
+  };
+}
+
+const UNKNOWN_EXIT = {
+  kind: "terminated",
+  exitCode: SIGKILL_EXIT_CODE,
+  reason: "ContainerStatusUnknown",
+  message: "The container could not be located when the pod was terminated",
+  startedAt: null,
+  finishedAt: null,
+  containerID: "",
+} as const;
+
+const hasRun = ({ state, lastExit }: ContainerRuntime): boolean => state.kind !== "waiting" || lastExit !== undefined;
+
+/**
+ * Marks the containers of a terminated pod that were due to run as terminated. Those that still waited for an init
+ * container stay waiting. Source: status_manager.go TerminatePod.
+ */
+export function withUnknownExits(containers: readonly ContainerRuntime[]): ContainerRuntime[] {
+  const lastInit = containers.findLast(({ role }) => role !== "main");
+  const isInitialized =
+    !lastInit ||
+    (lastInit.role === "init" && lastInit.ready) ||
+    containers.some((container) => container.role === "main" && hasRun(container));
+  const lastDueInit = Math.max(
+    0,
+    containers.findLastIndex((container) => container.role !== "main" && hasRun(container)),
+  );
+  return containers.map((container, index) => {
+    const wasDue = container.role === "main" ? isInitialized : index <= lastDueInit;
+    return wasDue && container.state.kind !== "terminated" ? { ...container, state: UNKNOWN_EXIT } : container;
+  });
+}

@@ -1,0 +1,148 @@
+/** A kubelet with the real simulated images, on a manual clock and an API in memory. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { onTestFinished } from "vitest";
+import type { Containers } from "../../containers/container.js";
+import { createContainers } from "../../containers/runtime.js";
+import { createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
+import { createLogs } from "../../kubelet/logs/index.js";
+import { createFolders } from "../../kubelet/programs/folders.js";
+import { createStreamingRuntime } from "../../kubelet/serving.js";
+import type { Fixture } from "../support/fixture.js";
+import { PODS } from "./one-pod.js";
+import { World } from "./world.js";
+
+export interface SimulatedNodeOptions {
+  readonly pace?: Pace;
+  /** Starts idle programs with their containers, instead of deferring them. */
+  readonly startsAtOnce?: boolean;
+  readonly strict?: boolean;
+}
+
+export const sh = (script: string): string[] => ["sh", "-c", script];
+
+export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: SimulatedNodeOptions = {}) {
+  const world = new World();
+  const folder = mkdtempSync(path.join(tmpdir(), "mockube-node-"));
+  const now = () => world.clock.now();
+  const runtime = createContainers({
+    clock: world.clock,
+    stateFolder: folder,
+    activity: world.activity,
+    strict,
+    ask: async () => undefined,
+    wake: (address) => kubelet.containerAccess.wakeAddress(address),
+  });
+  let startCount = 0;
+  const containers: Containers = {
+    ...runtime,
+    classifyCommand(...args) {
+      const activity = runtime.classifyCommand(...args);
+      return startsAtOnce && activity !== "none" ? "acts" : activity;
+    },
+    start(config) {
+      startCount++;
+      return runtime.start(config);
+    },
+  };
+  const logs = createLogs({ folder: path.join(folder, "logs"), now });
+  const dns = { address: "10.96.0.10", domain: "cluster.local" };
+  const environment = { folders: createFolders(folder, containers.hostPath), dns };
+  const kubelet = createKubelet({ pace, programRuntime: { containers, logs, environment } });
+  let running = await kubelet.start(world.ctx);
+  onTestFinished(() => {
+    running.stop();
+    logs.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  await world.add({ group: "", version: "v1", resource: "nodes" }, defaultNodes(1)[0]);
+
+  const pods = world.ctx.client.resource<Fixture>(PODS);
+  const pod = (name = "p") => world.store(PODS).get("default", name) as Fixture;
+  const streams = createStreamingRuntime({
+    containerAccess: kubelet.containerAccess,
+    logs,
+    containers,
+    pod: (_, name) => pod(name) as never,
+    now,
+  });
+  const keyOf = (container: string, name = "p") => ({
+    namespace: "default",
+    pod: name,
+    uid: pod(name).metadata.uid ?? "",
+    container,
+  });
+  /** The statuses that the kubelet has written, oldest first. */
+  const statuses = () =>
+    world.writes
+      .filter(({ resource, subresource }) => resource === "pods" && subresource === "status")
+      .map(({ object }) => object?.status);
+
+  return {
+    pod,
+    statuses,
+    /** How many programs have been started. */
+    startCount: () => startCount,
+    pass: (seconds: number) => world.pass(seconds * 1000),
+    /** The last status that was written for a container, even if its pod is gone. */
+    status(container = "c") {
+      const { initContainerStatuses = [], containerStatuses } = statuses().at(-1);
+      return [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container);
+    },
+    events: (...reasons: string[]) =>
+      world.events
+        .filter(({ about, reason }) => about.startsWith("Pod/") && (reasons.length === 0 || reasons.includes(reason)))
+        .map(({ reason, message }) => `${reason}: ${message}`),
+    skipped: (container = "c") => kubelet.containerAccess.skippedCommands(keyOf(container).uid, container),
+    async create(spec: object, metadata: object = {}) {
+      await world.add(PODS, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { name: "p", namespace: "default", uid: "00000000-0000-4000-8000-000000000000", ...metadata },
+        spec: { nodeName: "node-0", ...spec },
+        status: { phase: "Pending", conditions: [] },
+      });
+      await world.settle();
+    },
+    async setImage(container: string, image: string) {
+      const update = (specs?: Fixture[]) => specs?.map((spec) => (spec.name === container ? { ...spec, image } : spec));
+      await pods.modify("default", "p", ({ spec, ...rest }) => ({
+        ...rest,
+        spec: { ...spec, containers: update(spec.containers), initContainers: update(spec.initContainers) },
+      }));
+      await world.settle();
+    },
+    async delete(gracePeriodSeconds?: number) {
+      await pods.delete("default", "p", { gracePeriodSeconds });
+      await world.settle();
+    },
+    async log(container = "c", options: { previous?: boolean; timestamps?: boolean } = {}) {
+      let text = "";
+      for await (const chunk of await streams.logs(keyOf(container), options)) text += Buffer.from(chunk).toString();
+      await world.settle();
+      return text;
+    },
+    async exec(container: string, script: string) {
+      const exitCode = await (await streams.exec(keyOf(container), sh(script), {}, undefined)).exited;
+      await world.settle();
+      return exitCode;
+    },
+    /** Stops the kubelet and its programs, and starts another one. */
+    async restart() {
+      running.stop();
+      running = await kubelet.start(world.ctx);
+      await world.settle();
+    },
+  };
+}
+
+export type SimulatedNode = Awaited<ReturnType<typeof simulatedNode>>;
+
+/** Starts a node with the pod `p`, whose only container `c` runs BusyBox unless `container` names an image. */
+export async function runContainer(container: object, spec: object = {}, options: SimulatedNodeOptions = {}) {
+  const node = await simulatedNode(options);
+  const containers = [{ name: "c", image: "busybox:1.36", ...container }];
+  await node.create({ containers, ...spec }, { finalizers: ["example.com/keep"] });
+  return node;
+}
