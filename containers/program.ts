@@ -221,9 +221,11 @@ export interface NetworkStack {
   serveNames?(options: PodNamesOptions): Promise<PodNames | string | undefined>;
   /**
    * Accepts connections until the returned function is called. `"others"` listens on every port of the pod that has no
-   * other listener. Throws EADDRINUSE if the port is taken.
+   * other listener. `hosts` are the addresses to bind, by default all: a listener on `localhost`, `127.0.0.1` or `::1`
+   * refuses connections to the pod's IP, and the reverse. Any other host counts as all addresses, and an empty list as
+   * none. Throws EADDRINUSE if the port is taken.
    */
-  listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
+  listen(port: number | "others", accept: (connection: Duplex) => void, hosts?: readonly string[]): () => void;
   /**
    * Relays connections to a program outside this process, until the returned function is called. `find` is called for
    * each connection to a port without a listener. It returns a connection handler, or `undefined` if the program does
@@ -235,8 +237,11 @@ export interface NetworkStack {
    * `dial` in `shell/system/connection.ts` waits as a real program would.
    */
   connect(address: string, port: number): Promise<Duplex>;
-  /** Lists the pod's open TCP and UDP ports. */
-  ports(): Promise<{ readonly tcp: readonly number[]; readonly udp: readonly number[] }>;
+  /** Lists the pod's open TCP ports with their bind addresses, and its open UDP ports. */
+  ports(): Promise<{
+    readonly tcp: readonly { readonly address: string; readonly port: number }[];
+    readonly udp: readonly number[];
+  }>;
   /**
    * Opens a UDP port; 0 picks a free port. `hear` receives each datagram and its sender. Throws EADDRINUSE if the port
    * is taken.

@@ -6,6 +6,7 @@ import { debianSystem } from "./debian.js";
 import { parseGoFlags } from "./go/flags.js";
 import { createTextResponse } from "./go/web.js";
 import type { IdleServer, Image, ImageCatalogue } from "./image.js";
+import { bindHostOf } from "./listener.js";
 import { logTime } from "./nginx/messages.js";
 import { BUILD_TOOLS } from "./packages.js";
 import { createProgramLayer, mergeLayers } from "./system.js";
@@ -44,14 +45,15 @@ const httpEcho: Program = async (process) => {
   await logLine(process, `[INFO] server is listening on ${flags.listen}`);
 
   const body = `${flags.text}\n`;
-  return serveUntilStopped(process, port, async ({ method, target, version, remoteEndpoint, headers }, child) => {
+  const handleRequest: WebHandler = async ({ method, target, version, remoteEndpoint, headers }, child) => {
     const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(body)} "${headers["user-agent"] ?? ""}"`;
     await logLine(child, `${headers.host ?? ""} ${remoteEndpoint} ${line}`);
     return createTextResponse(body, flags["status-code"], {
       "X-App-Name": "http-echo",
       "X-App-Version": "1.0.0",
     });
-  });
+  };
+  return serveUntilStopped(process, port, handleRequest, 0, [bindHostOf(flags.listen)]);
 };
 
 /** Source: github.com/traefik/whoami. */

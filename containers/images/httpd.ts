@@ -128,7 +128,8 @@ function createHandler(listener: HttpdListener, server: string): WebHandler {
 function tryListen(process: Process, listener: HttpdListener, server: string): (() => void) | undefined {
   try {
     const handler = createHandler(listener, server);
-    return serveHttp(process, listener.port, handler, { identity: listener.identity, allowsPlaintext: true });
+    const { port, hosts, identity } = listener;
+    return serveHttp(process, port, handler, { identity, allowsPlaintext: true, hosts });
   } catch (error) {
     if (error instanceof SystemError && error.code === "EADDRINUSE") return undefined;
     throw error;

@@ -1,24 +1,31 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
+import { ANY_ADDRESS } from "../kernel/network.js";
 import type { Process } from "../program.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "../shell/system/connection.js";
 
+/** Returns the host of `HOST:PORT`. For `PORT` and `:PORT` it is `0.0.0.0`. */
+export const bindHostOf = (address: string): string => address.replace(/(?:^|:)\d+$/, "") || ANY_ADDRESS;
+
 /**
- * Accepts connections on a port. The port "others" stands for every port that has no listener of its own. Returns a
- * function that stops listening and closes the open connections. Throws SystemError EADDRINUSE if the port is taken.
+ * Accepts connections on a port. The port "others" stands for every port that has no listener of its own, and `hosts`
+ * are the addresses to bind, as in `NetworkStack.listen`. Returns a function that stops listening and closes the open
+ * connections. Throws SystemError EADDRINUSE if the port is taken.
  */
 export function acceptConnections(
   process: Process,
   port: number | "others",
   accept: (connection: Duplex) => void,
+  hosts?: readonly string[],
 ): () => void {
   const open = new Set<Duplex>();
-  const close = process.machine.network.listen(port, (connection) => {
+  const onConnection = (connection: Duplex): void => {
     open.add(connection);
     connection.on("close", () => open.delete(connection));
     connection.on("error", () => connection.destroy());
     accept(connection);
-  });
+  };
+  const close = process.machine.network.listen(port, onConnection, hosts);
   return () => {
     close();
     for (const connection of open) connection.destroy();
@@ -31,8 +38,9 @@ export async function listenWhile<T>(
   port: number | "others",
   accept: (connection: Duplex) => void,
   work: () => Promise<T>,
+  hosts?: readonly string[],
 ): Promise<T> {
-  const close = acceptConnections(process, port, accept);
+  const close = acceptConnections(process, port, accept, hosts);
   return work().finally(close);
 }
 
@@ -48,10 +56,11 @@ export async function listenOrReport<T>(
   port: number,
   { accept, onPortInUse }: PortListenerHandlers<T>,
   work: () => Promise<T>,
+  hosts?: readonly string[],
 ): Promise<T> {
   let close: () => void;
   try {
-    close = acceptConnections(process, port, accept);
+    close = acceptConnections(process, port, accept, hosts);
   } catch (error) {
     if (error instanceof SystemError && error.code === "EADDRINUSE") return onPortInUse();
     throw error;

@@ -1,7 +1,9 @@
 import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
+import { resolveBindAddresses } from "../kernel/network.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
+import { tryCall } from "../shell/complain.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
@@ -12,33 +14,55 @@ import { MongoServer } from "./mongo/server.js";
 import { mongosh } from "./mongo/shell/index.js";
 import { findOptionValue } from "./option.js";
 import { trapStopSignals } from "./signals.js";
+import { isAtLeast } from "./sql/tokens.js";
 import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
 import { listFiles, writeAndReturn } from "./write.js";
 
 const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.2.24", "4.0.28", "3.6.23", "3.4.24"];
 
-/** Returns a lookup for the configuration file's settings, such as `replSetName: rs0`. Throws SystemError. */
-function readConfigFile({ args, files }: Process): (name: string) => string | undefined {
+/** Throws SystemError. */
+function readConfigText({ args, files }: Process): string {
   const path = findOptionValue(args, "f", "config");
-  const text = path === undefined ? "" : Buffer.from(files.read(path)).toString();
+  return path === undefined ? "" : Buffer.from(files.read(path)).toString();
+}
+
+/** Returns a lookup for the configuration file's settings, such as `replSetName: rs0`. Throws SystemError. */
+function readConfigFile(process: Process): (name: string) => string | undefined {
+  const text = readConfigText(process);
   return (name) => new RegExp(`^\\s*${name}:\\s*["']?([^\\s"']+)`, "m").exec(text)?.[1];
+}
+
+/** Returns the comma-separated addresses to bind, `*` for all, or undefined if none are set. Throws SystemError. */
+function readBindIp(process: Process): string | undefined {
+  if (process.args.includes("--bind_ip_all")) return "*";
+  const flag = findOptionValue(process.args, "-bind_ip", "bind_ip");
+  if (flag !== undefined) return flag;
+  const text = readConfigText(process).replace(/#.*|bindIpAll: *false/g, "");
+  const [, list] = /^\s*bindIp: *(.*)/m.exec(text) ?? [];
+  if (list !== undefined) return list.replace(/["'\s]/g, "");
+  // This matches `bindIpAll`, and also the setting in a syntax that is not parsed here, such as JSON or INI.
+  return /bind_?ip/i.test(text) ? "*" : undefined;
 }
 
 interface MongodOptions {
   readonly port: number;
+  /** The addresses to bind. */
+  readonly hosts: readonly string[];
   /** The name of the replica set, if any. */
   readonly set: string | undefined;
   /** The data directory. */
   readonly folder: string;
 }
 
-function readMongodOptions(process: Process): MongodOptions {
+function readMongodOptions(process: Process, version: string): MongodOptions {
   const setting = readConfigFile(process);
   const option = (name: string, configKey: string): string | undefined =>
     findOptionValue(process.args, `-${name}`, name) ?? setting(configKey);
+  const defaultBindIp = isAtLeast(version, "3.6") ? "localhost" : "*";
   return {
     port: Number(option("port", "port") ?? DEFAULT_PORT),
+    hosts: (readBindIp(process) ?? defaultBindIp).split(","),
     set: option("replSet", "replSetName"),
     folder: option("dbpath", "dbPath") ?? "/data/db",
   };
@@ -46,7 +70,7 @@ function readMongodOptions(process: Process): MongodOptions {
 
 /** Flags that are implemented, or change nothing that a client can see. */
 const ACCEPTED_FLAG =
-  /^--(?:port|replSet|dbpath|config|bind_ip_all|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
+  /^--(?:port|replSet|dbpath|config|bind_ip(?:_all)?|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
 
 /** Lists the flags, config keys, variables and init scripts that the user supplied but that are not simulated. */
 function listIgnoredSettings(process: Process): string[] {
@@ -86,7 +110,7 @@ function createLogger(process: Process): MongoLog {
 const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 function logStartup(process: Process, server: MongoServer, writeLog: MongoLog): void {
-  const { port, version, replicaSetName } = server;
+  const { port, hosts, version, replicaSetName } = server;
   const host = process.machine.hostname;
   writeLog(
     "CONTROL",
@@ -104,11 +128,11 @@ function logStartup(process: Process, server: MongoServer, writeLog: MongoLog): 
   writeLog("CONTROL", 23403, "initandlisten", "Build Info", { buildInfo: { version } });
   const replication = replicaSetName === undefined ? {} : { replication: { replSet: replicaSetName } };
   writeLog("CONTROL", 21951, "initandlisten", "Options set by command line", {
-    options: { net: { bindIp: "*" }, ...replication },
+    options: { net: { bindIp: hosts.join(",") }, ...replication },
   });
   if (replicaSetName !== undefined && !server.view.config)
     writeLog("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
-  for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
+  for (const address of [`/tmp/mongodb-${port}.sock`, ...resolveBindAddresses(hosts, process.machine.network.address)])
     writeLog("NETWORK", 23015, "listener", "Listening on", { address });
   writeLog("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
 }
@@ -132,7 +156,7 @@ const mongod =
     if (process.args.includes("--version")) return writeAndReturn(process.stdout, `db version v${version}\n`);
     let options: MongodOptions;
     try {
-      options = readMongodOptions(process);
+      options = readMongodOptions(process, version);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       return writeAndReturn(
@@ -163,13 +187,21 @@ const mongod =
         options.port,
         (connection) => void server.links.accept(connection),
         () => serve(process, server, writeLog),
+        options.hosts,
       );
     } finally {
       server.close();
     }
   };
 
-const entrypoint = createEntrypoint("mongod", ({ files }) => assignDataOwner(files, "/data/db", "mongodb"));
+/** Source: github.com/docker-library/mongo. */
+const entrypoint = createEntrypoint(
+  "mongod",
+  ({ files }) => assignDataOwner(files, "/data/db", "mongodb"),
+  undefined,
+  // If the configuration file cannot be read, mongod reports that.
+  (process) => (tryCall(() => readBindIp(process)) === undefined ? ["--bind_ip_all"] : []),
+);
 
 export const MONGO: ImageCatalogue = {
   "library/mongo": (tag) => {

@@ -19,8 +19,13 @@ const RELEASES = {
 };
 
 /** The image's own health check, for probes of MariaDB. */
-const healthcheck: Program = async (process) =>
-  (await isPortOpen(process, parsePort(readServerSettings(process).get("port")))) ? 0 : 1;
+const healthcheck: Program = async (process) => {
+  const port = parsePort(readServerSettings(process).get("port"));
+  // The real script asks the server whether it has TCP turned on, so any bind address will do.
+  const isOpen =
+    (await isPortOpen(process, port)) || (await isPortOpen(process, port, process.machine.network.address));
+  return isOpen ? 0 : 1;
+};
 
 /** MariaDB's names for MySQL's programs. Since version 11, the MariaDB image no longer has the MySQL names. */
 const MARIADB_NAMES = { mysql: "mariadb", mysqladmin: "mariadb-admin", mysqld: "mariadbd" };

@@ -29,7 +29,7 @@ import {
 import { finalResponse, handleLocation, type NginxRequest } from "./nginx/response.js";
 import {
   effectiveDirectives,
-  listenAddresses,
+  listenHosts,
   type NginxSite,
   parseSites,
   selectLocation,
@@ -184,18 +184,21 @@ function listen(process: Process, setup: NginxSetup, serverVersion: string): () 
   const close = (): void => {
     for (const closeListener of closeFunctions.splice(0)) closeListener();
   };
-  for (const port of new Set(setup.sites.flatMap((site) => site.ports)))
+  for (const port of new Set(setup.sites.flatMap((site) => site.ports))) {
+    const hosts = listenHosts(setup.sites, port);
     try {
       closeFunctions.push(
         serveHttp(process, port, createHandler(setup, port, serverVersion), {
           identity: setup.identities.get(port),
           allowsPlaintext: true,
+          hosts,
         }),
       );
     } catch (error) {
       close();
-      throw error instanceof SystemError ? new AddressesInUseError(listenAddresses(setup.sites, port)) : error;
+      throw error instanceof SystemError ? new AddressesInUseError(hosts.map((host) => `${host}:${port}`)) : error;
     }
+  }
   return close;
 }
 

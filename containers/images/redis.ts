@@ -109,10 +109,14 @@ async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<numb
       port,
       (connection) => server.serve(connection),
       () => runUntilShutdown(server, shutdownRequested, logLevel),
+      config.bindHosts,
     );
   } catch (error) {
     if (!(error instanceof SystemError) || error.code !== "EADDRINUSE") throw error;
-    log("#", `Warning: Could not create server TCP listening socket *:${port}: bind: Address already in use`);
+    log(
+      "#",
+      `Warning: Could not create server TCP listening socket ${config.bindHosts[0]}:${port}: bind: Address already in use`,
+    );
     log("#", `Failed listening on port ${port} (tcp), aborting.`);
     return 1;
   } finally {

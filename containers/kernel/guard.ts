@@ -43,13 +43,14 @@ export function guardNetwork(network: NetworkStack, onError: OnError): NetworkSt
   };
   return {
     ...network,
-    listen: (port, accept) =>
-      network.listen(port, (connection) =>
+    listen(port, accept, hosts) {
+      const acceptGuarded = (connection: Duplex): void =>
         callGuarded(
           () => accept(guard(connection)),
           (error) => abort(connection, error),
-        ),
-      ),
+        );
+      return network.listen(port, acceptGuarded, hosts);
+    },
     bind: (port, receive) => network.bind(port, (message, from) => callGuarded(() => receive(message, from), onError)),
     connect: async (address, port) => guard(await network.connect(address, port)),
   };

@@ -105,8 +105,8 @@ export class Kernel implements ContainerMachine {
 
   /** Wraps a network stack to track ports and connections, so that `kill` can close them. */
   private trackSockets(network: NetworkStack): NetworkStack {
-    const listen: NetworkStack["listen"] = (port, accept) => {
-      const stop = network.listen(port, (connection) => accept(this.connections.track(connection)));
+    const listen: NetworkStack["listen"] = (port, accept, hosts) => {
+      const stop = network.listen(port, (connection) => accept(this.connections.track(connection)), hosts);
       this.portClosers.add(stop);
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {

@@ -68,6 +68,7 @@ type Relay = Parameters<NetworkStack["relay"]>[0];
 /** Linux's default range of ephemeral ports (ip_local_port_range). */
 const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 const LOOPBACK = "127.0.0.1";
+export const ANY_ADDRESS = "0.0.0.0";
 const DNS_PORT = 53;
 const MAX_TCP_PORT = 65_535;
 
@@ -139,8 +140,30 @@ type ListenPort = number | "others";
 export const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || address.startsWith("127.");
 
+/**
+ * Returns the IP addresses that a server binds if it is told to bind `hosts`. Anything other than loopback and the
+ * pod's IP, such as a host name, may stand for either, so it counts as all addresses.
+ */
+export function resolveBindAddresses(hosts: readonly string[], podAddress: string): readonly string[] {
+  const addresses = hosts.map((host) => (host === "localhost" ? LOOPBACK : host.replace(/^\[(.*)\]$/, "$1")));
+  const isKnown = (address: string): boolean =>
+    address === podAddress || address === "::1" || /^127\.[\d.]+$/.test(address);
+  return addresses.every(isKnown) ? [...new Set(addresses)] : [ANY_ADDRESS];
+}
+
+/** Whether a server with these bind addresses gets the connections to loopback, or else those to the pod's IP. */
+export const isBoundTo = (addresses: readonly string[], toLoopback: boolean): boolean =>
+  addresses.some((address) => address === ANY_ADDRESS || isLoopback(address) === toLoopback);
+
+interface Listener {
+  readonly accept: Accept;
+  /** The result of `resolveBindAddresses`. */
+  readonly addresses: readonly string[];
+}
+
 export class VirtualNetwork {
-  private readonly listenersByAddress = new Map<string, Map<ListenPort, Accept>>();
+  /** A port has two listeners if one is bound to loopback and the other to the pod's IP. */
+  private readonly listenersByAddress = new Map<string, Map<ListenPort, readonly Listener[]>>();
   private readonly relays = new Map<string, readonly Relay[]>();
   private lastPort = LAST_PORT;
   private readonly datagrams: UdpNetwork;
@@ -159,19 +182,28 @@ export class VirtualNetwork {
       links: new Map(),
       ask,
       isPodServer: (server) => this.datagrams.reachesPod(address, { address: server, port: DNS_PORT }),
-      listen: (port, accept) =>
-        this.listenOnAll(address, port === "others" && catchAllPorts ? catchAllPorts : [port], accept),
+      listen: (port, accept, hosts = [ANY_ADDRESS]) =>
+        this.listenOnAll(address, port === "others" && catchAllPorts ? catchAllPorts : [port], {
+          accept,
+          addresses: resolveBindAddresses(hosts, address),
+        }),
       relay: (find) => this.addRelay(address, find),
       connect: (to, port) => this.dial(to, port, address),
       ports: async () => {
         await this.options.wake?.(address);
-        const tcp = [...(this.listenersByAddress.get(address)?.keys() ?? [])].filter(
-          (port): port is number => port !== "others" && port <= MAX_TCP_PORT,
-        );
-        return { tcp: tcp.sort((a, b) => a - b), udp: this.datagrams.listPorts(address) };
+        return { tcp: this.listTcpSockets(address), udp: this.datagrams.listPorts(address) };
       },
       bind: (port, onMessage) => this.datagrams.bind(address, port, onMessage),
     };
+  }
+
+  /** Lists the bind addresses and ports of a pod's listeners, by port. */
+  private listTcpSockets(podAddress: string): NetworkAddress[] {
+    const sockets = [...(this.listenersByAddress.get(podAddress) ?? [])].flatMap(([port, listeners]) => {
+      if (port === "others" || port > MAX_TCP_PORT) return [];
+      return listeners.flatMap(({ addresses }) => addresses.map((address) => ({ address, port })));
+    });
+    return sockets.sort((a, b) => a.port - b.port);
   }
 
   /** Binds an ephemeral UDP port for a client outside any container. */
@@ -211,13 +243,13 @@ export class VirtualNetwork {
   }
 
   /** Listens on all the ports, or on none if one of them is in use. Returns a function that stops listening. */
-  private listenOnAll(address: string, ports: readonly ListenPort[], accept: Accept): () => void {
+  private listenOnAll(address: string, ports: readonly ListenPort[], listener: Listener): () => void {
     const stops: (() => void)[] = [];
     const stop = (): void => {
       for (const stopListening of stops) stopListening();
     };
     try {
-      for (const port of ports) stops.push(this.listen(address, port, accept));
+      for (const port of ports) stops.push(this.listen(address, port, listener));
     } catch (error) {
       stop();
       throw error;
@@ -225,20 +257,26 @@ export class VirtualNetwork {
     return stop;
   }
 
-  private listen(address: string, port: ListenPort, accept: Accept): () => void {
-    const ports = this.listenersByAddress.get(address) ?? new Map<ListenPort, Accept>();
-    if (ports.has(port)) throw new SystemError("EADDRINUSE");
-    this.listenersByAddress.set(address, ports.set(port, accept));
+  private listen(address: string, port: ListenPort, listener: Listener): () => void {
+    if (listener.addresses.length === 0) return () => {};
+    const isTaken = (toLoopback: boolean): boolean =>
+      isBoundTo(listener.addresses, toLoopback) && this.findBound(address, port, toLoopback) !== undefined;
+    if (isTaken(true) || isTaken(false)) throw new SystemError("EADDRINUSE");
+    const ports = this.listenersByAddress.get(address) ?? new Map<ListenPort, readonly Listener[]>();
+    this.listenersByAddress.set(address, ports.set(port, [...(ports.get(port) ?? []), listener]));
     return () => {
-      if (ports.get(port) !== accept) return;
-      ports.delete(port);
+      const listeners = ports.get(port);
+      if (!listeners?.includes(listener)) return;
+      const remaining = listeners.filter((other) => other !== listener);
+      if (remaining.length > 0) ports.set(port, remaining);
+      else ports.delete(port);
       if (ports.size === 0) this.listenersByAddress.delete(address);
     };
   }
 
   /**
-   * Connects to a pod from the address `from`, which defaults to the pod's loopback address. Throws SystemError
-   * ECONNREFUSED or EHOSTUNREACH.
+   * Connects to a pod's IP from the address `from`. Without `from`, connects to loopback from inside that pod. Throws
+   * SystemError ECONNREFUSED or EHOSTUNREACH.
    */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
     return this.connectToEndpoints({ endpoints: [{ address, port }] }, from);
@@ -267,7 +305,9 @@ export class VirtualNetwork {
         exactListener = await this.findRelay(destination, from === LOOPBACK);
       if (exactListener) return this.openConnection(exactListener, source);
 
-      const catchAllListener = this.listenersByAddress.get(address)?.get("others");
+      // A server that is bound to another address owns the port, so no placeholder answers for it.
+      if (this.listenersByAddress.get(address)?.has(port)) continue;
+      const catchAllListener = this.findBound(address, "others", from === LOOPBACK);
       if (catchAllListener) return Object.assign(this.openConnection(catchAllListener, source), { isSimulated: true });
 
       const externalConnection = await this.options.connectExternal?.(address, port);
@@ -278,7 +318,13 @@ export class VirtualNetwork {
 
   /** Finds the port's own listener, or else a built-in server. */
   private findListener({ address, port }: NetworkAddress, from: string): Accept | undefined {
-    return this.listenersByAddress.get(address)?.get(port) ?? this.options.findBuiltInTcpServer?.(address, port, from);
+    return this.findBound(address, port, from === LOOPBACK) ?? this.options.findBuiltInTcpServer?.(address, port, from);
+  }
+
+  /** Finds the listener that gets a port's connections to loopback, or else those to the pod's IP. */
+  private findBound(podAddress: string, port: ListenPort, toLoopback: boolean): Accept | undefined {
+    const listeners = this.listenersByAddress.get(podAddress)?.get(port);
+    return listeners?.find(({ addresses }) => isBoundTo(addresses, toLoopback))?.accept;
   }
 
   /** Passes the server's end of a new connection to `accept`, and returns the client's end. */

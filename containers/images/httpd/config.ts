@@ -1,12 +1,15 @@
 /** Reads the parts of `httpd.conf` that mockube supports: ports, folders and TLS. */
 import type { ProcessFiles } from "../../files/files.js";
 import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
+import { bindHostOf } from "../listener.js";
 
 /** A fatal configuration error, with httpd's message. */
 export class HttpdConfigError extends Error {}
 
 export interface HttpdListener {
   readonly port: number;
+  /** The addresses to which the port is bound. */
+  readonly hosts: readonly string[];
   /** The DocumentRoot: the folder whose files are served. */
   readonly documentRoot: string;
   /** The certificate and key, if the port uses TLS. */
@@ -70,19 +73,27 @@ export const ignoredDirectives = (files: ProcessFiles): string[] =>
 /** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
 export function readListeners(files: ProcessFiles): readonly HttpdListener[] {
   const directives = readDirectives(files);
-  const ports = new Set(directives.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
-  if (ports.size === 0) ports.add(DEFAULT_PORT);
-  return [...ports].map((port) => readListener(files, directives, port));
+  const addresses = directives.filter(({ name }) => name === "listen").map(({ value }) => value);
+  if (addresses.length === 0) addresses.push(`${DEFAULT_PORT}`);
+  return [...new Set(addresses.map(portOf))].map((port) => {
+    const hosts = addresses.filter((address) => portOf(address) === port).map(bindHostOf);
+    return readListener(files, directives, port, hosts);
+  });
 }
 
-function readListener(files: ProcessFiles, directives: readonly HttpdDirective[], port: number): HttpdListener {
+function readListener(
+  files: ProcessFiles,
+  directives: readonly HttpdDirective[],
+  port: number,
+  hosts: readonly string[],
+): HttpdListener {
   // A directive in the port's virtual host takes precedence over a global one.
   const find = (name: string): HttpdDirective | undefined =>
     directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
     directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
   const documentRoot = toAbsolutePath(find("documentroot")?.value ?? "htdocs");
   const cert = find("sslcertificatefile");
-  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, documentRoot };
+  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, hosts, documentRoot };
 
   const identity = {
     cert: readTlsFile(files, cert, "SSLCertificateFile"),
@@ -95,5 +106,5 @@ function readListener(files: ProcessFiles, directives: readonly HttpdDirective[]
     // Omit the cause, because the real httpd writes it only to its error log.
     throw new HttpdConfigError("AH00016: Configuration Failed\n");
   }
-  return { port, documentRoot, identity };
+  return { port, hosts, documentRoot, identity };
 }

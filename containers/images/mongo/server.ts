@@ -42,6 +42,8 @@ interface StoredSet {
 export interface MongoSettings {
   readonly version: string;
   readonly port: number;
+  /** The addresses to bind. */
+  readonly hosts: readonly string[];
   /** The data directory. */
   readonly folder: string;
   /** The name of the replica set. */
@@ -99,6 +101,9 @@ export class MongoServer implements PeerHandler {
   }
   get port(): number {
     return this.settings.port;
+  }
+  get hosts(): readonly string[] {
+    return this.settings.hosts;
   }
   get version(): string {
     return this.settings.version;

@@ -1,4 +1,5 @@
 /** Commands on the server and its replica set. */
+import { isLoopback } from "../../kernel/network.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { MongoCall, MongoHandler } from "./commands.js";
 import { type MongoSetConfig, readConfig } from "./config.js";
@@ -134,7 +135,8 @@ async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
     throw new MongoError("NoReplicationEnabled", "This node was not started with replication enabled.");
   if (view.config) throw new MongoError("AlreadyInitialized", "already initialized");
   const isDefault = !isDocument(target) || Object.keys(target).length === 0;
-  const me = `${process.machine.hostname}:${server.port}`;
+  // A server that is bound only to loopback cannot reach itself under its host name.
+  const me = `${server.hosts.every(isLoopback) ? server.hosts[0] : process.machine.hostname}:${server.port}`;
   const config = readConfig(
     isDefault ? { _id: replicaSetName, members: [{ _id: 0, host: me }] } : target,
     replicaSetName,

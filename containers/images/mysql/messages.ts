@@ -10,8 +10,10 @@ export interface MysqlLogValues {
   /** The time of the log lines, in milliseconds since the epoch. */
   readonly ms: number;
   readonly pid: number;
-  /** The server's port, or 0 for the entry point's temporary server. */
+  /** The server's port, or 0 for a server without TCP, such as the entry point's temporary server. */
   readonly port: number;
+  /** The IP addresses of the server's TCP sockets. */
+  readonly addresses?: readonly string[];
 }
 
 interface MysqlLogFormat {
@@ -118,7 +120,7 @@ const MARIADB_LOG: MysqlLogFormat = {
   formatMessages: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
   packageOf: (version) => `1:${version}+maria~ubu2404`,
   initializationLog: () => "",
-  startupLog: ({ version, ms, pid, port }) =>
+  startupLog: ({ version, ms, pid, port, addresses = [] }) =>
     mariadbLines(ms, [
       `Starting MariaDB ${version}-${MARIADB_BUILD} source revision as process ${pid}`,
       "InnoDB: Compressed tables use zlib 1.3",
@@ -126,7 +128,7 @@ const MARIADB_LOG: MysqlLogFormat = {
       "InnoDB: Initializing buffer pool, total size = 128.000MiB, chunk size = 2.000MiB",
       "InnoDB: Completed initialization of buffer pool",
       "Plugin 'FEEDBACK' is disabled.",
-      ...(port === 0 ? [] : ["Server socket created on IP: '0.0.0.0'.", "Server socket created on IP: '::'."]),
+      ...addresses.map((address) => `Server socket created on IP: '${address}'.`),
       `mariadbd: ready for connections.\nVersion: '${version}-${MARIADB_BUILD}'  socket: '${SOCKET}'  port: ${port}  mariadb.org binary distribution`,
     ]),
   shutdownLog: ({ ms }) =>

@@ -1,6 +1,5 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 import { randomUUID } from "node:crypto";
-import { unixSocketPort } from "../../kernel/network.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { tryLockFile } from "../lock.js";
@@ -9,7 +8,7 @@ import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../s
 import { GREETING } from "../sql/channel.js";
 import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
-import { type SqlFlavor, SqlServer } from "../sql/server.js";
+import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
@@ -17,7 +16,14 @@ import { isLike } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica } from "./replication.js";
-import { listIgnoredSettings, MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
+import {
+  listIgnoredSettings,
+  MYSQL_PORT,
+  MYSQL_SOCKET,
+  parsePort,
+  readBindHosts,
+  readServerSettings,
+} from "./settings.js";
 import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql } from "./statements.js";
 import { defaultSqlMode, parseSetting, readPersistedVariables } from "./variables.js";
@@ -241,7 +247,8 @@ export async function runServer(
   // Unix sockets are not simulated. Write the port to a regular file at the socket's path, where local clients read it.
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portInUseLog(logValues()), 1);
-  return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
+  const hosts = runInitScripts ? [] : readBindHosts(process, args, dialect.product === "MariaDB");
+  return server.listen(port, hosts, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
     await warnOfIgnored(process, listIgnoredSettings(process, settings));
@@ -249,7 +256,8 @@ export async function runServer(
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
-    await stderr.write(logFormat.startupLog(logValues()));
+    const addresses = listSocketAddresses(process, hosts);
+    await stderr.write(logFormat.startupLog({ ...logValues(), port: hosts.length > 0 ? port : 0, addresses }));
     await waitForStopSignal();
     return writeAndReturn(stderr, logFormat.shutdownLog(logValues()));
   });

@@ -69,8 +69,12 @@ export function readClientOptions(process: Process, group: string, optionSpec: s
 }
 
 /** Reads the server's settings, keyed by variable name. An option without a value gets "1". */
-export function readServerSettings(process: Process, args = process.args): Map<string, string> {
-  const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd", "galera"], args);
+export function readServerSettings(
+  process: Process,
+  args = process.args,
+  folders = INCLUDED_FOLDERS,
+): Map<string, string> {
+  const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd", "galera"], args, folders);
   const settings = new Map([["datadir", "/var/lib/mysql"]]);
   for (const [i, word] of words.entries()) {
     // `-P 3307` and `-P3307` are short for `--port`.
@@ -81,6 +85,21 @@ export function readServerSettings(process: Process, args = process.args): Map<s
     settings.set(name.replaceAll("-", "_"), value ?? separateValue ?? "1");
   }
   return settings;
+}
+
+function bindHostsOf(settings: ReadonlyMap<string, string>): string[] {
+  if (/^(?:1|on|true)$/i.test(settings.get("skip_networking") ?? "")) return [];
+  return settings.has("skip_bind_address") ? ["*"] : (settings.get("bind_address") ?? "*").split(",");
+}
+
+/**
+ * Returns the addresses that the server binds, which are none with `skip-networking`. The result is right whether or
+ * not the real image reads the folders that only some of its variants include.
+ */
+export function readBindHosts(process: Process, args: readonly string[], isMariadb: boolean): string[] {
+  const certainFolders = isMariadb ? ["mariadb.conf.d", "conf.d"] : ["conf.d"];
+  const readings = [certainFolders, INCLUDED_FOLDERS].map((folders) => readServerSettings(process, args, folders));
+  return [...new Set(readings.flatMap(bindHostsOf))];
 }
 
 /**
@@ -99,9 +118,10 @@ export function readRequiredOptions(process: Process, args: readonly string[]): 
  */
 const SIMULATED_SETTINGS = [
   /^(?:datadir|port|ignore_db_dir|innodb_lock_wait_timeout|(?:super_)?read_only|skip_name_resolve)=/,
+  /^(?:(?:skip_)?bind_address|skip_networking)=/,
   /^(?:server_id|(?:skip_|disable_)?log_bin|gtid_mode|enforce_gtid_consistency)=/,
   /^(?:skip_(?:slave|replica)_start|log_(?:slave|replica)_updates)=/,
-  /^(?:binlog_format=row|character_set_server=utf8mb4|bind_address=(?:\*|0\.0\.0\.0)|user=mysql)$/i,
+  /^(?:binlog_format=row|character_set_server=utf8mb4|user=mysql)$/i,
 ];
 const IGNORED_VARIABLES =
   /^(?:MYSQL_(?:ONETIME_PASSWORD|TCP_PORT)|MARIADB_(?:MASTER_HOST|REPLICATION_USER|PASSWORD_HASH|USER_HOST|MYSQL_LOCALHOST_USER))(?:_FILE)?$/;

@@ -89,15 +89,13 @@ function parseListenHost(address: string): string {
   return isBarePort ? "0.0.0.0" : address.replace(/:\d+$/, "").replace("*", "0.0.0.0");
 }
 
-/** The addresses of a port as nginx prints them: `0.0.0.0:80`, `[::]:80`. */
-export function listenAddresses(sites: readonly NginxSite[], port: number): readonly string[] {
-  const serverDirectives = sites.flatMap(({ outerDirectives }) => outerDirectives.at(-1) ?? []);
-  const hosts = serverDirectives
-    .filter(({ name }) => name === "listen")
-    .map(({ args }) => args[0] ?? "")
-    .filter((address) => parseListenPort(address) === port)
-    .map(parseListenHost);
-  return [...new Set(hosts.length > 0 ? hosts : ["0.0.0.0"])].map((host) => `${host}:${port}`);
+/** The hosts to which a port is bound, as nginx prints them: `0.0.0.0`, `[::]`. */
+export function listenHosts(sites: readonly NginxSite[], port: number): readonly string[] {
+  const addresses = sites.flatMap(({ outerDirectives }) => {
+    const listens = outerDirectives.at(-1)?.filter(({ name }) => name === "listen") ?? [];
+    return listens.length === 0 ? [`${DEFAULT_PORT}`] : listens.map(({ args }) => args[0] ?? "");
+  });
+  return [...new Set(addresses.filter((address) => parseListenPort(address) === port).map(parseListenHost))];
 }
 
 /** The name `*.example.com` matches any subdomain. `.example.com` also matches example.com itself. */

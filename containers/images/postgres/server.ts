@@ -1,5 +1,5 @@
 /** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
-import { isLoopback, unixSocketPort } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/network.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import { tryLockFile } from "../lock.js";
@@ -18,7 +18,7 @@ import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
 import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import type { SqlContext } from "../sql/expressions.js";
-import { type SqlFlavor, SqlServer } from "../sql/server.js";
+import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
@@ -26,7 +26,7 @@ import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fatalLog, fullVersion, type PostgresBuild, portInUseLog, shutdownLog, startupLog } from "./messages.js";
-import { DEFAULT_HBA_RULES, listIgnoredSettings, readPostgresSettings } from "./settings.js";
+import { DEFAULT_HBA_RULES, listenHostsOf, listIgnoredSettings, readPostgresSettings } from "./settings.js";
 import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
@@ -219,12 +219,15 @@ export async function runServer(
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
 
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, portInUseLog(process.now(), pid, build, port), 1);
-  return server.listen(runInitScripts ? unixSocketPort(port) : port, onPortInUse, async () => {
+  const hosts = runInitScripts ? [] : listenHostsOf(settings);
+  return server.listen(port, hosts, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const nextStopSignal = trapStopSignals(process);
     await warnOfIgnored(process, listIgnoredSettings(process, settings, folder));
     await reportIncompleteData(process, seed);
-    const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
+    const addresses = listSocketAddresses(process, hosts).map(
+      (ip) => `IPv${ip.includes(":") ? 6 : 4} address "${ip}", port ${port}`,
+    );
     await stderr.write(
       startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKET_DIR}/.s.PGSQL.${port}"`]),
     );

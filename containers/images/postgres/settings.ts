@@ -4,7 +4,7 @@ import { findOptionValue } from "../option.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
 
 /** Matches `name=value` for settings that take effect, or that describe what the simulated server does anyway. */
-const SIMULATED_SETTING = /^(?:port=.*|listen_addresses=(?:\*|0\.0\.0\.0)|max_connections=100|timezone=(?:Etc\/)?UTC)$/;
+const SIMULATED_SETTING = /^(?:(?:port|listen_addresses)=.*|max_connections=100|timezone=(?:Etc\/)?UTC)$/;
 const IGNORED_VARIABLES = /^(?:POSTGRES_INITDB_\w+|PGDATESTYLE|PGOPTIONS|PGTZ|LANG|LC_ALL|LC_COLLATE)$/;
 /** The start of pg_hba.conf. Only the authentication method at its end is configurable. */
 export const DEFAULT_HBA_RULES = "local all all trust\nhost all all 127.0.0.1/32 trust\nhost all all all ";
@@ -28,10 +28,20 @@ export function readPostgresSettings(process: Process, args: readonly string[], 
   }
   const port = findOptionValue(args, "p", "port");
   if (port) fromArgs.set("port", port);
+  const hosts = args.includes("-i") ? "*" : findOptionValue(args, "h", "host");
+  if (hosts !== undefined) fromArgs.set("listen_addresses", hosts);
   const config = readOptionalFile(process, fromArgs.get("config_file") ?? `${folder}/postgresql.conf`);
   const overrides = readOptionalFile(process, `${folder}/postgresql.auto.conf`);
-  return new Map([["listen_addresses", "localhost"], ...parseConfigFile(`${config}\n${overrides}`), ...fromArgs]);
+  const fromFile = new Map([["listen_addresses", "localhost"], ...parseConfigFile(config)]);
+  // A file that is missing here, or an included one, which is not read, may set any address.
+  if (config === "" || [...fromFile.keys()].some((name) => name.startsWith("include")))
+    fromFile.set("listen_addresses", "*");
+  return new Map([...fromFile, ...parseConfigFile(overrides), ...fromArgs]);
 }
+
+/** Returns the hosts of `listen_addresses`. An empty list turns TCP off. */
+export const listenHostsOf = (settings: ReadonlyMap<string, string>): string[] =>
+  settings.get("listen_addresses")?.match(/[^\s,]+/g) ?? [];
 
 /** Lists the settings, flags, variables and files that affect a real server, but that the simulated server ignores. */
 export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>, folder: string): string[] {
@@ -43,8 +53,8 @@ export function listIgnoredSettings(process: Process, settings: ReadonlyMap<stri
   const authMethod = readOptionalFile(process, `${folder}/pg_hba.conf`).replace(DEFAULT_HBA_RULES, "").trim();
   return [
     ...[...settings].flatMap(([name, value]) => (isSimulated(name, value) ? [] : name)),
-    // Short flags other than -c, -D and -p.
-    ...args.filter((arg) => /^-[^-cDp]/.test(arg)),
+    // Short flags other than -c, -D, -h, -i and -p.
+    ...args.filter((arg) => /^-[^-cDhip]/.test(arg)),
     ...listIgnoredVariables(process, IGNORED_VARIABLES),
     ...["standby.signal", "recovery.signal", "recovery.conf"].filter((name) => files.kind(`${folder}/${name}`)),
     ...(SIMULATED_AUTH_METHODS.includes(authMethod) ? [] : ["custom rules in pg_hba.conf"]),

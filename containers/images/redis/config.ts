@@ -51,7 +51,6 @@ const DEFAULTS: Readonly<Record<string, string>> = {
  * simulated server already behaves that way.
  */
 const SETTINGS_WITHOUT_EFFECT: Readonly<Record<string, RegExp>> = {
-  bind: /\*|0\.0\.0\.0/,
   maxclients: /^10000$/,
   "protected-mode": /^no$/,
   timeout: /^0$/,
@@ -101,6 +100,14 @@ export class RedisConfig {
 
   has(word: string): boolean {
     return this.values.has(normalizeName(word));
+  }
+
+  /** The addresses of `bind`, without the `-` that marks one as optional. */
+  get bindHosts(): readonly string[] {
+    return this.get("bind")
+      .replace(/(^|\s)-/g, "$1")
+      .trim()
+      .split(/\s+/);
   }
 
   /** Returns the names of the settings that the user set but that are not simulated. */

@@ -163,8 +163,8 @@ export async function dialSql(
 }
 
 /**
- * Connects to a server in the same container, as a client would through its Unix socket. Only the entry point's
- * temporary server listens on the simulated socket, so this falls back to TCP.
+ * Connects to a server in the same container, as a client would through its Unix socket. Only a server that is not
+ * bound to loopback listens on the simulated socket, so this falls back to TCP.
  */
 export async function dialSqlSocket(process: Process, port: number): Promise<SqlChannel | SqlDialFailure> {
   const channel = await dialSql(process, "127.0.0.1", unixSocketPort(port));

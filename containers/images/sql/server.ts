@@ -1,8 +1,16 @@
 /** The server code shared by MySQL and PostgreSQL. */
 import type { Duplex } from "node:stream";
 import { ProcessEnded } from "../../errors.js";
-import { isLoopback, type SocketPeer } from "../../kernel/network.js";
+import {
+  ANY_ADDRESS,
+  isBoundTo,
+  isLoopback,
+  resolveBindAddresses,
+  type SocketPeer,
+  unixSocketPort,
+} from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
+import { isAddress } from "../../shell/system/dns/resolver.js";
 import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";
 import { SqlBinlog } from "./binlog.js";
@@ -30,6 +38,14 @@ export interface SqlFlavor {
   serve?(session: SqlSession, channel: SqlChannel, request: object): Promise<void>;
 }
 
+/** Lists the IP addresses of a server's TCP sockets as its log names them, which includes IPv6. */
+export const listSocketAddresses = ({ machine }: Process, hosts: readonly string[]): string[] =>
+  hosts.flatMap((host) => {
+    if (host === "*") return [ANY_ADDRESS, "::"];
+    if (host === "localhost") return ["::1", "127.0.0.1"];
+    return isAddress(host) ? host : machine.network.address;
+  });
+
 export class SqlServer {
   readonly store: SqlStore;
   readonly binlog: SqlBinlog;
@@ -52,8 +68,16 @@ export class SqlServer {
     this.startedAt = process.now();
   }
 
-  /** Listens until `work` finishes. Calls `onPortInUse` if the port is in use. */
-  async listen(port: number, onPortInUse: () => Promise<number>, work: () => Promise<number>): Promise<number> {
+  /**
+   * Listens until `work` finishes. If `hosts` is empty, only clients of the Unix socket can connect. Calls `onPortInUse`
+   * if the port is in use.
+   */
+  async listen(
+    port: number,
+    hosts: readonly string[],
+    onPortInUse: () => Promise<number>,
+    work: () => Promise<number>,
+  ): Promise<number> {
     const accept = (stream: Duplex): void => {
       try {
         this.spawn((process) =>
@@ -64,10 +88,14 @@ export class SqlServer {
         stream.destroy();
       }
     };
+    const { process } = this;
+    const handlers = { accept, onPortInUse };
+    const serve = (): Promise<number> => this.store.openIfExists().then(work);
+    const serveWithSocket = (): Promise<number> => listenOrReport(process, unixSocketPort(port), handlers, serve);
+    // Clients of the Unix socket fall back to loopback (`dialSqlSocket`), so a server that listens there needs no socket.
+    const isOnLoopback = isBoundTo(resolveBindAddresses(hosts, process.machine.network.address), true);
     try {
-      return await listenOrReport(this.process, port, { accept, onPortInUse }, () =>
-        this.store.openIfExists().then(work),
-      );
+      return await listenOrReport(process, port, handlers, isOnLoopback ? serve : serveWithSocket, hosts);
     } finally {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");

@@ -141,6 +141,8 @@ interface WebServerOptions {
   readonly identity?: TlsIdentity | undefined;
   /** Also accept plaintext requests on a TLS port. */
   readonly allowsPlaintext?: boolean;
+  /** The addresses to bind. Default: all. */
+  readonly hosts?: readonly string[] | undefined;
 }
 
 /**
@@ -151,14 +153,14 @@ export function serveHttp(
   process: Process,
   port: number | "others",
   handler: WebHandler,
-  { identity, allowsPlaintext }: WebServerOptions = {},
+  { identity, allowsPlaintext, hosts }: WebServerOptions = {},
 ): () => void {
   const server = createServer((message, response) => respondInChildProcess(process, handler, message, response));
   server.keepAliveTimeout = 0;
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
   const onPlaintext = allowsPlaintext ? acceptPlain : undefined;
   const onConnection = identity ? createTlsAcceptor(identity, acceptPlain, onPlaintext) : acceptPlain;
-  return acceptConnections(process, port, onConnection);
+  return acceptConnections(process, port, onConnection, hosts);
 }
 
 /** Serves until a signal stops the program. */
@@ -167,8 +169,9 @@ export async function serveUntilStopped(
   port: number,
   handler: WebHandler,
   exitCode = 0,
+  hosts?: readonly string[],
 ): Promise<number> {
-  const close = serveHttp(process, port, handler);
+  const close = serveHttp(process, port, handler, { hosts });
   try {
     const waitForStopSignal = trapStopSignals(process);
     await waitForStopSignal();

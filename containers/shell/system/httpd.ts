@@ -1,6 +1,7 @@
 /** Busybox's web server. It serves the files in a folder, and runs the CGI scripts in that folder's `cgi-bin`. */
 
 import { SystemError } from "../../errors.js";
+import { bindHostOf } from "../../images/listener.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebResponse } from "../../images/web/http.js";
 import { pipe } from "../../kernel/pipe.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
@@ -205,8 +206,9 @@ export const httpd: Program = async (process) => {
   if (options.has("u")) await warnOfIgnored(process, ["-u"]);
   const { files } = process;
   // The value of `-p` is `PORT` or `ADDRESS:PORT`.
-  const [, port = ""] = /(?:^|:)(\d+)$/.exec(options.value("p") ?? "80") ?? [];
-  if (port === "" || Number(port) > 65_535) throw new CommandError(`invalid port '${options.value("p")}'`);
+  const address = options.value("p") ?? "80";
+  const [, port = ""] = /(?:^|:)(\d+)$/.exec(address) ?? [];
+  if (port === "" || Number(port) > 65_535) throw new CommandError(`invalid port '${address}'`);
   const home = options.value("h") ?? ".";
   if (files.kind(home) !== "directory")
     throw new CommandError(`can't change directory to '${home}': No such file or directory`);
@@ -223,7 +225,7 @@ export const httpd: Program = async (process) => {
   };
   const listen = (serverProcess: Process): (() => void) => {
     try {
-      return serveHttp(serverProcess, Number(port), handleRequest);
+      return serveHttp(serverProcess, Number(port), handleRequest, { hosts: [bindHostOf(address)] });
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       throw new CommandError(`bind: ${error.message}`);

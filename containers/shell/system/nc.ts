@@ -105,7 +105,7 @@ export async function listen(
   options: CommandOptions,
   port: number,
   command: readonly string[] = [],
-  listeningMessage = `listening on [::]:${port} ...`,
+  listeningMessage = (host = "[::]"): string => `listening on ${host}:${port} ...`,
 ): Promise<number> {
   if (options.has("u")) {
     const stream = await acceptUdp(process, port);
@@ -120,11 +120,14 @@ export async function listen(
 
   const pendingConnections: Duplex[] = [];
   let notify = (): void => {};
-  const stopListening = process.machine.network.listen(port, (stream) => {
+  const accept = (stream: Duplex): void => {
     pendingConnections.push(stream);
     notify();
-  });
-  if (options.has("v")) await process.stderr.write(`${listeningMessage}\n`);
+  };
+  // An operand that is a number is the port.
+  const host = options.value("s") ?? options.operands.find((operand) => !/^\d+$/.test(operand));
+  const stopListening = process.machine.network.listen(port, accept, host === undefined ? undefined : [host]);
+  if (options.has("v")) await process.stderr.write(`${listeningMessage(host)}\n`);
   try {
     do {
       if (pendingConnections.length === 0)

@@ -23,7 +23,8 @@ export const ncat: Program = withErrorReporting(async (process) => {
   const { stdout, stderr } = process;
   if (options.has("l")) {
     const port = parsePort(options.value("p") ?? options.operands.at(-1) ?? DEFAULT_PORT);
-    return listen(process, options, port, connectionCommand(options), `Ncat: Listening on 0.0.0.0:${port}`);
+    const message = (host = "0.0.0.0"): string => `Ncat: Listening on ${host}:${port}`;
+    return listen(process, options, port, connectionCommand(options), message);
   }
 
   const [host = "", port = DEFAULT_PORT] = options.operands;

@@ -126,7 +126,7 @@ export const openBsdNetcat: Program = withErrorReporting(async (process) => {
   const [host, ...ports] = options.operands;
   if (options.has("l")) {
     const port = parsePort(options.value("p") ?? ports[0] ?? host);
-    return listen(process, options, port, [], `Listening on 0.0.0.0 ${port}`);
+    return listen(process, options, port, [], (address = "0.0.0.0") => `Listening on ${address} ${port}`);
   }
 
   if (host === undefined || ports.length === 0) throw new UsageError("missing port number");

@@ -1,10 +1,13 @@
 /** `netstat`: lists the pod's listening ports. Source: busybox networking/netstat.c. */
+import { ANY_ADDRESS, type NetworkAddress } from "../../kernel/network.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printingProgram } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 
-const formatRow = (protocol: string, port: number, state: string): string =>
-  `${protocol}        0      0 ${`0.0.0.0:${port}`.padEnd(23)} ${"0.0.0.0:*".padEnd(23)} ${state.padEnd(12)}\n`;
+function formatRow(protocol: string, { address, port }: NetworkAddress, state: string): string {
+  const foreignAddress = address.includes(":") ? ":::*" : "0.0.0.0:*";
+  return `${protocol}        0      0 ${`${address}:${port}`.padEnd(23)} ${foreignAddress.padEnd(23)} ${state.padEnd(12)}\n`;
+}
 
 function describeSelection(options: CommandOptions): string {
   if (options.has("a")) return "servers and established";
@@ -23,8 +26,9 @@ export const netstat = printingProgram(async (process) => {
 
   const selection = describeSelection(options);
   let text = `Active Internet connections (${selection})\nProto Recv-Q Send-Q Local Address           Foreign Address         State       \n`;
-  if (showsListeners && showsProtocol("t")) text += tcp.map((port) => formatRow("tcp", port, "LISTEN")).join("");
-  if (showsListeners && showsProtocol("u")) text += udp.map((port) => formatRow("udp", port, "")).join("");
+  if (showsListeners && showsProtocol("t")) text += tcp.map((socket) => formatRow("tcp", socket, "LISTEN")).join("");
+  if (showsListeners && showsProtocol("u"))
+    text += udp.map((port) => formatRow("udp", { address: ANY_ADDRESS, port }, "")).join("");
   if (showsProtocol("x"))
     text += `Active UNIX domain sockets (${selection})\nProto RefCnt Flags       Type       State         I-Node Path\n`;
   return text;

@@ -116,7 +116,8 @@ export class ClusterBus implements PeerHandler {
 
   /** Listens until the returned function is called. Throws SystemError EADDRINUSE. */
   open(): () => void {
-    const close = acceptConnections(this.server.process, this.busPort, (connection) => this.links.accept(connection));
+    const { process, config } = this.server;
+    const close = acceptConnections(process, this.busPort, (stream) => this.links.accept(stream), config.bindHosts);
     this.onChange();
     return () => {
       this.isClosed = true;
