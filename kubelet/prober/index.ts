@@ -177,19 +177,19 @@ export class Prober {
       dueAt: isEarly ? earlyAt : worker.roundAt,
       isRoutine: isRoutine(task, worker, predicted),
       apply: () => {
-        this.attempt(view, task, worker, { startedAt: now, isEarly, listenCount: runtime.listenCount ?? 0 }, predicted);
+        this.attempt(view, task, worker, { startedAt: now, isEarly, listenCount: runtime.listenCount ?? 0 });
         return NO_EFFECTS;
       },
     };
   }
 
   private attempt(
-    { pod, runtime, runner }: ProbedPod,
+    view: ProbedPod,
     task: ProbeTask,
     worker: ProbeWorker,
     attempt: ProbeAttempt,
-    predicted: ProbeResult | undefined,
   ): void {
+    const { pod, runtime, runner } = view;
     const { container, type, probe } = task;
     const finish = (result: ProbeResult): void => {
       const before = stateOf(container);
@@ -207,6 +207,8 @@ export class Prober {
     worker.earlyAt = NEVER;
     if (attempt.isEarly) worker.earlyAttemptsLeft--;
     else skipRoundsUntil(worker, probe, attempt.startedAt);
+    // Predict again, because another probe may have just started the program.
+    const predicted = predictResult(view, task);
     if (predicted) {
       const isUnsent = predicted.result === "success" && !task.annotated;
       if (isUnsent) worker.unsentAt = [...(worker.unsentAt ?? []), attempt.startedAt];

@@ -117,7 +117,7 @@ export function takeUnsentProbes({ spec, probes = {} }: ContainerRuntime, now: n
     const [worker, probe] = [probes[type], spec[PROBE_FIELDS[type]]];
     if (!worker || !probe) return [];
     const times = takeUnsentTimes(worker, probe, now).slice(-MAX_REPLAYED_REQUESTS);
-    return probe.exec ? [] : times.map((at) => ({ probe, at }));
+    return times.map((at) => ({ probe, at }));
   });
   return unsent.sort((a, b) => a.at - b.at);
 }

@@ -1,5 +1,4 @@
 /** Decides whether a container's program can be deferred without a difference that a user could see. */
-import { posix } from "node:path";
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../containers/container.js";
 import { resolveImage } from "../identity.js";
@@ -23,33 +22,6 @@ function findWriteRestriction(
   return { uid, isRootReadOnly, dropsCapabilities, writablePaths: writableMounts.map(({ mountPath }) => mountPath) };
 }
 
-const containsMount = (outer: { mountPath: string }, { volumeMounts = [] }: ContainerSpec): boolean =>
-  volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/")));
-
-/**
- * Whether a volume is mounted inside a read-only emptyDir mount. That works only if the inner mount point already
- * exists, which is found out by starting the container.
- */
-export const hasMountBelowReadOnly = ({ volumes = [] }: Pick<PodSpec, "volumes">, container: ContainerSpec): boolean =>
-  (container.volumeMounts ?? []).some(
-    (outer) =>
-      outer.readOnly &&
-      volumes.some(({ name, emptyDir }) => name === outer.name && emptyDir) &&
-      containsMount(outer, container),
-  );
-
-/** Whether starting the container may create a folder in a volume: a subPath, a mount point or its working directory. */
-function createsFolders({ volumes = [] }: Pick<PodSpec, "volumes">, container: ContainerSpec): boolean {
-  const isProjected = (name: string): boolean =>
-    volumes.some((v) => v.name === name && (v.configMap ?? v.secret ?? v.projected ?? v.downwardAPI) !== undefined);
-  return (
-    !!container.workingDir ||
-    (container.volumeMounts ?? []).some(
-      (mount) => (mount.subPath || mount.subPathExpr || containsMount(mount, container)) && !isProjected(mount.name),
-    )
-  );
-}
-
 /** Classifies one container of a pod. `launchConfig` is called only if the spec does not say enough. */
 export function classifyContainer(
   containers: Classifier,
@@ -67,8 +39,9 @@ export function classifyContainer(
     writeRestriction: findWriteRestriction(pod, spec),
   });
   if (typeof activity === "string") return activity;
-  // In a shared process namespace, other containers see the process, and it is not PID 1.
-  const isVisible = pod.shareProcessNamespace || createsFolders(pod, spec) || (needsConfig && !config);
+  // In a shared process namespace, other containers see the process, and it is not PID 1. A working directory may be
+  // created in a volume, or be forbidden.
+  const isVisible = pod.shareProcessNamespace || spec.workingDir || (needsConfig && !config);
   return isVisible ? "acts" : activity;
 }
 

@@ -5,7 +5,7 @@
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { resolveImage } from "../identity.js";
-import { type ContainerRuntime, isRunning } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/runtime.js";
 import type { HandlerTarget } from "./run-probe.js";
 
 /** A failed connection. The message is that of Go's net package. */
@@ -44,12 +44,14 @@ function isOwnPort({ container, containers }: HandlerTarget, port: number): bool
 
 /** Whether the real pod may listen on a port on which its simulated programs do not. */
 function mayRealPodListen(target: HandlerTarget, port: number): boolean {
-  const { runtime, container, containers } = target;
+  const { pod, runtime, container, containers } = target;
   const { outlivesProgram, ports } = container.prediction ?? {};
   if (outlivesProgram && !runtime.listenCount) return true;
   // A simulated server opens only the first of its image's ports: MySQL, for example, lacks the X protocol.
   if (!containers.isStrict && (ports?.indexOf(port) ?? 0) > 0) return true;
-  return runtime.containers.some(mayHideServer) && !isOwnPort(target, port);
+  // In any other pod, a skipped program is replaced by a listener on all free ports, which would have answered.
+  const lacksCatchAll = pod.spec.hostNetwork || isBatchPod(pod);
+  return lacksCatchAll && runtime.containers.some(mayHideServer) && !isOwnPort(target, port);
 }
 
 function open({ pod, runtime, containers }: HandlerTarget, host: string, port: number) {

@@ -21,7 +21,7 @@ import {
   type Probe,
   type ProbeType,
 } from "../runtime-manager/runtime.js";
-import { classifyContainer, hasMountBelowReadOnly, ownsItsPorts } from "./classify.js";
+import { classifyContainer, ownsItsPorts } from "./classify.js";
 import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";
 import { runHook } from "./hooks.js";
@@ -193,7 +193,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
 
     const isDeferrable = idle
       ? c.role !== "ephemeral" && ownsItsPorts(options.containers, c.spec, pod.spec, idle)
-      : placeholder !== undefined && !hasMountBelowReadOnly(pod.spec, c.spec);
+      : placeholder !== undefined;
     c.program = new ContainerProgram(this.host, runtime, c, {
       snapshot,
       idle,

@@ -110,11 +110,19 @@ function generate(seed: number): Scenario {
   );
 }
 
+/** Probes that are due at the same time may arrive in either order, which also decides nginx's connection numbers. */
+const normalize = (log: string): string =>
+  log
+    .replace(/\d+#\d+: \*\d+/g, "")
+    .split("\n")
+    .sort()
+    .join("\n");
+
 async function readLogs(node: SimulatedNode, { spec }: Scenario): Promise<Record<string, string>> {
   const logs: Record<string, string> = {};
   for (const { name } of node.pod() ? [...(spec.initContainers ?? []), ...spec.containers] : []) {
-    logs[name] = await node.log(name, { timestamps: true });
-    logs[`${name} previous`] = await node.log(name, { timestamps: true, previous: true });
+    logs[name] = normalize(await node.log(name, { timestamps: true }));
+    logs[`${name} previous`] = normalize(await node.log(name, { timestamps: true, previous: true }));
   }
   return logs;
 }
@@ -130,7 +138,6 @@ async function observe(scenario: Scenario, mode: "deferred" | "started at once" 
   if (action === "delete") await node.delete();
   else if (action === "change image") await node.setImage("c", "nginx:1.26");
   await node.pass(21);
-  // Different probes may finish in either order if they are due at the same time.
   const events = node.events().sort();
   return { statusBefore, status: node.statuses().at(-1), events, logs: await readLogs(node, scenario) };
 }
