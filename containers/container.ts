@@ -50,8 +50,13 @@ export interface FolderSource {
   size?(): number | undefined;
   /** The folder's initial mode. Defaults to 0777, as for an emptyDir. */
   readonly mode?: number;
-  /** The ID of the group that owns the folder. */
+  /**
+   * The fsGroup of a new volume. It is applied only if the folder has never had an owner or mode set, so a volume that
+   * no program uses costs nothing. `changeVolumeGroup` applies an fsGroup to a volume that may have been used.
+   */
   readonly group?: number;
+  /** Set if the real folder has more entries than the simulated one. A mount point in it is assumed to exist. */
+  readonly isPartial?: boolean;
   /**
    * Set if the folder is part of a larger disk. Returns the files that the disk starts with. A folder on such a disk
    * keeps the mode that it was created with.
@@ -72,13 +77,26 @@ export interface FilesSource {
   readonly isInMemory?: boolean;
 }
 
+/** A single file that the kubelet or the container runtime writes, such as `/etc/hosts`. */
+export interface FileSource {
+  readonly kind: "file";
+  content(): string;
+  /**
+   * Where the file is stored on the host once a container changes it. Containers with the same path see each other's
+   * changes. If absent, changes are private to the container.
+   */
+  readonly sharedPath?: string;
+}
+
 export type VolumeSource =
   | FolderSource
   | FilesSource
   /** The files of an image. */
   | { readonly kind: "image"; readonly image: string }
-  /** A single file that the kubelet writes, such as `/etc/hosts`. */
-  | { readonly kind: "file"; content(): string };
+  | FileSource;
+
+/** When the files of a volume get an fsGroup: the values of `fsGroupChangePolicy`, or not at all. */
+export type GroupChangePolicy = "Always" | "OnRootMismatch" | "Never";
 
 /**
  * Which later mounts are shared. With `HostToContainer`, the container sees mounts that the node adds. With
@@ -93,6 +111,12 @@ export interface Mount {
   readonly readOnly?: boolean;
   /** A path within the volume, resolved once when the container starts. */
   readonly subPath?: string;
+}
+
+export interface MountFailure {
+  /** The mount's path in the container. */
+  readonly place: string;
+  readonly message: string;
 }
 
 export interface Limits {
@@ -345,6 +369,18 @@ export interface Containers {
   usedBytes(folder: string): number;
   /** Creates a volume's folder or file if it is missing, as mounting it would. Throws SystemError. */
   ensureVolumeSource(source: FolderSource): void;
+  /**
+   * Applies an fsGroup to a volume, which replaces the source's own `group`. Returns the group of the volume's root
+   * afterwards. Throws SystemError.
+   */
+  changeVolumeGroup(source: FolderSource, gid: number, policy: GroupChangePolicy): number;
+  /**
+   * Creates the subPath folders and nested mount points of these mounts in their volumes, as starting a container
+   * would. Returns the first mount that fails, if any.
+   */
+  createMountPoints(image: string, mounts: readonly Mount[]): MountFailure | undefined;
+  /** Discards the changes to a shared file, given its `sharedPath`. */
+  resetSharedFile(path: string): void;
   /**
    * Maps a path within a volume's folder to a host path, escaping names that the host cannot store. Creates nothing,
    * and does not follow links.

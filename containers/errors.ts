@@ -57,7 +57,8 @@ export class SystemError extends Error {
 export class MountError extends SystemError {
   constructor(
     code: Errno,
-    readonly description: string,
+    /** The mount's path in the container. */
+    readonly place: string,
   ) {
     super(code);
   }

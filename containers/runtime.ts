@@ -1,9 +1,10 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 import type { Containers } from "./container.js";
 import { Disks } from "./files/disks.js";
-import { folderVolume } from "./files/mounts.js";
+import { changeVolumeGroup, folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { classifyCommand, isNoOp } from "./images/classify.js";
+import { resetSharedFile } from "./files/shared-file.js";
 import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
@@ -16,7 +17,7 @@ import { createUserImageLookup } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { limitBusyTime } from "./runtime/busy-limit.js";
-import { imageFileKind } from "./runtime/root.js";
+import { createMountPoints, imageFileKind } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
 import { isInternetHost } from "./supervision/knowledge.js";
 
@@ -123,6 +124,9 @@ export function createContainers({
     },
     usedBytes: (folder) => disks.usedBytes(folder),
     ensureVolumeSource: (source) => void folderVolume(source, disks),
+    changeVolumeGroup: (source, gid, policy) => changeVolumeGroup(source, gid, policy, disks),
+    createMountPoints: (image, mounts) => createMountPoints(image, mounts, (name) => resolveImage(name).layer, disks),
+    resetSharedFile: (path) => resetSharedFile(path, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
     checkpoint() {
       for (const save of kernelOptions.checkpointHandlers) save();

@@ -155,7 +155,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
       for (const container of allContainers(runtime)) {
         if (container.id) images.markPresent(runtime.node, container.spec.image ?? "");
       }
-      if (runtime.areVolumesMounted) volumes.setUp(pod);
+      if (runtime.areVolumesMounted) volumes.recover(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
     onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
@@ -172,6 +172,8 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     configLookup: lookup,
     certificates,
     ...createDiskAccess(caches, options),
+    programRuntime,
+    nodeIP: network.nodeIP,
     isRemote: options.isRemote,
     isPrepared: (pod) => programRuntime?.environment.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
     runtimeOf: runtimes.getOrCreate,

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, type Stats, statSync, unlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, type Stats, statSync, unlinkSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { SystemError } from "../errors.js";
 import { DiskRoot } from "./disk.js";
@@ -53,6 +53,11 @@ export class Disks {
       this.ensureFolder(group);
     if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
     return { disk: this.openDisk(group, name), path: rest.map(unescapeName).join("/") };
+  }
+
+  /** Whether a path exists on the host. Unlike `locate`, this creates no disk. */
+  has(path: string): boolean {
+    return existsSync(path);
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. Creates nothing, and does not follow links. */

@@ -1,3 +1,4 @@
+import type { GroupChangePolicy } from "../container.js";
 import type { FileTreeNode } from "./node.js";
 
 const SETGID = 0o2000;
@@ -15,19 +16,15 @@ export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean
   return mode | accessBits | folderBits;
 }
 
-/**
- * Applies a pod's fsGroup to a volume. As with `fsGroupChangePolicy: OnRootMismatch`, nothing changes if the volume's
- * root already matches, so a restart does not change modes again.
- */
-export function applyFsGroup(root: FileTreeNode, gid: number): void {
+/** Applies a pod's fsGroup to a volume. Source: pkg/volume/volume_linux.go ChangePermissions, skipPermissionChange. */
+export function applyFsGroup(root: FileTreeNode, gid: number, policy: GroupChangePolicy): void {
   const { mode, gid: currentGid } = root.stat();
-  const requiredMode = fsGroupMode(mode, /* isFolder */ true, /* isReadOnly */ false);
-  if (currentGid === gid && mode === requiredMode) return;
-  setGroupRecursively(root, gid);
+  const doesRootMatch = currentGid === gid && mode === fsGroupMode(mode, /* isFolder */ true, /* isReadOnly */ false);
+  if (policy === "Always" || (policy === "OnRootMismatch" && !doesRootMatch)) setGroupRecursively(root, gid);
 }
 
 function setGroupRecursively(node: FileTreeNode, gid: number): void {
-  // Change children before their parent, so that the root changes last. If an error interrupts the walk, the next start
+  // Change children before their parent, so that the root changes last. If an error interrupts the walk, the next mount
   // finds the root unchanged and tries again.
   if (node.kind === "directory") {
     for (const name of node.names()) {
@@ -36,7 +33,8 @@ function setGroupRecursively(node: FileTreeNode, gid: number): void {
       if (child) setGroupRecursively(child, gid);
     }
   }
-  const { uid, mode } = node.stat();
-  node.setOwner(uid, gid);
-  if (node.kind !== "link") node.setMode(fsGroupMode(mode, node.kind === "directory", /* isReadOnly */ false));
+  const { uid, gid: currentGid, mode } = node.stat();
+  if (currentGid !== gid) node.setOwner(uid, gid);
+  const requiredMode = fsGroupMode(mode, node.kind === "directory", /* isReadOnly */ false);
+  if (node.kind !== "link" && mode !== requiredMode) node.setMode(requiredMode);
 }

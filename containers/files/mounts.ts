@@ -1,20 +1,19 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
-import type { FolderSource, InitialFile, Mount, VolumeSource } from "../container.js";
+import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "../container.js";
 import { MountError, SystemError } from "../errors.js";
 import type { Disks } from "./disks.js";
 import type { ProcessUser } from "./files.js";
 import { applyFsGroup } from "./group.js";
-import { type FolderEntry, file, folder } from "./layer.js";
+import { type FolderEntry, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, createSubVolume, DISK_DEVICE } from "./node.js";
 import { projectedVolume } from "./projected.js";
+import { sharedFileVolume } from "./shared-file.js";
 import { FileTree, type MountedNode, nodeMountsBelow, type TreeMount } from "./tree.js";
 
 const ROOT_USER: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;
-/** The maximum size of a file that the kubelet writes, such as `/etc/hosts`. */
-const MAX_GENERATED_FILE_BYTES = 1024 * 1024;
 
 interface MountOptions {
   /** The container's writable layer, where missing mount points are created. */
@@ -94,14 +93,7 @@ function createVolume(
   if (source.kind === "files") return projectedVolume(source, nestedMountPaths, now);
   if (source.kind === "image")
     return memoryVolume({ layer: layerOf(source.image), capacityBytes: 0, device: "overlay", type: "overlay", now });
-  // The source is a single generated file. Put it in a temporary folder, then make the file itself the volume's root.
-  const { root, ...volume } = memoryVolume({
-    layer: folder({ file: file(source.content()) }),
-    capacityBytes: MAX_GENERATED_FILE_BYTES,
-    ...DISK_DEVICE,
-    now,
-  });
-  return { ...volume, root: root.child("file") as ContainerVolume["root"] };
+  return sharedFileVolume(source, disks, now);
 }
 
 /** Creates a volume backed by a folder on one of the cluster's disks, creating the path if needed. */
@@ -131,8 +123,24 @@ export function folderVolume(
   const relativePath = resolvedPath.slice(1);
   if (!isFile && !initialFiles) disk.setInitialMode(relativePath, mode);
   const volume = disk.createVolume(relativePath, deviceInfo, size);
-  if (group !== undefined) applyFsGroup(volume.root, group);
+  // Applying an fsGroup always leaves a record of the root's owner, and no later change removes it.
+  if (group !== undefined && !disk.owners.get(relativePath)) applyFsGroup(volume.root, group, "OnRootMismatch");
   return volume;
+}
+
+/** Applies an fsGroup to a folder on one of the cluster's disks. Returns the group of the folder afterwards. */
+export function changeVolumeGroup(
+  { group: _, ...source }: FolderSource,
+  gid: number,
+  policy: GroupChangePolicy,
+  disks: Disks,
+): number {
+  const { root } = folderVolume(source, disks);
+  applyFsGroup(root, gid, policy);
+  // Record the owner even if it is unchanged, so that `folderVolume` does not take the volume for a new one.
+  const owner = root.stat();
+  root.setOwner(owner.uid, owner.gid);
+  return owner.gid;
 }
 
 /** Writes a disk's initial files, keeping existing ones. */
@@ -157,7 +165,9 @@ function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolu
   // which is easy to detect.
   const emptyRoot = memoryVolume({ capacityBytes: 0, now: () => 0 });
   const tree = new FileTree(emptyRoot, [{ path: "/volume", volume }]);
-  const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
+  const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory", {
+    isModeExact: true,
+  });
   if (resolved.mount.volume !== volume) throw new SystemError("EACCES");
   return createSubVolume(volume, resolved.node);
 }
@@ -190,23 +200,37 @@ function countExistingComponents(tree: FileTree, components: readonly string[]):
   return existingDepth;
 }
 
-/** Resolves a path, creating it and its parents if they are missing. */
-function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
+function isPartial({ config }: TreeMount): boolean {
+  return config?.source.kind === "folder" && config.source.isPartial === true;
+}
+
+/**
+ * Resolves a path, creating it and its parents if they are missing. As with mkdir(2), a new folder inherits the setgid
+ * bit of its parent, unless `isModeExact` is set.
+ */
+function ensurePath(
+  tree: FileTree,
+  path: string,
+  mode: number,
+  kind: "file" | "directory",
+  { isModeExact = false } = {},
+): MountedNode {
   const components = path.split("/").filter((segment) => segment !== "");
   const existingDepth = exists(tree, path) ? components.length : countExistingComponents(tree, components);
   if (existingDepth === components.length) return tree.find(ROOT_USER, "/", path);
 
   const firstMissingPath = pathAtDepth(components, existingDepth + 1);
   const { folder: parent, name } = tree.walk(ROOT_USER, "/", firstMissingPath, true);
-  if (parent?.mount.readOnly) throw new SystemError("EROFS");
+  if (parent?.mount.readOnly && !isPartial(parent.mount)) throw new SystemError("EROFS");
 
   let folder = parent?.node;
   for (let i = existingDepth; folder && i < components.length; i++) {
     const { mode: parentMode, gid } = folder.stat();
     const owner = { uid: 0, gid: (parentMode & SETGID) !== 0 ? gid : 0 };
+    const folderMode = isModeExact ? mode : mode | (parentMode & SETGID);
     // `name` differs from the path's component if that component is a dangling symlink.
     const childName = i === existingDepth ? name : components[i];
-    if (i < components.length - 1 || kind === "directory") folder = folder.makeFolder(childName, mode, owner);
+    if (i < components.length - 1 || kind === "directory") folder = folder.makeFolder(childName, folderMode, owner);
     else folder.makeFile(childName, mode & 0o666, owner);
   }
   return tree.find(ROOT_USER, "/", path);

@@ -1,5 +1,6 @@
 /** Builds a container's file system from its image, a writable layer and its mounts. */
-import type { ContainerConfig } from "../container.js";
+import type { ContainerConfig, Mount, MountFailure } from "../container.js";
+import { MountError } from "../errors.js";
 import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";
 import type { Disks } from "../files/disks.js";
@@ -45,6 +46,24 @@ export interface ContainerStorage {
   readonly disks: Disks;
   /** The shared quota for in-memory files. */
   readonly quota: FileQuota;
+}
+
+/** Mounts volumes on a temporary copy of an image, for the entries that this creates in them. */
+export function createMountPoints(
+  image: string,
+  mounts: readonly Mount[],
+  layerOf: (image: string) => FolderEntry,
+  disks: Disks,
+): MountFailure | undefined {
+  const { now } = disks;
+  const root = memoryVolume({ layer: layerOf(image), capacityBytes: WRITABLE_LAYER_BYTES, now });
+  try {
+    createMounts(mounts, { root, disks, now, layerOf });
+    return undefined;
+  } catch (error) {
+    if (error instanceof MountError) return error;
+    throw error;
+  }
 }
 
 /**

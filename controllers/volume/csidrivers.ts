@@ -1,6 +1,6 @@
 /**
  * The CSIDriver objects for each environment's StorageClasses. The volume controllers use only their `attachRequired`
- * field.
+ * field, and the kubelet uses `fsGroupPolicy` and `volumeLifecycleModes`.
  */
 import type { CSIDriver } from "../../client/api.js";
 import type { ClusterEnvironment } from "./classes.js";

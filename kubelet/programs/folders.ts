@@ -38,6 +38,8 @@ export interface Folders {
    * Whether a path is still inside the folder after symlinks are resolved. The last parts of the path need not exist.
    */
   contains(folder: string, path: string): boolean;
+  /** Whether a path exists in a folder. A path that leads through a symlink is assumed to exist. */
+  exists(folder: string, path: string): boolean;
   /** Returns the type of the file at a path on a node's disk, or undefined if it is unknown. */
   fileKindOnNode(node: string, path: string): FileKind | undefined;
   /** The uids of the pods that have a folder. */
@@ -133,6 +135,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     },
     read: (folder, file) => readShortFile(folder, file, hostPath),
     contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),
+    exists: (folder, path) => findKindBelow(folder, path, hostPath) !== undefined,
     fileKindOnNode,
     listPodUids() {
       const folder = join(stateFolder, "pods");

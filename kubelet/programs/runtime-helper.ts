@@ -1,6 +1,8 @@
 /** Validates containers and builds their launch configs from the kubelet's informers. */
 
 import {
+  CSI_DRIVERS,
+  type CSIDriver,
   NODES,
   type Node,
   PERSISTENT_VOLUME_CLAIMS,
@@ -13,14 +15,14 @@ import {
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
-import type { Containers } from "../../containers/container.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { estimateLastSyncTime } from "./config-history.js";
 import { buildLaunchConfig } from "./launch-config/index.js";
-import { mountPointErrorMessage, validateMountpoints } from "./launch-config/mount-point.js";
+import { mountPointErrorMessage } from "./launch-config/mount-point.js";
+import { type MountRuntime, prepareMounts } from "./launch-config/prepare-mounts.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
 import { validateContainerStart } from "./launch-config/validate.js";
 import { createPodTokens } from "./tokens.js";
@@ -31,12 +33,11 @@ export interface RuntimeHelper {
   podOf(runtime: PodRuntime): Pod;
   /** Returns an error message if a `subPath` or `fileKeyRef` of the container is invalid. */
   validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Returns an error message if a file is mounted over a directory of the image, or the reverse. */
-  validateMounts(
-    pod: Pod,
-    container: ContainerRuntime,
-    containers: Pick<Containers, "imageFileKind">,
-  ): string | undefined;
+  /**
+   * Makes the changes to files that starting a container makes, whether or not its program is deferred. Call it once
+   * for each start, but not for a resumed container. Returns an error message if a volume cannot be mounted.
+   */
+  prepareMounts(pod: Pod, container: ContainerRuntime, containers: MountRuntime): string | undefined;
   /** The error for a container whose mount point cannot be created. */
   mountPointErrorMessage(pod: Pod, container: ContainerRuntime, mountPath: string, cause: string): string;
   /** Captures the API objects that a container reads only once, at its start. */
@@ -65,6 +66,7 @@ const EMPTY_ENVIRONMENT: KubeletEnvironment = {
     ofInlineVolume: () => undefined,
     read: () => undefined,
     contains: () => true,
+    exists: () => true,
     fileKindOnNode: () => undefined,
     listPodUids: () => [],
     remove() {},
@@ -82,6 +84,7 @@ interface PodEnvironmentSources extends RuntimeHelperOptions {
   readonly pods: Informer<Pod>;
   readonly volumes: Informer<PersistentVolume>;
   readonly claims: Informer<PersistentVolumeClaim>;
+  readonly drivers: Informer<CSIDriver>;
   readonly deviceClaims: Informer<ResourceClaim>;
   listServices(): readonly StoredService[];
 }
@@ -154,6 +157,8 @@ class InformerPodEnvironment implements PodEnvironment {
     return this.sources.volumes.get("", volumeName);
   }
 
+  csiDriver = (name: string): CSIDriver | undefined => this.sources.drivers.get("", name);
+
   deviceClaim = (name: string): ResourceClaim | undefined =>
     this.sources.deviceClaims.get(this.identity.namespace, name);
 
@@ -212,6 +217,7 @@ export function createRuntimeHelper(
     pods,
     volumes,
     claims,
+    drivers: ctx.informers.informer<CSIDriver>(CSI_DRIVERS),
     deviceClaims,
     listServices() {
       cachedServices ??= services.list();
@@ -225,8 +231,8 @@ export function createRuntimeHelper(
 
   return {
     validateStart: (pod, container) => validateContainerStart(pod, container.spec, createPodEnvironment(pod)),
-    validateMounts: (pod, container, containers) =>
-      validateMountpoints(pod, container.spec, createPodEnvironment(pod), containers),
+    prepareMounts: (pod, container, containers) =>
+      prepareMounts(pod, container.spec, createPodEnvironment(pod), containers),
     mountPointErrorMessage: (pod, container, mountPath, cause) =>
       mountPointErrorMessage(pod, container.spec, createPodEnvironment(pod), mountPath, cause),
     takeSnapshot(pod, container) {

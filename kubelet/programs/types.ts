@@ -1,7 +1,7 @@
 /** Types that are shared by the parts of the kubelet that run programs. */
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import type { Node, PersistentVolume, Pod } from "../../client/api.js";
+import type { CSIDriver, Node, PersistentVolume, Pod } from "../../client/api.js";
 import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { ConfigLookup } from "../config.js";
@@ -28,12 +28,13 @@ export interface PodEnvironment {
   node(): Node | undefined;
   /** The PersistentVolume that is bound to a claim in the pod's namespace. */
   volumeOf(claim: string): PersistentVolume | undefined;
+  readonly csiDriver: (name: string) => CSIDriver | undefined;
   /** Looks up a ResourceClaim in the pod's namespace. */
   readonly deviceClaim: ClaimLookup;
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
   /** Locates the folders on the host that hold the contents of volumes. */
-  readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
+  readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains" | "exists">;
   /** Returns a service account token for the pod, cached until it needs renewal, or undefined if none can be issued. */
   getToken?(audience: string | undefined, seconds: number): string | undefined;
   /** Resolves clusterTrustBundle and podCertificate sources. Undefined if the cluster does not have them. */

@@ -126,7 +126,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
         programs.environment.folders.fileKindOnNode(pod.spec.nodeName ?? "", path) !== undefined;
       return validateSeccompProfile(pod, container.spec, existsOnNode);
     },
-    checkMounts: (pod, container) => programs && helper.validateMounts(pod, container, programs.containers),
+    checkMounts: (pod, container) => programs && helper.prepareMounts(pod, container, programs.containers),
     checkDiskUsage: (pod, runtime) => programs && findStorageExcess(pod, runtime, programs),
     allocateAddress: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),

@@ -53,6 +53,9 @@ const isBelow = (path: string, trees: readonly string[]): boolean =>
 const isSystemPath = (path: string): boolean =>
   isBelow(path, SYSTEM_DIRECTORIES) && !isBelow(path, OTHER_RUNTIME_PATHS);
 
+/** Whether a real node has files at or below this path that the simulated disk lacks. */
+export const hasUnsimulatedFiles = (path: string): boolean => path === "/" || isSystemPath(path);
+
 export class NodeDisk {
   /** Paths that exist only in the simulation, not on the host's disk. */
   private readonly simulatedPaths = new Map<string, HostPathKind>();

@@ -24,10 +24,12 @@ import { type ConfigLookup, findVolumeFailures } from "../config.js";
 import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
+import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";
+import { changeVolumeOwnership } from "./ownership.js";
 import { findSetUpFailures, isForOnePod, type SetUpFailure, setUp } from "./setup.js";
 import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFailure } from "./volumes.js";
 
@@ -45,6 +47,9 @@ interface VolumeManagerOptions {
   createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
   /** Whether the volume's path refers to a dynamically provisioned disk. */
   isProvisionedPath?(volume: PersistentVolume, node: string): boolean;
+  /** The container runtime and its folders. Without it, volumes have no files. */
+  readonly programRuntime?: (ProgramOptions & { readonly environment: KubeletEnvironment }) | undefined;
+  nodeIP(node: string): string;
   /** Whether the API server is remote, in which case `configLookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
   /** Returns the kubelet's in-memory state for a pod, creating it if necessary. */
@@ -79,8 +84,13 @@ export interface VolumeManager extends RunningController {
   unattached(pod: Pod): readonly string[];
   /** Volumes whose mount fails, for example because their ConfigMap does not exist. */
   setUpFailures(pod: Pod): readonly SetUpFailure[];
-  /** Creates missing hostPath directories, and returns the Events for block devices. */
+  /**
+   * Mounts the pod's volumes: creates missing hostPath directories and applies the fsGroup. Call it once for a pod.
+   * Returns the Events to record.
+   */
   setUp(pod: Pod): PodEvent[];
+  /** Takes over the volumes that a pod mounted before a restart or fork. Their files keep their owners and modes. */
+  recover(pod: Pod): void;
   blockersOf(pod: Pod): VolumeBlockers;
   /** Call this when the pod has mounted or unmounted its volumes. */
   onMountsChanged(pod: Pod): void;
@@ -89,7 +99,7 @@ export interface VolumeManager extends RunningController {
 
 const BY_CLAIM = "kubelet/claim";
 
-/** Answers questions about the volumes of pods, from the cluster's objects and the nodes' disks. */
+/** Inspects and prepares the volumes of pods, using the cluster's objects and the nodes' disks. */
 class PodVolumeInspector {
   private readonly pods: Informer<Pod>;
   private readonly nodes: Informer<Node>;
@@ -151,8 +161,28 @@ class PodVolumeInspector {
         const canLookUp = !options.isRemote || namespace === pod.metadata.namespace;
         return canLookUp && !options.configLookup(namespace)("Secret", name);
       },
-      isMountedElsewhere: (claim) => this.neighboursOf(pod, claim).some((other) => this.hasMounted(other)),
+      isMountedElsewhere: (claim) => this.isMountedElsewhere(pod, claim),
       isProvisionedPath: (volume) => options.isProvisionedPath?.(volume, pod.spec.nodeName ?? "") ?? false,
+    });
+  }
+
+  /** Applies the pod's fsGroup to its volumes, and returns the Events to record. */
+  applyFsGroup(pod: Pod): PodEvent[] {
+    const { programRuntime, nodeIP } = this.options;
+    const { nodeName = "" } = pod.spec;
+    const fsGroup = pod.spec.securityContext?.fsGroup;
+    if (!programRuntime || fsGroup === undefined || isPodTerminal(pod)) return [];
+    return changeVolumeOwnership(pod, fsGroup, {
+      containers: programRuntime.containers,
+      podEnv: {
+        // The status may not have the host IP yet, which a node's disk needs for its initial files.
+        pod: () => ({ ...pod, status: { ...pod.status, hostIP: nodeIP(nodeName) } }),
+        node: () => this.nodes.get("", nodeName),
+        volumeOf: (claim) => this.volumes.get("", this.boundVolumeName(pod, claim)),
+        csiDriver: (name) => this.drivers.get("", name),
+        folders: programRuntime.environment.folders,
+      },
+      isMountedElsewhere: (claim) => this.isMountedElsewhere(pod, claim),
     });
   }
 
@@ -178,6 +208,10 @@ class PodVolumeInspector {
     return this.pods
       .byIndex(BY_CLAIM, `${metadata.namespace}/${claim}`)
       .filter((other) => other.metadata.uid !== metadata.uid && other.spec.nodeName === spec.nodeName);
+  }
+
+  private isMountedElsewhere(pod: Pod, claim: string): boolean {
+    return this.neighboursOf(pod, claim).some((other) => this.hasMounted(other));
   }
 
   private hasMounted(pod: Pod): boolean {
@@ -238,7 +272,8 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
         .map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),
       ...inspector.setUpFailuresOf(pod),
     ],
-    setUp: (pod) => setUp(pod, inspector.storageOf(pod)),
+    setUp: (pod) => [...setUp(pod, inspector.storageOf(pod)), ...inspector.applyFsGroup(pod)],
+    recover: (pod) => void setUp(pod, inspector.storageOf(pod)),
     blockersOf(pod) {
       const runtime = findRuntime(pod.metadata.uid ?? "");
       const unbound = inspector.unboundClaimsOf(pod);

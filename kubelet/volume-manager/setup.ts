@@ -11,6 +11,7 @@ import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { NodeDisk } from "./disk.js";
+import { mountOptionsOf } from "./mount-settings.js";
 import { claimOf, findFallibleVolumes, type VolumeLookup } from "./volumes.js";
 
 export interface SetUpFailure {
@@ -106,6 +107,13 @@ function findFailedStep(
   const pathError = folder && context.disk.checkLocal(folder);
   if (pathError && !context.isProvisionedPath(volume))
     return { step: "MountVolume.NewMounter initialization", error: pathError };
+
+  // A provisioned volume is exempt: mockube copies the class's options to it, even if the real provisioner would not.
+  if (volume.spec.hostPath && hasUserPath(volume) && mountOptionsOf(volume).length > 0)
+    return {
+      step: "MountVolume.MountOptionSupport check",
+      error: "mount options are not supported for this volume type",
+    };
 
   if (isForOnePod(volume) && context.isMountedElsewhere(claim))
     return {

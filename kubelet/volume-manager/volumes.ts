@@ -68,6 +68,14 @@ export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   return fallible;
 }
 
+/** Whether the volume's files come from API objects or an image. Containers cannot change them. */
+export const isGenerated = (volume: core.Volume): boolean =>
+  !!(volume.configMap ?? volume.secret ?? volume.downwardAPI ?? volume.projected ?? volume.image);
+
+/** Whether the volume is created and deleted with its pod, so that no other pod can see it. */
+export const isStoredWithPod = (volume: core.Volume): boolean =>
+  isGenerated(volume) || !!(volume.emptyDir ?? volume.csi ?? volume.gitRepo);
+
 /** Returns the name of a volume's claim. An ephemeral volume's claim is named `<pod>-<volume>`. */
 export const claimOf = (
   pod: Pick<Pod, "metadata">,

@@ -210,7 +210,7 @@ describe("fsGroup", () => {
     const { root } = memoryVolume({ layer: folder({ data: file("") }), capacityBytes: 1024, now: () => 0 });
     if (root.kind !== "directory") throw new Error("the root is not a folder");
     root.names = () => ["socket", "data"];
-    applyFsGroup(root, 2000);
+    applyFsGroup(root, 2000, "Always");
     expect([root.stat().gid, root.child("data")?.stat().gid]).toEqual([2000, 2000]);
   });
 });

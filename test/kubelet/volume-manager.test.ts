@@ -34,6 +34,7 @@ async function managerOf(objects: readonly KubeObject[] = []) {
   for (const object of objects) await world.add(refOf(object), object);
   const manager = createVolumeManager(world.ctx, {
     pace: "instant",
+    nodeIP: () => "",
     client: () => world.ctx.client,
     recorder: (node) => world.ctx.recorder("kubelet", node),
     configLookup: (namespace) => (_, name) =>

@@ -1,5 +1,5 @@
 /** Finds the folders in which volumes are stored. */
-import { posix } from "node:path";
+import { join, posix } from "node:path";
 import type { Pod } from "../../../client/api.js";
 import type { PodEnvironment } from "../types.js";
 
@@ -11,6 +11,10 @@ export const normalizePath = (path: string): string => posix.normalize(`/${path}
 /** The folder of an emptyDir volume. */
 export const emptyDirFolder = ({ folders }: FolderContext, { metadata }: Pod, volume: string): string =>
   folders.hostPath(folders.path("pod", metadata.uid ?? ""), `volumes/${volume}`);
+
+/** Where a file of /etc that the pod's containers share, such as `hosts`, is stored once one of them changes it. */
+export const sharedEtcFile = ({ folders }: FolderContext, { metadata }: Pod, name: string): string =>
+  join(folders.path("pod", metadata.uid ?? ""), `etc-${name}`);
 
 /** The folder for a path on a node; `..` cannot leave the node's root. */
 export const nodeFolder = ({ folders }: FolderContext, node: string, path: string): string =>

@@ -68,7 +68,12 @@ function mountSourcePath(
   return `${folder}/volumes/kubernetes.io~csi/${persistentVolume?.metadata.name ?? volume.name}/mount`;
 }
 
-/** runc's error for a mount point that it cannot create. */
+const notADirectoryMessage = (source: string, path: string): string =>
+  createErrorMessage(
+    `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
+  );
+
+/** runc's error for a mount point that it cannot create, or that has the wrong type. */
 export function mountPointErrorMessage(
   pod: Pod,
   container: Container,
@@ -81,6 +86,7 @@ export function mountPointErrorMessage(
   );
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[mountIndex]?.name);
   const source = volume ? mountSourcePath(pod, container, mountIndex, volume, podEnv) : destination;
+  if (cause.toLowerCase() === "not a directory") return notADirectoryMessage(source, destination);
   return createErrorMessage(
     `error mounting "${source}" to rootfs at "${destination}": create mountpoint for ${destination} mount: make mountpoint "${destination}": ${cause.toLowerCase()}`,
   );
@@ -107,10 +113,7 @@ export function validateMountpoints(
     const sourceKind = mountSourceKind(volume, mount, podEnv);
     if (!sourceKind || sourceKind === kindInImage) continue;
 
-    const source = mountSourcePath(pod, container, mountIndex, volume, podEnv);
-    return createErrorMessage(
-      `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
-    );
+    return notADirectoryMessage(mountSourcePath(pod, container, mountIndex, volume, podEnv), path);
   }
   return undefined;
 }

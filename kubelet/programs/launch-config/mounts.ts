@@ -4,18 +4,19 @@ import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
 import type { Mount } from "../../../containers/container.js";
+import { isDeclaredReadOnly, isReadOnlyOnNode } from "../../volume-manager/mount-settings.js";
+import { isGenerated } from "../../volume-manager/volumes.js";
 import { expandReferences } from "./expand.js";
-import { normalizePath } from "./folders.js";
+import { normalizePath, sharedEtcFile } from "./folders.js";
 import { buildHostsFile } from "./hosts.js";
 import { kernelHostname, type PodHostname } from "./names.js";
 import { buildResolvConf } from "./resolver.js";
 import type { ContainerStart } from "./start.js";
-import { resolveVolumeSource } from "./volumes.js";
+import { persistentVolumeOf, resolveFolderSource, resolveVolumeSource } from "./volumes.js";
 
 /** Whether the volume is read-only, whatever its mount says. */
-const isReadOnly = (volume: Volume): boolean =>
-  !!(volume.configMap ?? volume.secret ?? volume.downwardAPI ?? volume.projected ?? volume.image) ||
-  Object.values(volume).some((source) => (source as { readOnly?: boolean }).readOnly === true);
+const isReadOnly = ({ podEnv }: ContainerStart, volume: Volume): boolean =>
+  isGenerated(volume) || isDeclaredReadOnly(volume) || isReadOnlyOnNode(volume, persistentVolumeOf(podEnv, volume));
 
 const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
   subPathExpr ? expandReferences(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
@@ -37,7 +38,10 @@ export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, strin
   return path.split("/").includes("..") ? `unable to provision SubPath \`${path}\`: must not contain '..'` : undefined;
 }
 
-/** Returns an error message if a symlink in the `subPath` points outside the volume. */
+/**
+ * Returns an error message if a symlink in the `subPath` points outside the volume, or if the `subPath` is missing in a
+ * volume that the kubelet cannot write to.
+ */
 export function validateSubPath(
   start: ContainerStart,
   mount: VolumeMount,
@@ -45,24 +49,37 @@ export function validateSubPath(
 ): string | undefined {
   const path = resolveSubPath(mount, env);
   if (path === "") return undefined;
-  const volume = start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
-  if (!volume) return undefined;
-  const source = resolveVolumeSource(start, volume, { receivesUpdates: false });
-  if (source.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
-  return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
+  const { podEnv, container } = start;
+  const volume = podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
+  if (!volume || isGenerated(volume)) return undefined;
+  const { folder } = resolveFolderSource(podEnv, volume);
+  const subject = `volumeMount ${quote(mount.name)} of container ${quote(container.name)}`;
+  if (!podEnv.folders.contains(folder, path)) return `failed to prepare subPath for ${subject}`;
+  // The driver of an inline CSI volume would supply its files, and is not simulated.
+  const canCreate = volume.csi !== undefined || !isReadOnlyOnNode(volume, persistentVolumeOf(podEnv, volume));
+  if (canCreate || podEnv.folders.exists(folder, path)) return undefined;
+  return `failed to create subPath directory for ${subject}`;
 }
 
-/** Builds the mounts for the files in /etc that the kubelet and the container runtime generate for every container. */
-function managedFiles(start: ContainerStart, hostname: PodHostname): Mount[] {
-  const { podEnv } = start;
-  const file = (path: string, content: (pod: Pod) => string): Mount => ({
-    path,
-    source: { kind: "file", content: () => content(podEnv.pod()) },
+/**
+ * Builds the mounts for the files in /etc that a pod's containers share. containerd makes its two files read-only
+ * along with the root file system, but the kubelet always mounts `hosts` writable. Sources: kubelet_pods.go
+ * makeHostsMount; containerd, internal/cri/server linuxContainerMounts.
+ */
+function managedFiles({ podEnv, container }: ContainerStart, hostname: PodHostname): Mount[] {
+  const file = (name: string, content: (pod: Pod) => string): Mount => ({
+    path: `/etc/${name}`,
+    source: {
+      kind: "file",
+      content: () => content(podEnv.pod()),
+      sharedPath: sharedEtcFile(podEnv, podEnv.pod(), name),
+    },
   });
+  const access = container.securityContext?.readOnlyRootFilesystem ? { readOnly: true } : {};
   return [
-    file("/etc/hosts", (pod) => buildHostsFile(pod, hostname)),
-    file("/etc/hostname", (pod) => `${kernelHostname(pod, hostname)}\n`),
-    file("/etc/resolv.conf", (pod) => buildResolvConf(pod, podEnv.dns)),
+    file("hosts", (pod) => buildHostsFile(pod, hostname)),
+    { ...file("hostname", (pod) => `${kernelHostname(pod, hostname)}\n`), ...access },
+    { ...file("resolv.conf", (pod) => buildResolvConf(pod, podEnv.dns)), ...access },
   ];
 }
 
@@ -98,7 +115,7 @@ function resolveVolumeMount(
   env: ReadonlyMap<string, string>,
 ): Mount[] {
   const subPath = resolveSubPath(mount, env);
-  const readOnly = mount.readOnly || isReadOnly(volume);
+  const readOnly = mount.readOnly || isReadOnly(start, volume);
   // A subPath mount does not receive updates of its ConfigMap or Secret.
   const source = resolveVolumeSource(start, volume, { receivesUpdates: subPath === "" });
   const path = normalizePath(mount.mountPath);
@@ -114,19 +131,28 @@ function resolveVolumeMount(
   return isNodeRoot ? [resolved, ...nodeExecutableMounts(path)] : [resolved];
 }
 
+/** Builds the mounts for entries of a container's `volumeMounts`. */
+export function buildVolumeMounts(
+  start: ContainerStart,
+  volumeMounts: readonly VolumeMount[],
+  env: ReadonlyMap<string, string>,
+): Mount[] {
+  const volumes = new Map<string, Volume>(
+    (start.podEnv.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
+  );
+  return volumeMounts.flatMap((mount): Mount[] => {
+    const volume = volumes.get(mount.name);
+    return volume ? resolveVolumeMount(start, mount, volume, env) : [];
+  });
+}
+
 /** Builds the mounts for a container's volumes, and for the generated files in /etc that no volume replaces. */
 export function buildMounts(
   start: ContainerStart,
   env: ReadonlyMap<string, string>,
   hostname: PodHostname,
 ): readonly Mount[] {
-  const volumes = new Map<string, Volume>(
-    (start.podEnv.pod().spec.volumes ?? []).map((volume) => [volume.name, volume]),
-  );
-  const mounts = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
-    const volume = volumes.get(mount.name);
-    return volume ? resolveVolumeMount(start, mount, volume, env) : [];
-  });
+  const mounts = buildVolumeMounts(start, start.container.volumeMounts ?? [], env);
   const usedPaths = new Set(mounts.map(({ path }) => path));
   return [...mounts, ...managedFiles(start, hostname).filter(({ path }) => !usedPaths.has(path))];
 }

@@ -3,10 +3,13 @@
 import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../../api/machinery/quantity.js";
 import type { PersistentVolume, Pod } from "../../../client/api.js";
-import type { VolumeSource } from "../../../containers/container.js";
+import type { FolderSource, VolumeSource } from "../../../containers/container.js";
 import { canonicalImage } from "../../identity.js";
+import { hasUnsimulatedFiles } from "../../volume-manager/disk.js";
+import { fileSystemOf, isReadWriteOnce, supportsFsGroup } from "../../volume-manager/mount-settings.js";
 import { claimOf } from "../../volume-manager/volumes.js";
-import { emptyDirFolder, nodeFolder } from "./folders.js";
+import type { PodEnvironment } from "../types.js";
+import { emptyDirFolder, nodeFolder, normalizePath } from "./folders.js";
 import { liveFiles } from "./live-files.js";
 import { tmpfsSize } from "./memory.js";
 import { nodeDiskFiles } from "./node-disk.js";
@@ -25,10 +28,22 @@ interface VolumeGroupOwner {
   readonly group?: number;
 }
 
+/** What is needed to find the folder of a pod's volume. */
+export type FolderEnvironment = Pick<PodEnvironment, "pod" | "node" | "volumeOf" | "csiDriver" | "folders">;
+
+const groupOf = ({ spec: { securityContext } }: Pod): VolumeGroupOwner =>
+  securityContext?.fsGroup === undefined ? {} : { group: securityContext.fsGroup };
+
+/** Returns the PersistentVolume behind a volume of the pod, if there is one. */
+export function persistentVolumeOf(podEnv: FolderEnvironment, volume: Volume): PersistentVolume | undefined {
+  const claim = claimOf(podEnv.pod(), volume);
+  return claim === undefined ? undefined : podEnv.volumeOf(claim);
+}
+
 function hostPathSource(
-  { podEnv }: ContainerStart,
+  podEnv: FolderEnvironment,
   { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">,
-): VolumeSource {
+): FolderSource {
   const {
     spec: { nodeName = "" },
     status,
@@ -38,38 +53,34 @@ function hostPathSource(
     kind: "folder",
     folder: nodeFolder(podEnv, nodeName, path),
     ...(DIRECTORY_TYPES.has(type) ? {} : { isFile: true }),
+    ...(hasUnsimulatedFiles(normalizePath(path)) ? { isPartial: true } : {}),
     first: initialNodeFiles,
   };
 }
 
-/** The type of the file system on a volume's device; undefined for volumes without one, such as network volumes. */
-const fileSystemOf = ({ spec }: PersistentVolume): string | undefined =>
-  Object.values(spec as Record<string, { fsType?: string } | undefined>).find((source) => source?.fsType)?.fsType;
-
-function claimSource(start: ContainerStart, claim: string, group: VolumeGroupOwner): VolumeSource | undefined {
-  const { podEnv } = start;
-  const volume = podEnv.volumeOf(claim);
-  if (!volume) return undefined;
+function claimSource(
+  podEnv: FolderEnvironment,
+  podVolume: Volume,
+  volume: PersistentVolume,
+  group: VolumeGroupOwner,
+): FolderSource | undefined {
   const sourceOnNode = volume.spec.hostPath ?? volume.spec.local;
   const { folder } = podEnv.folders.ofVolume(volume, podEnv.pod().spec.nodeName ?? "") ?? {};
-  if (folder === undefined) return sourceOnNode && hostPathSource(start, sourceOnNode);
-  const type = fileSystemOf(volume);
-  // Do not apply fsGroup to a volume without a file system type, because several nodes or pods may share it. Local
-  // volumes are the exception. Sources: Managed in pkg/volume/{hostpath,nfs}, csi_mounter.go supportsFSGroup.
+  // A folder on the node's disk is never new, so only the volume manager changes its group.
+  if (folder === undefined) return sourceOnNode && hostPathSource(podEnv, sourceOnNode);
+  const type = fileSystemOf(volume.spec);
+  // Without a file system type, earlier releases applied an fsGroup only to local volumes. Resuming must not add it.
   if (!type) return { kind: "folder", folder, ...(volume.spec.local ? group : {}) };
   // Read each time, as the volume can grow while it is mounted.
-  const size = (): number => quantityValue((podEnv.volumeOf(claim) ?? volume).spec.capacity?.storage ?? "0");
-  return { kind: "folder", folder, type, size, mode: NEW_FILESYSTEM_MODE, ...group };
+  const size = (): number =>
+    quantityValue((persistentVolumeOf(podEnv, podVolume) ?? volume).spec.capacity?.storage ?? "0");
+  // A volume for many writers is an export that all users can write to, because fsGroup normally does not apply to it.
+  const isExport = volume.spec.accessModes?.includes("ReadWriteMany") && !isReadWriteOnce(volume);
+  return { kind: "folder", folder, type, size, ...(isExport ? {} : { mode: NEW_FILESYSTEM_MODE }), ...group };
 }
 
 /** Resolves a configMap, secret, downwardAPI or projected volume. */
-function generatedFilesSource(
-  start: ContainerStart,
-  pod: Pod,
-  volume: Volume,
-  group: VolumeGroupOwner,
-  receivesUpdates: boolean,
-): VolumeSource {
+function generatedFilesSource(start: ContainerStart, pod: Pod, volume: Volume, receivesUpdates: boolean): VolumeSource {
   const { podEnv } = start;
   const sourcesAtStart: VolumeFileSources = {
     podEnv,
@@ -92,17 +103,17 @@ function generatedFilesSource(
   // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
   // plugin.
   const medium = volume.configMap ? {} : { isInMemory: true };
-  return { kind: "files", files, ...medium, ...group };
+  return { kind: "files", files, ...medium, ...groupOf(pod) };
 }
 
 /** Resolves an emptyDir, or a disk or NFS export that is declared directly in the pod's spec. */
-function inlineSource({ podEnv }: ContainerStart, pod: Pod, volume: Volume, group: VolumeGroupOwner): VolumeSource {
+function inlineSource(podEnv: FolderEnvironment, pod: Pod, volume: Volume, group: VolumeGroupOwner): FolderSource {
   const folder = emptyDirFolder(podEnv, pod, volume.name);
   // Leave out the `csi` source, so that an inline CSI volume is treated like an emptyDir. It has no volume handle, and
   // is deleted with its pod.
   const { csi: _, ...source } = volume;
   const inlineDisk = podEnv.folders.ofInlineVolume(source, folder);
-  if (inlineDisk) return { kind: "folder", folder: inlineDisk.folder, ...(volume.nfs ? {} : group) };
+  if (inlineDisk) return { kind: "folder", folder: inlineDisk.folder, ...group };
 
   if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
   const { emptyDir } = volume;
@@ -117,6 +128,18 @@ function inlineSource({ podEnv }: ContainerStart, pod: Pod, volume: Volume, grou
   };
 }
 
+/** Resolves a volume whose files are not generated. */
+export function resolveFolderSource(podEnv: FolderEnvironment, volume: Volume): FolderSource {
+  if (volume.hostPath) return hostPathSource(podEnv, volume.hostPath);
+  const pod = podEnv.pod();
+  const persistentVolume = persistentVolumeOf(podEnv, volume);
+  // The volume manager has normally applied the fsGroup to a claim already. But earlier mockube releases left that to
+  // the first program that started, so a resumed pod's claim may still need it.
+  const group = supportsFsGroup(volume, persistentVolume, podEnv.csiDriver) ? groupOf(pod) : {};
+  const sourceOfClaim = persistentVolume && claimSource(podEnv, volume, persistentVolume, group);
+  return sourceOfClaim ?? inlineSource(podEnv, pod, volume, group);
+}
+
 /**
  * Resolves a volume to a mount source. With `receivesUpdates`, generated files follow later changes to their sources.
  */
@@ -125,15 +148,8 @@ export function resolveVolumeSource(
   volume: Volume,
   { receivesUpdates }: { receivesUpdates: boolean },
 ): VolumeSource {
-  const pod = start.podEnv.pod();
-  const { fsGroup } = pod.spec.securityContext ?? {};
-  const group = fsGroup === undefined ? {} : { group: fsGroup };
-
   if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected)
-    return generatedFilesSource(start, pod, volume, group, receivesUpdates);
+    return generatedFilesSource(start, start.podEnv.pod(), volume, receivesUpdates);
   if (volume.image) return { kind: "image", image: canonicalImage(volume.image.reference ?? "") };
-  if (volume.hostPath) return hostPathSource(start, volume.hostPath);
-  const claim = claimOf(pod, volume);
-  const sourceOfClaim = claim === undefined ? undefined : claimSource(start, claim, group);
-  return sourceOfClaim ?? inlineSource(start, pod, volume, group);
+  return resolveFolderSource(start.podEnv, volume);
 }

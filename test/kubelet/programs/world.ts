@@ -40,6 +40,7 @@ const folders: Folders = {
   ofInlineVolume: () => undefined,
   read: () => undefined,
   contains: () => true,
+  exists: () => true,
   fileKindOnNode: () => undefined,
   listPodUids: () => [],
   remove() {},

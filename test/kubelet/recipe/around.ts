@@ -61,6 +61,7 @@ export function podEnv(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
     mountedConfigObject: (kind, name) => objects.get(`${kind}/${name}`),
     node: () => NODE,
     volumeOf: () => undefined,
+    csiDriver: () => undefined,
     deviceClaim: () => undefined,
     dns: { address: "10.96.0.10", domain: "cluster.local" },
     folders: {
@@ -70,6 +71,7 @@ export function podEnv(pod: Pod, more: Partial<PodEnvironment> = {}): Around {
       ofInlineVolume: (source) => source.nfs && wholeDisk("/state/volumes/export"),
       read: () => undefined,
       contains: () => true,
+      exists: () => true,
     },
     ...more,
   };

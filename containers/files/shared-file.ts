@@ -1,0 +1,93 @@
+/**
+ * The generated files that a pod's containers share, such as `/etc/resolv.conf`. Few pods change them, so such a file
+ * is in memory until its first change. Then it moves to the pod's folder, where restarts and forks find it.
+ */
+import { posix } from "node:path";
+import type { FileSource } from "../container.js";
+import { SystemError } from "../errors.js";
+import type { Disks } from "./disks.js";
+import { file, folder } from "./layer.js";
+import { memoryVolume } from "./memory.js";
+import { type ContainerVolume, DISK_DEVICE, type FileNode, type FolderNode } from "./node.js";
+
+const MAX_FILE_BYTES = 1024 * 1024;
+
+/** Finds the folder that holds a shared file, and the file's name in it. */
+function locateEntry(sharedPath: string, disks: Disks): { readonly parent: FolderNode; readonly name: string } {
+  const { disk, path } = disks.locate(sharedPath);
+  const { dir, base } = posix.parse(path);
+  return { parent: disk.createVolume(dir, DISK_DEVICE).root as FolderNode, name: base };
+}
+
+function storedFile(sharedPath: string, disks: Disks): FileNode | undefined {
+  if (!disks.has(sharedPath)) return undefined;
+  const { disk, path } = disks.locate(sharedPath);
+  const { root } = disk.createVolume(path, DISK_DEVICE, () => MAX_FILE_BYTES);
+  return root.kind === "file" ? root : undefined;
+}
+
+function overwrite(node: FileNode, text: string): void {
+  const handle = node.open(true);
+  try {
+    handle.truncate(0);
+    handle.write(0, Buffer.from(text));
+  } finally {
+    handle.close();
+  }
+}
+
+/** Creates a volume whose root is the file. */
+export function sharedFileVolume(
+  { content, sharedPath }: FileSource,
+  disks: Disks,
+  now: () => number,
+): ContainerVolume {
+  const text = content();
+  const { root, ...volume } = memoryVolume({
+    layer: folder({ file: file(text) }),
+    capacityBytes: MAX_FILE_BYTES,
+    ...DISK_DEVICE,
+    now,
+  });
+  const original = root.child("file") as FileNode;
+  if (sharedPath === undefined) return { ...volume, root: original };
+
+  const store = (): FileNode => {
+    const { parent, name } = locateEntry(sharedPath, disks);
+    const { mode, uid, gid } = original.stat();
+    parent.makeFile(name, mode, { uid, gid });
+    const copy = storedFile(sharedPath, disks) as FileNode;
+    overwrite(copy, text);
+    return copy;
+  };
+  const writable = (): FileNode => storedFile(sharedPath, disks) ?? store();
+  const copyOnWrite: FileNode = {
+    kind: "file",
+    stat: () => original.stat(),
+    open: (toWrite) => (toWrite ? writable() : original).open(toWrite),
+    setMode: (mode) => writable().setMode(mode),
+    setOwner: (uid, gid) => writable().setOwner(uid, gid),
+    setTime: (modified) => writable().setTime(modified),
+  };
+  return {
+    ...volume,
+    get root() {
+      return storedFile(sharedPath, disks) ?? copyOnWrite;
+    },
+  };
+}
+
+/** Makes all containers see the generated content again. */
+export function resetSharedFile(sharedPath: string, disks: Disks): void {
+  try {
+    const stored = storedFile(sharedPath, disks);
+    if (!stored) return;
+    // Empty the file first, to release its share of MAX_FILE_BYTES.
+    overwrite(stored, "");
+    const { parent, name } = locateEntry(sharedPath, disks);
+    parent.removeChild(name);
+  } catch (error) {
+    // The container can start with the changed file.
+    if (!(error instanceof SystemError)) throw error;
+  }
+}
