@@ -20,6 +20,7 @@ export const isNodeReady = (node: Pick<Node, "status">): boolean => readyConditi
 
 /** The fields of a node that selectors match against. */
 export interface SelectableNode {
+  /** If empty, `matchFields` is not evaluated. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -55,8 +56,9 @@ export function nodeTermMatches(term: NodeSelectorTerm, node: SelectableNode): b
   const expressions = term.matchExpressions ?? [];
   const fields = term.matchFields ?? [];
   if (expressions.length === 0 && fields.length === 0) return false;
+  if (!expressions.every((requirement) => requirementMatches(requirement, node.labels[requirement.key]))) return false;
   return (
-    expressions.every((requirement) => requirementMatches(requirement, node.labels[requirement.key])) &&
+    node.name === "" ||
     fields.every((requirement) =>
       requirementMatches(requirement, requirement.key === "metadata.name" ? node.name : undefined),
     )

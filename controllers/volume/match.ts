@@ -29,7 +29,7 @@ const hasAccessModes = (claim: PersistentVolumeClaim, volume: PersistentVolume):
   (claim.spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode));
 
 /**
- * Whether a node's labels satisfy the volume's node affinity. The node's fields, such as its name, are not considered.
+ * Whether a node's labels satisfy the volume's node affinity. Any node satisfies its `matchFields`.
  * Source: component-helpers storage/volume CheckNodeAffinity.
  */
 export function volumeFitsNode(volume: PersistentVolume, labels: Readonly<Record<string, string>>): boolean {
