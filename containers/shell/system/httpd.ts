@@ -228,7 +228,10 @@ export const httpd: Program = async (process) => {
       return serveHttp(serverProcess, Number(port), handleRequest, { hosts: [bindHostOf(address)] });
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      throw new CommandError(`bind: ${error.message}`);
+      // The busybox image is built with glibc, whose wording differs from that of Alpine's musl.
+      const isGlibc = serverProcess.files.kind("/etc/alpine-release") === undefined;
+      const reason = isGlibc && error.code === "EADDRINUSE" ? "Address already in use" : error.message;
+      throw new CommandError(`bind: ${reason}`);
     }
   };
   return options.has("f") ? serveForever(process, listen(process)) : startDaemon(process, listen);

@@ -65,7 +65,7 @@ describe("BusyBox httpd", () => {
     expect(await execute(container, ["httpd", "-f"])).toEqual({
       code: 1,
       out: "",
-      error: "httpd: bind: Address in use\n",
+      error: "httpd: bind: Address already in use\n",
     });
     expect(await execute(container, ["httpd", "-h", "/none"])).toMatchObject({
       code: 1,
