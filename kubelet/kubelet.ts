@@ -230,7 +230,19 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     allocations,
     resizing,
   });
-  return { certificates, clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
+  return {
+    certificates,
+    clients,
+    history,
+    images,
+    runtimes,
+    volumes,
+    allocations,
+    resizing,
+    workers,
+    retryResizes,
+    behaviourOn,
+  };
 }
 type KubeletManagers = ReturnType<typeof createManagers>;
 
@@ -347,7 +359,7 @@ function watchConfig(caches: KubeletCaches, { history, workers }: KubeletManager
 function registerExplanations(
   ctx: ControllerContext,
   caches: KubeletCaches,
-  { images, runtimes, volumes, workers }: KubeletManagers,
+  { images, runtimes, volumes, workers, behaviourOn }: KubeletManagers,
 ): () => void {
   return ctx.journal.registerSource("kubelet", ({ kind, namespace = "", name }) => {
     const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
@@ -363,6 +375,7 @@ function registerExplanations(
       node,
       ...volumes.blockersOf(pod),
       missingPullSecrets: images.missingSecrets(pod),
+      behaviour: behaviourOn(pod.spec.nodeName),
       stageEndsAt: workers.stageEndsAt(pod),
     });
   });

@@ -146,6 +146,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0} is in {1}": "{0}이(가) {1} 상태입니다",
   "{0} exited with code {1}{2}": "{0}이(가) 끝났습니다 (종료 코드 {1}{2})",
   "{0} is still running": "{0}이(가) 아직 실행 중입니다",
+  "{0} is running its postStart hook": "{0}이(가) postStart 훅을 실행 중입니다",
+  "the hook returns": "훅이 끝나면",
   "{0} has not passed its {1} probe": "{0}이(가) {1} 프로브를 통과하지 못했습니다",
   readiness: "준비성",
   startup: "스타트업",

@@ -24,7 +24,7 @@ export interface PodView {
   readonly devices: { faultOf(pod: Pod): string | undefined };
   readonly runtimes: Pick<
     RuntimeManager,
-    "checkSandbox" | "checkEnvironment" | "checkCreation" | "checkMounts" | "checkDiskUsage" | "allocateAddress"
+    "checkSandbox" | "checkEnvironment" | "checkCreation" | "prepareMounts" | "checkDiskUsage" | "allocateAddress"
   >;
   /** Runs programs in the containers; undefined if no programs run. */
   readonly runner?: Runner;

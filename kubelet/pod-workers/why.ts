@@ -4,11 +4,14 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import type { Behaviour } from "../behaviour.js";
 import { NOT_ISSUED } from "../certificates/index.js";
 import { isStopped } from "../node/status.js";
+import { readyWithoutProbeAt } from "../prober/predict.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { withStartFailure } from "../status-manager/reported.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
+import { NEVER } from "./step.js";
 
 interface PodDiagnostics {
   readonly pod: Pod;
@@ -26,6 +29,7 @@ interface PodDiagnostics {
   readonly missingPullSecrets?: readonly string[];
   /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   readonly stageEndsAt?: number;
+  readonly behaviour: Behaviour;
 }
 
 const podRef = (pod: Pod): NamedObject => ({
@@ -101,7 +105,7 @@ function explainFailedPull(
 }
 
 const describeStageEnd = (due: number | undefined): Pick<DecisionStatement, "next"> =>
-  due === undefined ? {} : { next: { what: say`done`, at: due } };
+  due === undefined || due === NEVER ? {} : { next: { what: say`done`, at: due } };
 
 function explainWaiting(
   container: ContainerRuntime,
@@ -157,10 +161,11 @@ function explainContainer(
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
-    ...stageEnd,
   });
   if (!container.started) return explainProbe(say`startup`, "startupProbe");
-  return container.ready ? undefined : explainProbe(say`readiness`, "readinessProbe");
+  if (container.ready) return undefined;
+  const readyAt = container.spec.readinessProbe ? NEVER : readyWithoutProbeAt(diagnostics, container);
+  return { ...explainProbe(say`readiness`, "readinessProbe"), ...describeStageEnd(readyAt) };
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {

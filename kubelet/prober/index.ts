@@ -13,9 +13,10 @@ import {
   isRunning,
   type PodRuntime,
   PROBE_FIELDS,
+  type Probe,
   type ProbeType,
 } from "../runtime-manager/runtime.js";
-import { hasProgram, type ProbedPod, type ProbeTask, predictResult, reportedStart } from "./predict.js";
+import { hasProgram, type ProbedPod, type ProbeTask, predictResult, readyWithoutProbeAt } from "./predict.js";
 import { applyResult, type ProbeAttempt } from "./results.js";
 import { createWorker, endsBeforeProbe, hasPassedStartup, type ProbeWorker, skipRoundsUntil } from "./worker.js";
 
@@ -46,6 +47,14 @@ function activeProbes({ termination }: PodRuntime, container: ContainerRuntime):
   return isEnding ? ["readiness"] : ["readiness", "liveness"];
 }
 
+/** Whether the container's process has ended, or is estimated to end before the probe, unseen by the kubelet so far. */
+function isExiting(container: ContainerRuntime, probe: Probe): boolean {
+  const { program, prediction, stop } = container;
+  if (program?.hasExited) return !prediction?.outlivesProgram;
+  if (!program?.runsCommand) return endsBeforeProbe(container, probe);
+  return program.isDeferred && stop?.signalledAt !== undefined && !program.idle?.ignoresSigterm;
+}
+
 /** Whether the probe will keep succeeding without a change to the container, so that it needs no timer. */
 function isSteady({ type, annotated }: ProbeTask, worker: ProbeWorker, predicted: ProbeResult | undefined): boolean {
   if (predicted?.result !== "success" && predicted?.result !== "unknown") return false;
@@ -71,7 +80,8 @@ const statusStep = (runtime: PodRuntime, dueAt: number, change: () => void): Pod
 });
 
 /** Without a startup probe, a container has started at once. Without a readiness probe, it is then ready. */
-function nextUnprobedStep({ pod, runtime, behaviour }: ProbedPod, container: ContainerRuntime): PodStep | undefined {
+function nextUnprobedStep(view: ProbedPod, container: ContainerRuntime): PodStep | undefined {
+  const { runtime } = view;
   const { spec, started, ready } = container;
   if (!started)
     return spec.startupProbe
@@ -80,8 +90,7 @@ function nextUnprobedStep({ pod, runtime, behaviour }: ProbedPod, container: Con
           container.started = true;
         });
   if (ready || spec.readinessProbe || container.stop) return undefined;
-  const delaySeconds = behaviour.readyAfterSeconds?.(pod, spec) ?? 0;
-  return statusStep(runtime, delaySeconds > 0 ? reportedStart(container) + delaySeconds * 1000 : 0, () => {
+  return statusStep(runtime, readyWithoutProbeAt(view, container), () => {
     container.ready = true;
   });
 }
@@ -157,11 +166,7 @@ export class Prober {
     const probe = container.spec[PROBE_FIELDS[type]];
     if (!probe) return undefined;
     const task = { container, type, probe, annotated: behaviour.probeFailureWindow?.(pod, container.spec, type) };
-    // The kubelet is about to see the exit, unless an annotation keeps the container running.
-    const isExiting = container.program?.hasExited
-      ? !container.prediction?.outlivesProgram
-      : !hasProgram(container) && endsBeforeProbe(container, probe);
-    if (isExiting && !task.annotated && !behaviour.annotatedExit?.(pod, container)) return undefined;
+    if (!task.annotated && isExiting(container, probe) && !behaviour.annotatedExit?.(pod, container)) return undefined;
 
     container.probes ??= {};
     container.probes[type] ??= createWorker(container, type, probe, { now, pace, isAnnotated: !!task.annotated });
@@ -183,12 +188,7 @@ export class Prober {
     };
   }
 
-  private attempt(
-    view: ProbedPod,
-    task: ProbeTask,
-    worker: ProbeWorker,
-    attempt: ProbeAttempt,
-  ): void {
+  private attempt(view: ProbedPod, task: ProbeTask, worker: ProbeWorker, attempt: ProbeAttempt): void {
     const { pod, runtime, runner } = view;
     const { container, type, probe } = task;
     const finish = (result: ProbeResult): void => {

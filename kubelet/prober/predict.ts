@@ -17,8 +17,17 @@ export interface ProbeTask {
 }
 
 /** The start time in the container's status, from which annotations count. */
-export const reportedStart = ({ state }: ContainerRuntime): number =>
+const reportedStart = ({ state }: ContainerRuntime): number =>
   state.kind === "running" ? Date.parse(state.startedAt) : 0;
+
+/** When a container without a readiness probe becomes ready, in milliseconds. Only an annotation can delay that. */
+export function readyWithoutProbeAt(
+  { pod, behaviour }: Pick<ProbedPod, "pod" | "behaviour">,
+  container: ContainerRuntime,
+): number {
+  const delaySeconds = behaviour.readyAfterSeconds?.(pod, container.spec) ?? 0;
+  return delaySeconds > 0 ? reportedStart(container) + delaySeconds * 1000 : 0;
+}
 
 /** The output of a probe that an annotation fails. Sources: pkg/probe/http, tcp, grpc. A command has none. */
 function annotatedOutput({ container, probe, type }: ProbeTask, ip = ""): string {

@@ -76,7 +76,7 @@ export async function dialFromNode(target: HandlerTarget, host: string, port: nu
     if (!isOwnPod || !isOwnPort(target, port)) throw new UnknownTargetError();
   } catch (error) {
     if (error instanceof DialError || error instanceof UnknownTargetError) throw error;
-    code = (error as { code?: string }).code ?? code;
+    if (!isLoopback(host)) code = (error as { code?: string }).code ?? code;
     if (isOwnPod && mayRealPodListen(target, port)) throw new UnknownTargetError();
   }
   const address = host === "localhost" ? "127.0.0.1" : host;

@@ -44,7 +44,7 @@ interface RunnerOptions extends ProgramOptions {
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
-interface ProbeRequest {
+interface ProbeRun {
   readonly type: ProbeType;
   readonly probe: Probe;
   /** Whether to let the program finish starting first. */
@@ -71,7 +71,7 @@ export interface Runner extends ContainerAccess {
   signal(runtime: PodRuntime, c: ContainerRuntime): void;
   /** Returns the result of a probe against a deferred program, if it is certain. */
   predictProbe(c: ContainerRuntime, probe: Probe): ProbeResult | undefined;
-  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRequest, done: (result: ProbeResult) => void): void;
+  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void;
   /**
    * Returns a promise that resolves when the programs, hooks and probes that have just started are idle or finished.
    * Returns undefined if there are none.
@@ -334,7 +334,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     return predictDeferredProbe(this.options.containers, c, probe);
   }
 
-  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRequest, done: (result: ProbeResult) => void): void {
+  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void {
     const { type, probe, waitsForIdle } = request;
     const handler = { source: PROBE_FIELDS[type], isCommand: probe.exec !== undefined, waitsForIdle };
     this.runHandler(runtime, c, handler, async (target) => done(target ? await runProbe(target, probe) : UNKNOWN));

@@ -55,8 +55,8 @@ export interface RuntimeManager extends RunningController {
   checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Returns an error message if the container's seccomp profile cannot be loaded. */
   checkCreation(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Returns an error message if a volume mount conflicts with the image's files. */
-  checkMounts(pod: Pod, container: ContainerRuntime): string | undefined;
+  /** Creates the mount points of a starting container. Returns an error message if a volume cannot be mounted. */
+  prepareMounts(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
   checkDiskUsage(pod: Pod, runtime: PodRuntime): string | undefined;
   /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
@@ -126,7 +126,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
         programs.environment.folders.fileKindOnNode(pod.spec.nodeName ?? "", path) !== undefined;
       return validateSeccompProfile(pod, container.spec, existsOnNode);
     },
-    checkMounts: (pod, container) => programs && helper.prepareMounts(pod, container, programs.containers),
+    prepareMounts: (pod, container) => programs && helper.prepareMounts(pod, container, programs.containers),
     checkDiskUsage: (pod, runtime) => programs && findStorageExcess(pod, runtime, programs),
     allocateAddress: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),

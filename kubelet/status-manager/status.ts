@@ -41,8 +41,7 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (failure && (isPodStopped || failure.reason === "DeadlineExceeded")) return "Failed";
   const policy = podRestartPolicy(pod);
   if (containers.some((container) => hasInitFailed(container, policy))) return "Failed";
-  // A pod that is stopped before all of its containers have run is Failed. Source: status_manager.go TerminatePod.
-  if (containers.some(isPending)) return isPodStopped ? "Failed" : "Pending";
+  if (containers.some(isPending)) return "Pending";
 
   const mainContainers = containers.filter(({ role }) => role === "main");
   const hasMainStarted = mainContainers.some(({ state }) => state.kind !== "waiting");
@@ -127,6 +126,15 @@ const foreignFields = (status: PodStatus): Partial<PodStatus> =>
 const isTerminal = (phase: string | undefined): phase is string => phase === "Succeeded" || phase === "Failed";
 
 /**
+ * A pod gets a terminal phase exactly when it has terminated, and is Failed if it was still Pending. Its conditions keep
+ * the computed phase. Source: status_manager.go mergePodStatus, TerminatePod.
+ */
+function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRuntime): string {
+  if (isTerminal(computed)) return terminated ? computed : (old.phase ?? "Pending");
+  return terminated ? "Failed" : computed;
+}
+
+/**
  * Builds a pod's status. Preserves other clients' conditions, a terminal phase, and transition times. Source:
  * kubelet_pods.go generateAPIPodStatus.
  */
@@ -135,9 +143,8 @@ export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): Po
   const runtime = reportedRuntime(pod, actual);
   const old = pod.status ?? {};
   // A pod never leaves a terminal phase, whichever client has set it.
-  const finalPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);
-  // A terminal phase is written only when no container runs any more. Source: status_manager.go mergePodStatus.
-  const phase = isTerminal(finalPhase) && !runtime.terminated ? (old.phase ?? "Pending") : finalPhase;
+  const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);
+  const phase = writtenPhase(computedPhase, old, runtime);
 
   const containers = runtime.terminated ? withUnknownExits(runtime.containers) : runtime.containers;
   const initContainers = containers.filter((container) => container.role !== "main");
@@ -159,7 +166,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): Po
   const status: PodStatus = {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
-    conditions: podConditions(pod, runtime, finalPhase, node),
+    conditions: podConditions(pod, runtime, computedPhase, node),
     ...failureField("message"),
     ...failureField("reason"),
     hostIP,

@@ -1,8 +1,8 @@
 import { PassThrough, Writable } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { type StartTime, startTimeOf } from "./start-time.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster, execute, START } from "./containers.js";
+import { type StartTime, startTimeOf } from "./start-time.js";
 
 describe("container runtime", () => {
   it("runs a command with its mounts as the given user", async () => {

@@ -26,7 +26,15 @@ const SERVERS: readonly (readonly [image: string, port: number])[] = [
 ];
 const OTHER_IMAGES = ["registry.k8s.io/pause:3.10", "hashicorp/http-echo", "example.com/shop:2", "memcached:1.6"];
 const SHELL_IMAGES = ["busybox:1.36", "alpine:3.20", "debian:12", "nginx:1.27", "postgres:16", "example.com/shop:2"];
-const PREAMBLES = ["", "", "echo up; ", "date && ", "echo $HOSTNAME; ", "set -u; echo $UNSET; ", "trap 'exit 3' TERM; "];
+const PREAMBLES = [
+  "",
+  "",
+  "echo up; ",
+  "date && ",
+  "echo $HOSTNAME; ",
+  "set -u; echo $UNSET; ",
+  "trap 'exit 3' TERM; ",
+];
 const WAITS = [
   "sleep 7",
   "sleep 25; exit 2",
@@ -65,10 +73,22 @@ function generate(seed: number): Scenario {
   });
   const program = () => {
     const [server, port] = pick(...SERVERS);
-    const script = { image: pick(...SHELL_IMAGES), command: [pick("sh", "sh", "bash"), "-c", pick(...PREAMBLES) + pick(...WAITS)] };
+    const script = {
+      image: pick(...SHELL_IMAGES),
+      command: [pick("sh", "sh", "bash"), "-c", pick(...PREAMBLES) + pick(...WAITS)],
+    };
     const sleep = { image: pick(...SHELL_IMAGES, OTHER_IMAGES[0]), command: ["sleep", pick("9", "3600")] };
     const other = { image: pick(...OTHER_IMAGES) };
-    return { ...pick<object>({ image: server, args: maybe(0.1, ["--no-such-option"]) }, { image: server }, script, sleep, other), port };
+    return {
+      ...pick<object>(
+        { image: server, args: maybe(0.1, ["--no-such-option"]) },
+        { image: server },
+        script,
+        sleep,
+        other,
+      ),
+      port,
+    };
   };
   const container = (name: string, more: object = {}) => {
     const { port, ...fields } = program();
@@ -76,9 +96,14 @@ function generate(seed: number): Scenario {
     return {
       name,
       ...fields,
-      env: maybe(0.2, [pick({ name: "MODE", value: "a" }, { name: "PORT", value: "81" }, { name: "PATH", value: "/opt" })]),
+      env: maybe(0.2, [
+        pick({ name: "MODE", value: "a" }, { name: "PORT", value: "81" }, { name: "PATH", value: "/opt" }),
+      ]),
       volumeMounts: maybe(0.25, [{ name: "v", mountPath: pick(...MOUNT_PATHS), readOnly: maybe(0.3, true) }]),
-      securityContext: maybe(0.2, pick<object>({ runAsUser: 1000 }, { readOnlyRootFilesystem: true }, { capabilities: { drop: ["ALL"] } })),
+      securityContext: maybe(
+        0.2,
+        pick<object>({ runAsUser: 1000 }, { readOnlyRootFilesystem: true }, { capabilities: { drop: ["ALL"] } }),
+      ),
       startupProbe: maybe(0.15, probe(port)),
       readinessProbe: maybe(0.5, { ...probe(port), successThreshold: maybe(0.2, 2) }),
       livenessProbe: maybe(0.25, probe(port)),

@@ -117,7 +117,11 @@ describe("kubelet: pod startup", () => {
     await w.pass(600);
     // the IP is reported with the first container, as on a real node
     const { phase, podIP } = get(w, "web-0").status;
-    expect([phase, podIP, condition(get(w, "web-0"), "PodReadyToStartContainers").status]).toEqual(["Pending", undefined, "True"]);
+    expect([phase, podIP, condition(get(w, "web-0"), "PodReadyToStartContainers").status]).toEqual([
+      "Pending",
+      undefined,
+      "True",
+    ]);
     await w.pass(600);
     expect(get(w, "web-0").status.phase).toBe("Running");
     expect(condition(get(w, "web-0"), "Ready").status).toBe("True");

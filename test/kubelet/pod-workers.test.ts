@@ -55,7 +55,7 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       checkSandbox: () => undefined,
       checkEnvironment: () => undefined,
       checkCreation: () => undefined,
-      checkMounts: () => undefined,
+      prepareMounts: () => undefined,
       checkDiskUsage: () => undefined,
       allocateAddress: () => "10.0.0.1",
     },

@@ -45,7 +45,7 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
       checkSandbox: () => undefined,
       checkEnvironment: () => undefined,
       checkCreation: () => undefined,
-      checkMounts: () => undefined,
+      prepareMounts: () => undefined,
       checkDiskUsage: () => undefined,
       allocateAddress: () => "10.0.0.1",
     },
@@ -96,7 +96,7 @@ describe("the runtime manager", () => {
     ],
     [
       "reports a mount failure as StartError",
-      faulty({ checkMounts: () => "not a directory" }),
+      faulty({ prepareMounts: () => "not a directory" }),
       { state: { kind: "terminated", exitCode: 128, reason: "StartError", message: "not a directory" } },
       ["Created", "Failed"],
     ],

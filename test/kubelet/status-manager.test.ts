@@ -58,12 +58,13 @@ describe("the status manager", () => {
       (runtime) => {
         started(runtime);
         stopContainer(runtime.containers[0], 3, NOW);
+        runtime.terminated = true;
       },
       { phase: "Failed", containerStatuses: [{ state: { terminated: { exitCode: 3, reason: "Error" } } }] },
     ],
     [
       "was evicted",
-      (runtime) => Object.assign(runtime, { failure: { reason: "Evicted", message: "full" } }),
+      (runtime) => Object.assign(runtime, { failure: { reason: "Evicted", message: "full" }, terminated: true }),
       { phase: "Failed", reason: "Evicted", message: "full" },
     ],
   ])("writes the status of a pod that %s", async (_, move, status) => {

@@ -1,8 +1,8 @@
 /** Servers that cannot start: how they are classified in advance, and what they log. */
 import { describe, expect, it } from "vitest";
-import { type StartTime, startTimeOf } from "../start-time.js";
 import type { ContainerConfig, Mount } from "../../../containers/container.js";
 import { cluster } from "../containers.js";
+import { type StartTime, startTimeOf } from "../start-time.js";
 
 const NGINX = "docker.io/library/nginx:1.27";
 const UNPRIVILEGED = "docker.io/nginxinc/nginx-unprivileged:1.27";
@@ -22,9 +22,11 @@ describe("servers without write access", () => {
     isRootReadOnly: boolean,
     open: readonly string[],
   ): StartTime =>
-    startTimeOf(containers.classifyCommand(image, undefined, undefined, {
-      writeRestriction: { uid, isRootReadOnly, writablePaths: open },
-    }));
+    startTimeOf(
+      containers.classifyCommand(image, undefined, undefined, {
+        writeRestriction: { uid, isRootReadOnly, writablePaths: open },
+      }),
+    );
   it.each<[string, StartTime, string, number | undefined, boolean, string[]]>([
     ["starts nginx eagerly as a non-root user", "acts", NGINX, 1000, false, []],
     ["starts nginx eagerly as the nginx user", "acts", NGINX, 101, false, []],
@@ -49,7 +51,7 @@ describe("servers without write access", () => {
     ["starts httpd eagerly as a non-root user", "acts", HTTPD, 1000, false, []],
     ["starts httpd eagerly on a read-only root", "acts", HTTPD, undefined, true, []],
     ["defers httpd with a writable logs directory", "waits", HTTPD, undefined, true, ["/usr/local/apache2/logs"]],
-    ["defers redis despite both restrictions", "waits", "docker.io/library/redis:7", 1000, true, []],
+    ["starts redis eagerly if it cannot save its data", "acts", "docker.io/library/redis:7", 1000, true, []],
   ])("%s", (_name, nature, image, uid, isRootReadOnly, open) =>
     expect(natureOf(image, uid, isRootReadOnly, open)).toBe(nature),
   );

@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { startTimeOf } from "../../start-time.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
+import { startTimeOf } from "../../start-time.js";
 
 const state = mkdtempSync(join(tmpdir(), "mongo-"));
 afterAll(() => rmSync(state, { recursive: true }));
@@ -136,7 +136,9 @@ describe("mongo: a replica set", () => {
 
   it("starts members at once, because an option can make the server fail", () => {
     expect(
-      startTimeOf(cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined)),
+      startTimeOf(
+        cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined),
+      ),
     ).toBe("acts");
   });
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { startTimeOf } from "../../start-time.js";
 import type { RunningContainer } from "../../../../containers/container.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
+import { startTimeOf } from "../../start-time.js";
 
 const state = mkdtempSync(join(tmpdir(), "redis-cluster-"));
 afterAll(() => rmSync(state, { recursive: true }));
@@ -237,10 +237,7 @@ Waiting for the cluster to join
   it("starts cluster nodes eagerly", () => {
     const natureOf = (...args: readonly string[]): string =>
       startTimeOf(cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args));
-    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server")]).toEqual([
-      "acts",
-      "waits",
-    ]);
+    expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server")]).toEqual(["acts", "waits"]);
   });
 
   it("reports invalid commands and configurations", async () => {
