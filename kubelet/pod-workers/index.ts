@@ -109,6 +109,7 @@ class PodSyncer {
   async sync(pod: Pod, node: Node): Promise<ReconcileResult> {
     const { runtimes, allocations, resizing, statuses, recordEvents } = this.options;
     const runtime = runtimes.getOrCreate(pod);
+    runtime.syncedAt = this.clock.now();
     const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
     if (rejection) return this.rejectPod(pod, runtime, rejection);

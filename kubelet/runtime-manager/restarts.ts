@@ -23,7 +23,7 @@ const MAX_BACKOFF_SECONDS = 300;
  */
 const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 /** How long a container shows ErrImagePull before it shows ImagePullBackOff. */
-const PULL_ERROR_MS: PacedDuration = { brisk: 1000, real: 5000 };
+const PULL_ERROR_MS: PacedDuration = { brisk: 1000, real: 10_000 };
 
 /** The time before which the container may not be started, or 0 if no back-off applies. */
 export const nextStartAt = ({ retryAt = 0, configRetryAt = 0, pullBackoff }: ContainerRuntime): number =>
@@ -71,14 +71,18 @@ export function scheduleRestart(view: PodView, container: ContainerRuntime, wasK
 }
 
 /**
- * Returns the time at which an exited container's status changes to CrashLoopBackOff, in milliseconds. At pace `real`,
- * this is the pod's next sync: just before the back-off ends, or after a minute if that is sooner. Source:
- * pod_workers.go completeWork.
+ * Returns the time at which an exited container's status changes to CrashLoopBackOff, in milliseconds. That is the
+ * pod's next sync. If nothing else causes one, at pace `real` it comes just before the back-off ends, or after a minute
+ * if that is sooner. Source: pod_workers.go completeWork.
  */
-export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
+export function crashLoopsAt(
+  { pace, runtime }: Pick<PodView, "pace" | "runtime">,
+  container: ContainerRuntime,
+): number | undefined {
   const delayMs = backOffMs(container);
   if (container.retryAt === undefined || delayMs === 0) return undefined;
   const backOffStart = container.retryAt - delayMs;
+  if (runtime.syncedAt > backOffStart) return runtime.syncedAt;
   return backOffStart + atPace({ brisk: 1000, real: Math.min(delayMs - 1000, 60_000) }, pace);
 }
 

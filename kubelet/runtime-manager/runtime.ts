@@ -178,6 +178,8 @@ export interface PodRuntime {
   stageStartedAt: number;
   /** The name of the pod's current stage, while it is being prepared for its containers. */
   stageName?: string;
+  /** When the pod's worker last began to sync it, in milliseconds. */
+  syncedAt: number;
   /** The runtime has changed since the last status write. */
   needsStatusWrite: boolean;
   /** The `metadata.generation` of the spec that this state reflects. */
@@ -253,6 +255,7 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
       .concat(createContainers("main", pod.spec?.containers)),
     ephemeralContainers: createContainers("ephemeral", pod.spec?.ephemeralContainers),
     stageStartedAt: now,
+    syncedAt: now,
     needsStatusWrite: false,
     ...(pod.metadata.generation !== undefined ? { generation: pod.metadata.generation } : {}),
     terminated: false,

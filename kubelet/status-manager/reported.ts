@@ -1,8 +1,9 @@
 /** How the status shows containers, where that differs from their state in the runtime. */
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { Pod } from "../../client/api.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
 import { shouldContainerStart } from "../runtime-manager/restart-policy.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isRunning, type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 
 /**
  * Shows a container that will be started again as waiting, with the reason why its last start failed. Source:
@@ -22,18 +23,35 @@ function withProbeResults(frozen: ContainerRuntime, actual: ContainerRuntime): C
   return isRunning(frozen) && frozen.spec.readinessProbe ? { ...frozen, ready: false } : frozen;
 }
 
+/**
+ * A container that was shown as waiting has its latest exit as `lastState`, and keeps it when it is shown as terminated
+ * again. The run before has been removed by then, so upstream copies `lastState` from the previous status.
+ */
+function withRetainedExit(pod: Pod, container: ContainerRuntime): ContainerRuntime {
+  const { state, startFailure } = container;
+  if (state.kind !== "terminated" || !startFailure) return container;
+  const wasShownWaiting = statusesOf(pod).some(
+    ({ lastState }) => lastState?.terminated?.containerID === state.containerID,
+  );
+  return wasShownWaiting ? { ...container, lastExit: state } : container;
+}
+
 /** Returns the runtime as the pod's status shows it. */
-export function reportedRuntime(pod: Pod, runtime: PodRuntime): PodRuntime {
+export function reportedRuntime(pod: Pod, runtime: PodRuntime, features: Features): PodRuntime {
   const { reportedContainers, ephemeralContainers, terminated } = runtime;
   const known =
     reportedContainers?.map((frozen, i) => withProbeResults(frozen, runtime.containers[i])) ?? runtime.containers;
   // The sync that creates the sandbox also starts the first containers, so the IP appears only after their hooks.
   const hasSynced = terminated || known.some(({ id, startFailure, lastExit }) => id ?? startFailure ?? lastExit);
+  const report = (actual: ContainerRuntime): ContainerRuntime => {
+    const container = withStartFailure(pod, actual);
+    return features.RestartAllContainersOnContainerExits ? withRetainedExit(pod, container) : container;
+  };
   return {
     ...runtime,
     ip: hasSynced ? runtime.ip : undefined,
-    containers: known.map((container) => withStartFailure(pod, container)),
-    ephemeralContainers: ephemeralContainers.map((container) => withStartFailure(pod, container)),
+    containers: known.map(report),
+    ephemeralContainers: ephemeralContainers.map(report),
   };
 }
 

@@ -140,7 +140,7 @@ function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRunti
  */
 export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): PodStatus {
   const { hostIP } = node;
-  const runtime = reportedRuntime(pod, actual);
+  const runtime = reportedRuntime(pod, actual, node.features);
   const old = pod.status ?? {};
   // A pod never leaves a terminal phase, whichever client has set it.
   const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);

@@ -92,6 +92,14 @@ describe("restarting a container", () => {
     expect([stateOf(node), await node.log("c", { previous: true })]).toEqual(["running 1", "hook\nterm\n"]);
   });
 
+  it("shows CrashLoopBackOff at the next sync, such as after a change of the pod's metadata", async () => {
+    const node = await runContainer({ command: sh("exit 1") }, {}, { pace: "real" });
+    await node.pass(7);
+    expect(stateOf(node)).toBe("terminated Error 1 1");
+    await node.annotate({ changed: "yes" });
+    expect(stateOf(node)).toBe("waiting CrashLoopBackOff 1");
+  });
+
   it("is not held back by a sidecar that cannot start any more", async () => {
     const node = await simulatedNode();
     const containers = [busybox("c", "sleep 20; exit 1")];
@@ -219,13 +227,20 @@ describe("terminating a pod", () => {
     expect([phase, ...names.map((name) => stateOf(node, name))]).toEqual(["Failed", ...states]);
   });
 
+  it("keeps the lastState of a container that waited for its new image", async () => {
+    const node = await runContainer({ image: "nginx" });
+    await node.setImage("c", "nginx:0.0.999");
+    await node.delete();
+    expect([stateOf(node), node.status().lastState]).toEqual(["terminated Completed 0 0", node.status().state]);
+  });
+
   it("shows the last exit of a crash-looping container when its pod is deleted", async () => {
     const node = await runContainer({ command: sh("exit 1") });
     await node.delete();
-    expect([node.pod().status.phase, stateOf(node), node.status().lastState.terminated.exitCode]).toEqual([
+    expect([node.pod().status.phase, stateOf(node), node.status().lastState]).toEqual([
       "Failed",
       "terminated Error 1 1",
-      1,
+      node.status().state,
     ]);
   });
 });

@@ -113,6 +113,10 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
       }));
       await world.settle();
     },
+    async annotate(annotations: Record<string, string>) {
+      await pods.modify("default", "p", (current) => ({ ...current, metadata: { ...current.metadata, annotations } }));
+      await world.settle();
+    },
     async delete(gracePeriodSeconds?: number) {
       await pods.delete("default", "p", { gracePeriodSeconds });
       await world.settle();
