@@ -252,8 +252,7 @@ function watchPods(
   { network, isRemote }: NodePodsOptions,
 ): () => void {
   const forget = (pod: Pod): void => {
-    workers.forget(pod);
-    runtimes.forget(pod);
+    workers.remove(pod, () => runtimes.forget(pod));
     volumes.onMountsChanged(pod);
     allocations.release(pod);
     resizing.forget(pod);

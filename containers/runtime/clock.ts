@@ -1,12 +1,15 @@
 import type { KernelClock } from "../kernel/kernel.js";
 
-/** How long the clock stays at the start time if the programs never block, in real milliseconds. */
-const MAX_CATCH_UP_MS = 200;
+/**
+ * How long the clock stays at an earlier time if the programs never block, in real milliseconds. A program that starts
+ * long after its container is certain to block, so it gets as long as a busy machine may need.
+ */
+const catchUpMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);
 
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements KernelClock {
   private frozenAt: number | undefined;
-  private frozenSince = performance.now();
+  private frozenUntil = 0;
 
   constructor(
     private readonly time: KernelClock,
@@ -14,11 +17,11 @@ export class ContainerClock implements KernelClock {
     /** Whether the container's timers are scheduled as periodic background work. */
     private readonly isRoutine = false,
   ) {
-    if (startedAt < time.now()) this.frozenAt = startedAt;
+    if (startedAt < time.now()) this.backdate(startedAt);
   }
 
   now(): number {
-    if (this.frozenAt !== undefined && performance.now() - this.frozenSince > MAX_CATCH_UP_MS) this.backdate(undefined);
+    if (this.frozenAt !== undefined && performance.now() > this.frozenUntil) this.backdate(undefined);
     return this.frozenAt ?? this.time.now();
   }
 
@@ -38,6 +41,6 @@ export class ContainerClock implements KernelClock {
   /** Freezes the clock at an earlier time, or lets it show the cluster's current time again. */
   backdate(time: number | undefined): void {
     this.frozenAt = time;
-    this.frozenSince = performance.now();
+    if (time !== undefined) this.frozenUntil = performance.now() + catchUpMs(this.time.now() - time);
   }
 }

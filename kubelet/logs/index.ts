@@ -58,9 +58,9 @@ const MAX_BUFFERED_BYTES = 256 * 1024;
 
 /**
  * Startup output is stamped with the container's start time. This limits how long that lasts if the program never
- * becomes idle.
+ * becomes idle. A program that starts long after its container is certain to, so it gets as long as it may need.
  */
-const MAX_BACKDATE_MS = 200;
+const maxBackdateMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);
 
 /** A log that is being written. */
 class OpenLog implements LogWriter {
@@ -79,7 +79,7 @@ class OpenLog implements LogWriter {
    * output.
    */
   private readonly isResumed: boolean;
-  private backdatedSince = performance.now();
+  private backdatedUntil = 0;
 
   constructor(
     folder: string,
@@ -89,19 +89,19 @@ class OpenLog implements LogWriter {
     private backdateTo?: number,
   ) {
     this.isResumed = backdateTo !== undefined && listSegments(folder).length > 0;
+    this.backdate(backdateTo);
     const oldestFollowedSegment = (): number => Math.min(...[...this.followers].map(({ segment }) => segment));
     this.segments = new LogSegments(folder, oldestFollowedSegment);
   }
 
   backdate(time: number | undefined): void {
     this.backdateTo = time;
-    this.backdatedSince = performance.now();
+    if (time !== undefined) this.backdatedUntil = performance.now() + maxBackdateMs(this.options.now() - time);
   }
 
-  /** Returns the timestamp for new output. Also ends backdating once MAX_BACKDATE_MS has passed. */
+  /** Returns the timestamp for new output. Also ends backdating once its time limit has passed. */
   private now(): number {
-    if (this.backdateTo !== undefined && performance.now() - this.backdatedSince > MAX_BACKDATE_MS)
-      this.backdateTo = undefined;
+    if (this.backdateTo !== undefined && performance.now() > this.backdatedUntil) this.backdateTo = undefined;
     return this.backdateTo ?? this.options.now();
   }
 

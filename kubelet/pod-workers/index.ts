@@ -20,7 +20,7 @@ import { Prober } from "../prober/index.js";
 import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { nextSignalStep } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
 import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";
@@ -57,8 +57,8 @@ interface PodWorkers extends RunningController {
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's containers next start or exit, or its current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   stageEndsAt(pod: Pod): number | undefined;
-  /** Stops tracking a deleted pod. */
-  forget(pod: Pod): void;
+  /** Stops tracking a pod whose object is gone. Its programs are terminated first, and then `cleanUp` is called. */
+  remove(pod: Pod, cleanUp: () => void): void;
 }
 
 const requeueFor = ({ dueAt, isRoutine }: PodStep, clock: ControllerContext["clock"]): ReconcileResult => ({
@@ -92,12 +92,12 @@ class PodSyncer {
     private readonly clock: ControllerContext["clock"],
     private readonly options: PodWorkersOptions,
     private readonly waiting: WaitingPods,
-    wake: (key: string) => void,
+    wake: (runtime: PodRuntime) => void,
   ) {
     this.prober = new Prober({
       clock,
       recordEvents: options.recordEvents,
-      onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
+      onChange: wake,
       viewOf: (runtime) => {
         const pod = options.podOf(runtime.namespace, runtime.name);
         const isActive = pod?.metadata.uid === runtime.uid && options.nodeOf(pod) && !isLeftAlone(pod);
@@ -125,6 +125,12 @@ class PodSyncer {
     if (next) return requeueFor(next, this.clock);
     if (pod.metadata.deletionTimestamp && runtime.terminated) await this.deletePodObject(pod, runtime);
     return undefined;
+  }
+
+  /** Continues the termination of a pod whose object is gone. It has no status to write. */
+  async syncRemoved(pod: Pod, runtime: PodRuntime): Promise<ReconcileResult> {
+    const next = await this.runDueSteps(pod, runtime);
+    return next && requeueFor(next, this.clock);
   }
 
   createView(pod: Pod, runtime: PodRuntime): PodView {
@@ -213,6 +219,17 @@ class PodSyncer {
   }
 }
 
+interface RemovedPod {
+  readonly pod: Pod;
+  readonly runtime: PodRuntime;
+  cleanUp(): void;
+}
+
+/** Whether stopping the container can have an effect outside its pod, such as a request or a file in a volume. */
+const reactsToStop = ({ program, spec }: ContainerRuntime): boolean =>
+  program?.runsCommand === true &&
+  (program.isRunning || program.idle?.stopCode === undefined || spec.lifecycle?.preStop !== undefined);
+
 /**
  * Creates the pod workers, which share one queue for all nodes. Each sync runs the pod's due steps, writes its status
  * once, and requeues it for its next step.
@@ -220,13 +237,30 @@ class PodSyncer {
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
   const { runtimes } = options;
   const waiting = new WaitingPods();
-  const syncer = new PodSyncer(ctx.clock, options, waiting, (key) => queue.add(key));
+  /** Pods that were removed without a grace period, and still have programs to stop. */
+  const removed = new Map<string, RemovedPod>();
+  const wake = ({ namespace, name }: PodRuntime): void => queue.add(`${namespace}/${name}`);
+  const syncer = new PodSyncer(ctx.clock, options, waiting, wake);
+
+  const release = (pod: Pod, cleanUp: () => void): void => {
+    syncer.prober.forget(pod.metadata.uid ?? "");
+    cleanUp();
+  };
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet",
     // Many workers are cheap: each only waits for its API writes, and writes in one event loop turn share a commit.
     workers: 256,
     reconcile: async (key) => {
+      // A pod with the same name waits for the removed one. A real node needs longer to start it than to stop that.
+      const old = removed.get(key);
+      if (old) {
+        const result = await syncer.syncRemoved(old.pod, old.runtime);
+        if (!old.runtime.terminated) return result;
+        removed.delete(key);
+        release(old.pod, old.cleanUp);
+      }
+
       const { namespace, name } = splitKey(key);
       waiting.delete(key);
       const pod = options.podOf(namespace, name);
@@ -249,9 +283,16 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       const runtime = runtimes.find(pod.metadata.uid ?? "");
       return runtime && earliestStep([nextLifecycleStep(syncer.createView(pod, runtime))])?.dueAt;
     },
-    forget(pod) {
-      waiting.delete(keyOf(pod));
-      syncer.prober.forget(pod.metadata.uid ?? "");
+    remove(pod, cleanUp) {
+      const key = keyOf(pod);
+      const runtime = runtimes.find(pod.metadata.uid ?? "");
+      waiting.delete(key);
+      // A pod without a deletion timestamp has only left this kubelet's view, with its node.
+      const mustStop = pod.metadata.deletionTimestamp && options.nodeOf(pod) && runtime?.containers.some(reactsToStop);
+      if (!runtime || !mustStop || removed.has(key)) return release(pod, cleanUp);
+      runtime.removedPod = pod;
+      removed.set(key, { pod, runtime, cleanUp });
+      queue.add(key);
     },
     stop() {
       queue.stop();

@@ -332,6 +332,8 @@ export function explainPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   if (!node) return [explainMissingNode(pod)];
   if (isStopped(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
   if (!runtime) return [];
+  if (runtime.termination && !runtime.terminated)
+    return [notReady(pod, { because: say`its containers have been told to stop`, rule: runtime.failure?.reason })];
 
   const volumeCauses = runtime.areVolumesMounted ? [] : explainVolumes(diagnostics, runtime, node);
   if (volumeCauses.length > 0) return volumeCauses;

@@ -175,8 +175,10 @@ export class Prober {
     worker.isParked = isSteady(task, worker, predicted);
     if (worker.isParked || worker.isInFlight) return undefined;
 
+    // A result can change at once if the pod has opened a port, or if a placeholder has taken over.
     const hasNewListener = worker.refusedAt !== undefined && worker.refusedAt !== (runtime.listenCount ?? 0);
-    const earlyAt = hasNewListener ? now : worker.earlyAt;
+    const hasBecomeUnknown = worker.hasRun && predicted?.result === "unknown";
+    const earlyAt = hasNewListener || hasBecomeUnknown ? now : worker.earlyAt;
     const isEarly = worker.earlyAttemptsLeft > 0 && earlyAt <= worker.roundAt;
     return {
       dueAt: isEarly ? earlyAt : worker.roundAt,
@@ -194,7 +196,7 @@ export class Prober {
     const finish = (result: ProbeResult): void => {
       const before = stateOf(container);
       const isFirst = !worker.hasRun;
-      const wasListening = runtime.listenCount !== undefined;
+      const wasListening = container.program?.hasListened;
       this.options.recordEvents(pod, applyResult(task, worker, result, { ...attempt, wasListening }));
       // A successful early attempt stands in for a round that is due at the same time.
       if (worker.hasPassed) skipRoundsUntil(worker, probe, attempt.startedAt);
@@ -220,8 +222,7 @@ export class Prober {
     runner?.probe(runtime, container, { type, probe, waitsForIdle: attempt.isEarly || !worker.hasRun }, (result) => {
       worker.isInFlight = false;
       // The container may have exited or restarted while the probe ran.
-      if (container.probes?.[type] !== worker || container.program?.hasExited) return;
-      finish(result);
+      if (container.probes?.[type] === worker && !container.program?.hasExited) finish(result);
       this.run(runtime);
     });
   }

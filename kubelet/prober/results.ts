@@ -18,8 +18,8 @@ export interface ProbeAttempt {
   readonly isEarly: boolean;
   /** The pod's `listenCount` when the attempt began. */
   readonly listenCount: number;
-  /** Whether a program of the pod had opened a port when the attempt ended. */
-  readonly wasListening?: boolean;
+  /** Whether the container's program had opened a port when the attempt ended. */
+  readonly wasListening?: boolean | undefined;
 }
 
 function applySuccess(task: ProbeTask, worker: ProbeWorker, { result }: ProbeResult, attempt: ProbeAttempt): void {

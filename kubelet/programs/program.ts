@@ -82,10 +82,11 @@ export class ContainerProgram {
   waking: Promise<void> | undefined;
   /** Whether the first readiness probe succeeded, right after the start. */
   isPrompt = false;
+  hasListened = false;
+  /** Whether a client, probe or hook has asked for the running container. */
+  hasClients = false;
   /** True until the first attempt to start the program. */
   private wasNeverStarted = true;
-  /** Whether anything has asked for the running container through `ensureStarted`. */
-  private hasClients = false;
   /** Whether `release` has killed the container's idle process to save memory. */
   private isReleased = false;
   /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
@@ -186,7 +187,6 @@ export class ContainerProgram {
   /** Starts the program if needed, and returns the running container. Undefined if it has ended or cannot start. */
   ensureStarted(): RunningContainer | undefined {
     if (this.hasExited) return undefined;
-    this.hasClients = true;
     try {
       return this.container ?? this.start();
     } catch {
@@ -251,7 +251,10 @@ export class ContainerProgram {
       hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
       onSkipped: this.createSkipRecorder("command"),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
-      onListen: () => host.onListen(runtime),
+      onListen: () => {
+        this.hasListened = true;
+        host.onListen(runtime);
+      },
       stdout: log.stdout,
       stderr: log.stderr,
     });

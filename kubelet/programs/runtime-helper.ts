@@ -124,8 +124,11 @@ class InformerPodEnvironment implements PodEnvironment {
     const { namespace, name, uid, node: nodeName } = this.identity;
     const pod = this.sources.pods.get(namespace, name);
     if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod, this.sources.network);
-    // Fall back to a stub if the pod was force-deleted while its containers are still stopping.
-    return this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
+    // Fall back to a stub if the pod is gone, and its programs are being killed.
+    return (
+      this.runtime?.removedPod ??
+      this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } }
+    );
   }
 
   configObject(kind: ConfigKind, name: string): ConfigObject | undefined {
@@ -241,7 +244,7 @@ export function createRuntimeHelper(
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },
-    podOf: (runtime) => new InformerPodEnvironment(sources, runtime).pod(),
+    podOf: (runtime) => new InformerPodEnvironment(sources, runtime, runtime).pod(),
     launchConfigOf: (runtime, container, spec, snapshot) =>
       buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(sources, runtime, runtime)),
     forget({ metadata: { uid = "" } }) {

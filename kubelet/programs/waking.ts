@@ -53,6 +53,7 @@ export function createWaker({ clock, work, sendProbe, onChange }: WakerOptions) 
   return async (runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined> => {
     const { program } = container;
     if (!program) return undefined;
+    program.hasClients = true;
     // Once a program can act, it could take the port of a deferred server, so the pod's servers start first.
     const servers = runtime.containers.filter((other) => other !== container && other.program?.idle?.ports.length);
     const isServer = (program.idle?.ports.length ?? 0) > 0;

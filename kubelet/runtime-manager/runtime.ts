@@ -143,6 +143,8 @@ export interface PodSync {
 export interface PodTermination {
   readonly requestedAt: number;
   graceMs: number;
+  /** Whether the init containers were done when the termination was requested. */
+  readonly wasInitialized: boolean;
   /** Whether the containers are being killed. */
   hasBegun: boolean;
 }
@@ -189,6 +191,8 @@ export interface PodRuntime {
   reportedContainers?: readonly ContainerRuntime[];
   /** Set once the pod must end. */
   termination?: PodTermination;
+  /** The pod's last state, if its object was removed before its containers had stopped. */
+  removedPod?: Pod;
   /** All containers have stopped, and none starts again. */
   terminated: boolean;
   failure?: PodFailure;

@@ -19,7 +19,14 @@ export function requestTermination(
   failure?: PodFailure,
   events: readonly PodEvent[] = [],
 ): StepEffects {
-  runtime.termination = { requestedAt: now, graceMs: Math.max(graceMs, MIN_POD_GRACE_MS), hasBegun: false };
+  const lastInit = runtime.containers.findLast(({ role }) => role !== "main");
+  const wasInitialized = !lastInit || (lastInit.role === "init" ? lastInit.ready : lastInit.started);
+  runtime.termination = {
+    requestedAt: now,
+    graceMs: Math.max(graceMs, MIN_POD_GRACE_MS),
+    wasInitialized,
+    hasBegun: false,
+  };
   if (!failure) return { events, keepsStatus: true };
   runtime.failure = failure;
   return { events };

@@ -71,12 +71,9 @@ const hasRun = ({ state, lastExit }: ContainerRuntime): boolean => state.kind !=
  * Marks the containers of a terminated pod that were due to run as terminated. Those that still waited for an init
  * container stay waiting. Source: status_manager.go TerminatePod.
  */
-export function withUnknownExits(containers: readonly ContainerRuntime[]): ContainerRuntime[] {
-  const lastInit = containers.findLast(({ role }) => role !== "main");
+export function withUnknownExits({ containers, termination }: PodRuntime): ContainerRuntime[] {
   const isInitialized =
-    !lastInit ||
-    (lastInit.role === "init" && lastInit.ready) ||
-    containers.some((container) => container.role === "main" && hasRun(container));
+    termination?.wasInitialized || containers.some((container) => container.role === "main" && hasRun(container));
   const lastDueInit = Math.max(
     0,
     containers.findLastIndex((container) => container.role !== "main" && hasRun(container)),

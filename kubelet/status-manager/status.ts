@@ -146,7 +146,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): Po
   const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);
   const phase = writtenPhase(computedPhase, old, runtime);
 
-  const containers = runtime.terminated ? withUnknownExits(runtime.containers) : runtime.containers;
+  const containers = runtime.terminated ? withUnknownExits(runtime) : runtime.containers;
   const initContainers = containers.filter((container) => container.role !== "main");
   const mainContainers = containers.filter((container) => container.role === "main").sort(byName);
   const ephemeralContainers = [...runtime.ephemeralContainers].sort(byName);

@@ -56,6 +56,13 @@ describe("a StatefulSet whose server starts slowly", () => {
       "responds",
     ]);
   });
+
+  it("is unready right after a snapshot is restored", async () => {
+    const cluster = await slowStatefulSet();
+    await cluster.wait("statefulset/web", "ready");
+    await cluster.restore(await cluster.snapshot());
+    expect(await readinessOf(cluster)).toEqual(["web-0 unready 0", "web-1 unready 0", "web-2 unready 0"]);
+  });
 });
 
 it("starts no program in an untouched fork whose servers start promptly", async () => {

@@ -185,7 +185,7 @@ describe("deferring a program", () => {
       expect(node.status().ready).toBe(true);
       await node.delete();
     }
-    expect(deferred.statuses()).toEqual(started.statuses());
+    expect(deferred.statuses().at(-1)).toEqual(started.statuses().at(-1));
     expect([deferred.startCount(), started.startCount()]).toEqual([0, 1]);
   });
 

@@ -144,7 +144,7 @@ describe("the pod phase", () => {
     ["Succeeded after exit 0 with OnFailure", "OnFailure", [0], false, "Succeeded"],
     ["Succeeded when a terminated pod's containers exit with 0", "Always", [0, 0], true, "Succeeded"],
     ["Failed when a terminated pod's container was killed", "Always", [0, 137], true, "Failed"],
-    ["Failed when it is terminated before starting", "Always", ["waiting"], true, "Failed"],
+    ["still Pending when it is terminated before starting", "Always", ["waiting"], true, "Pending"],
   ])("is %s", (_title, policy, exits, terminated, expected) => {
     expect(phase(policy, exits, terminated)).toBe(expected);
   });

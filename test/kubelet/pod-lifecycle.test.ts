@@ -1,4 +1,5 @@
 /** The order in which the containers of a pod start and stop, and the statuses that they end with. */
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { runContainer, type SimulatedNode, sh, simulatedNode } from "./simulated-node.js";
 
@@ -178,6 +179,48 @@ describe("terminating a pod", () => {
     expect([await node.log("s"), stateOf(node)]).toEqual(["term\n", "terminated Error 137 0"]);
   });
 
+  it("runs the hook and sends the signal after a forced deletion, before the next pod of that name starts", async () => {
+    const node = await simulatedNode();
+    const volumes = [{ name: "shared", hostPath: { path: "/shared", type: "DirectoryOrCreate" } }];
+    await node.create({ volumes, containers: [logsStop("c", 1)] });
+    await node.delete(0);
+    await node.create(
+      { volumes, containers: [busybox("c", "echo next >> /shared/order; sleep 999")] },
+      { uid: "next" },
+    );
+    await node.pass(1);
+    expect(readFileSync(node.nodeFile("shared/order"), "utf8")).toBe("hook\nc\nnext\n");
+  });
+
+  it("signals all containers together when their hooks use up the grace period", async () => {
+    const node = await simulatedNode();
+    const stuck = hook("preStop", "sleep 999");
+    const spec = {
+      initContainers: [logsStop("s", 0, { ...SIDECAR, ...stuck })],
+      containers: [logsStop("c", 1, stuck)],
+    };
+    await node.create({ ...SHARED, ...spec }, KEPT);
+    await node.delete(5);
+    await node.pass(6);
+    expect(await node.log()).toBe("s\nc\n");
+  });
+
+  it("succeeds even if a sidecar has to be killed, and starts no new image", async () => {
+    const node = await simulatedNode();
+    await node.create(
+      { ...SHARED, initContainers: [logsStop("s", 999, SIDECAR)], containers: [logsStop("c", 1)] },
+      KEPT,
+    );
+    await node.delete(5);
+    await node.setImage("c", "busybox:1.37");
+    await node.pass(5);
+    expect([node.pod().status.phase, stateOf(node, "s"), stateOf(node)]).toEqual([
+      "Succeeded",
+      "terminated Error 137 0",
+      "terminated Completed 0 0",
+    ]);
+  });
+
   it("makes the pod unready as soon as its deadline has passed", async () => {
     const node = await runContainer(logsStop("c", 9, { volumeMounts: [] }), { activeDeadlineSeconds: 5 });
     await node.pass(6);
@@ -209,6 +252,11 @@ describe("terminating a pod", () => {
       "a container in its back-off",
       { containers: [busybox("c", "exit 1")] },
       ["terminated ContainerStatusUnknown 137 1"],
+    ],
+    [
+      "a container behind an init container that succeeds only when it is stopped",
+      { initContainers: [busybox("i", "trap 'exit 0' TERM; sleep 999 & wait")], containers: [busybox("c", "true")] },
+      ["terminated Completed 0 0", "waiting PodInitializing 0"],
     ],
     [
       "containers behind an init container",

@@ -34,6 +34,15 @@ describe("a network probe", () => {
     expect([node.status().ready, node.status().restartCount, node.events("Unhealthy")]).toEqual([true, 0, []]);
   });
 
+  it("gives a restarted server as long to listen as it had the first time", async () => {
+    const livenessProbe = { tcpSocket: { port: 80 }, failureThreshold: 1 };
+    const node = await runContainer({ ...slowNginx(1), livenessProbe });
+    await node.pass(5);
+    await node.setImage("c", "nginx:1.26");
+    await node.pass(30);
+    expect([node.status().restartCount, node.events("Unhealthy")]).toEqual([1, []]);
+  });
+
   it("restarts a container whose server never listens", async () => {
     const node = await runContainer({
       ...slowNginx(300),
@@ -103,6 +112,17 @@ describe("a probe whose result is unknown", () => {
     expect([node.status().ready, node.skipped()]).toEqual([true, unknown]);
   });
 
+  it("passes as soon as a placeholder takes over the container", async () => {
+    const readinessProbe = { exec: { command: ["cat", "/tmp/up"] } };
+    const node = await runContainer({
+      image: "python:3.13",
+      command: sh("sleep 1; exec python app.py"),
+      readinessProbe,
+    });
+    await node.pass(1);
+    expect(node.status().ready).toBe(true);
+  });
+
   it("fails in strict mode", async () => {
     const readinessProbe = { httpGet: { host: "kubernetes.io", port: 80 } };
     const node = await runContainer({ image: "nginx", readinessProbe }, {}, { strict: true });
@@ -144,8 +164,9 @@ describe("an exec probe", () => {
   it("makes a container unready only at its failureThreshold, and writes no status before", async () => {
     const readinessProbe = { exec: { command: ["cat", "/tmp/up"] }, failureThreshold: 2 };
     const node = await runContainer({ command: sh("touch /tmp/up; sleep 5; rm /tmp/up; sleep 999"), readinessProbe });
+    const writes = node.statuses().length;
     await node.pass(19);
-    expect([node.status().ready, node.statuses().length]).toEqual([true, 1]);
+    expect([node.status().ready, node.statuses().length]).toEqual([true, writes]);
     await node.pass(1);
     expect(node.status().ready).toBe(false);
   });

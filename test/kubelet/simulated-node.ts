@@ -95,6 +95,8 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
         .filter(({ about, reason }) => about.startsWith("Pod/") && (reasons.length === 0 || reasons.includes(reason)))
         .map(({ reason, message }) => `${reason}: ${message}`),
     skipped: (container = "c") => kubelet.containerAccess.skippedCommands(keyOf(container).uid, container),
+    /** The host path of a file on the node's disk. */
+    nodeFile: (file: string) => path.join(environment.folders.path("node", "node-0"), file),
     async create(spec: object, metadata: object = {}) {
       await world.add(PODS, {
         apiVersion: "v1",

@@ -77,10 +77,10 @@ class Store implements Informer {
     this.objects.set(key, object);
     for (const h of this.handlers) old ? h.update?.(object, old) : h.add?.(object);
   }
-  drop(key: string): void {
+  drop(key: string, last?: KubeObject): void {
     const old = this.objects.get(key);
     this.objects.delete(key);
-    if (old) for (const h of this.handlers) h.delete?.(old);
+    if (old) for (const h of this.handlers) h.delete?.(last ?? old);
   }
 }
 
@@ -174,7 +174,7 @@ export class World {
       (ref.resource === "namespaces" && (object.spec?.finalizers?.length ?? 0) > 0);
     const waits = ref.resource === "pods" && meta.deletionGracePeriodSeconds !== 0;
     const stored = { ...object, metadata: { ...meta, resourceVersion: String(++this.revision) } };
-    if (meta.deletionTimestamp && !held && !waits) this.store(ref).drop(key);
+    if (meta.deletionTimestamp && !held && !waits) this.store(ref).drop(key, stored);
     else this.store(ref).put(key, stored);
     return stored;
   }

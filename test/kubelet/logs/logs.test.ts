@@ -96,13 +96,13 @@ describe("container logs", () => {
     }
     expect(texts.join("")).toBe("one\ntwo\n".repeat(10_000));
   });
-  it("stops backdating output after a second if the program never goes idle", async () => {
+  it("stops backdating output after a few seconds if the program never goes idle", async () => {
     vi.useFakeTimers({ toFake: ["performance"] });
     try {
       now += 60_000;
       const { stdout } = logs.openWriter(ATTEMPT, START);
       say(stdout, "one\n");
-      vi.advanceTimersByTime(1000);
+      vi.advanceTimersByTime(6000);
       say(stdout, "two\n");
     } finally {
       vi.useRealTimers();
