@@ -269,6 +269,8 @@ export interface RunningContainer {
   readonly isOomKilled: boolean;
   /** Whether the container's command skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
+  /** Set if a server has ignored settings that would change its responses, or would also open more ports. */
+  readonly ignoredByServer?: "responses" | "ports" | undefined;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs?: boolean;
   /** Resolves once all the container's processes are blocked or have exited. */

@@ -17,7 +17,7 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { compilerOf, minorOf } from "./nginx/builds.js";
 import { checkDirectives } from "./nginx/check.js";
 import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/config.js";
-import { ignoredDirectives } from "./nginx/ignored.js";
+import { effectOfIgnored, ignoredDirectives } from "./nginx/ignored.js";
 import {
   accessLine,
   DEFAULT_NGINX_CONF,
@@ -87,7 +87,9 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   const { files } = process;
   const config = readConfig(files, path);
   checkDirectives(config);
-  await warnOfIgnored(process, ignoredDirectives(config));
+  const ignored = ignoredDirectives(config);
+  await warnOfIgnored(process, ignored);
+  if (process.trace) process.trace.supervisor.options.knowledge.ignoredByServer = effectOfIgnored(ignored);
   const user = config.find(({ name }) => name === "user");
   if (user && files.user.uid !== 0)
     await logStartupError(

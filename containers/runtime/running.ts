@@ -56,6 +56,10 @@ export class KernelContainer implements RunningContainer {
     return this.parts.kernel.isOomKilled;
   }
 
+  get ignoredByServer(): RunningContainer["ignoredByServer"] {
+    return this.parts.main.supervisor.options.knowledge.ignoredByServer;
+  }
+
   get hasSkippedProgram(): boolean {
     return this.parts.main.supervisor.hasGap("program");
   }

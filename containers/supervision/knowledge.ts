@@ -3,8 +3,9 @@
  * is one that mockube cannot simulate, and did not run. A mount of kind `files` is projected from API objects, such as
  * a ConfigMap.
  */
+
 import { posix } from "node:path";
-import type { ContainerConfig, Mount } from "../container.js";
+import type { ContainerConfig, Mount, RunningContainer } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
@@ -38,6 +39,8 @@ export class ContainerKnowledge {
    * may now exist.
    */
   hasInstalledPackages = false;
+  /** What may differ on a real node, because a server has ignored part of its configuration. */
+  ignoredByServer: RunningContainer["ignoredByServer"];
   private hasSkippedInstaller = false;
   private readonly changedPaths = new Set<string>();
 

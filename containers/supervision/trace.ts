@@ -26,6 +26,7 @@ export class ProcessTrace implements FileObserver {
    * unsimulated server.
    */
   private uncertainInput: Gap | undefined;
+  private hasReachedPlaceholder = false;
   private hasWrittenFile = false;
   private hasCertainError = false;
 
@@ -135,7 +136,9 @@ export class ProcessTrace implements FileObserver {
   }
 
   onConnected(connection: Duplex & Pick<Connected, "isPlaceholder">, port: number): void {
-    if (connection.isPlaceholder) this.uncertainInput = { kind: "result", name: `the request to port ${port}` };
+    if (!connection.isPlaceholder) return;
+    this.uncertainInput = { kind: "result", name: `the request to port ${port}` };
+    this.hasReachedPlaceholder = true;
   }
 
   onUnreachable(address: string): void {
@@ -161,6 +164,9 @@ export class ProcessTrace implements FileObserver {
     if (isTest) this.missingAccountOrVariable = undefined;
     if (code !== 0 || isTest) {
       this.classifyFailure();
+    } else if (uncertainInput && this.hasReachedPlaceholder && supervisor.options.main) {
+      // A probe or hook reports nothing but its exit code, so its success is unknown too.
+      supervisor.addGap(uncertainInput);
     } else if (uncertainInput && (this.hasWrittenFile || supervisor.isOutputCaptured(this.process))) {
       // The command succeeded, but may have passed the uncertain data on in a file or in its output.
       supervisor.addGap({ ...uncertainInput, isLatent: true });

@@ -69,6 +69,14 @@ function isRoutine(task: ProbeTask, worker: ProbeWorker, predicted: ProbeResult 
   return task.type === "liveness" || (task.type === "readiness" && task.container.ready);
 }
 
+/** Whether a probe's first attempt leaves open that the container needs time to pass it. */
+function isSlowStart({ container, type, probe }: ProbeTask, worker: ProbeWorker, attempt: ProbeAttempt): boolean {
+  if (type === "liveness") return false;
+  // An idle server is known to listen at once, however late it is probed.
+  const mayHaveWaited = !container.program?.idle || probe.exec !== undefined;
+  return worker.successes === 0 || (mayHaveWaited && attempt.startedAt - container.runningSince >= PROMPT_START_MS);
+}
+
 /** A step that changes the status directly, for a container without the probe in question. */
 const statusStep = (runtime: PodRuntime, dueAt: number, change: () => void): PodStep => ({
   dueAt,
@@ -201,9 +209,9 @@ export class Prober {
       // A successful early attempt stands in for a round that is due at the same time.
       if (worker.hasPassed) skipRoundsUntil(worker, probe, attempt.startedAt);
       if (stateOf(container) !== before) runtime.needsStatusWrite = true;
-      if (type === "readiness" && isFirst && container.program)
-        container.program.isPrompt =
-          worker.successes > 0 && attempt.startedAt - container.runningSince < PROMPT_START_MS;
+      // A resumed sidecar is `started` already, but holds back the next container until it passes again.
+      else if (type === "startup" && worker.hasPassed && container.role === "sidecar") this.options.onChange(runtime);
+      if (isFirst && container.program && isSlowStart(task, worker, attempt)) container.program.isSlow = true;
     };
 
     worker.earlyAt = NEVER;

@@ -1,5 +1,6 @@
 /** Applies the result of a probe to its container. Sources: prober/prober.go probe, prober/worker.go doProbe. */
 import { createProbeWarningEvent, type PodEvent, unhealthyEvent } from "../events.js";
+import { probeHost } from "../ports.js";
 import type { ProbeResult } from "../programs/run-probe.js";
 import type { ProbeTask } from "./predict.js";
 import { type ProbeWorker, periodMs } from "./worker.js";
@@ -51,8 +52,9 @@ function applyFailure({ container, type, probe }: ProbeTask, worker: ProbeWorker
 function postponeFirstRound(task: ProbeTask, worker: ProbeWorker, result: ProbeResult, attempt: ProbeAttempt): boolean {
   const { container, probe } = task;
   const postponedTo = container.runningSince + Math.min(periodMs(probe), FIRST_ROUND_DELAY_MS);
-  const mayOpenPort = result.isRefused && !attempt.wasListening && container.prediction?.ports === undefined;
-  if (!mayOpenPort || attempt.startedAt >= postponedTo) return false;
+  // A `hostPort` is forwarded only once the pod's status has its IP.
+  const mayOpenPort = (!attempt.wasListening && container.prediction?.ports === undefined) || probeHost(probe);
+  if (!result.isRefused || !mayOpenPort || attempt.startedAt >= postponedTo) return false;
   worker.roundAt = postponedTo;
   return true;
 }

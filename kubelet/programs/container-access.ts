@@ -15,8 +15,12 @@ interface ContainerAccessDeps {
   sharesProcessNamespace(runtime: PodRuntime): boolean;
 }
 
-const isSlowServer = ({ ready, program, spec }: ContainerRuntime): boolean =>
-  ready && spec.readinessProbe !== undefined && program?.runsCommand === true && !program.idle && !program.isPrompt;
+const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
+  ready && spec.readinessProbe !== undefined && program?.placeholder === undefined;
+
+/** Whether the pod would be unready for a while if its commands ran again. A slow container holds back later ones. */
+const isSlowServer = ({ containers }: PodRuntime): boolean =>
+  containers.some(({ program }) => program?.isSlow) && containers.some(isProbedReady);
 
 export function createContainerAccess({
   pods,
@@ -41,7 +45,7 @@ export function createContainerAccess({
     },
     hasSynced: (uid) => find(uid) !== undefined,
     hasSlowServer() {
-      for (const runtime of pods()) if (runtime.containers.some(isSlowServer)) return true;
+      for (const runtime of pods()) if (isSlowServer(runtime)) return true;
       return false;
     },
     writtenBytes(uid, name) {

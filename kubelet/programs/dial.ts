@@ -6,6 +6,8 @@ import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { resolveImage } from "../identity.js";
 import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/runtime.js";
+import { isForeignVolume } from "./foreign-volumes.js";
+import { normalizePath } from "./launch-config/folders.js";
 import type { HandlerTarget } from "./run-probe.js";
 
 /** A failed connection. The message is that of Go's net package. */
@@ -32,9 +34,23 @@ export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/,
 
 const isLoopback = (host: string): boolean => /^(?:localhost|::1|0\.0\.0\.0|127\.[\d.]+)$/.test(host);
 
+/** Excludes the private ranges of RFC 1918, and the link-local range. */
+const isPublicIPv4 = (host: string): boolean =>
+  isIP(host) === 4 && !/^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168|169\.254)\./.test(host);
+
 /** Whether a running container may have a server that mockube has skipped. */
 export const mayHideServer = (container: ContainerRuntime): boolean =>
   isRunning(container) && container.program?.hasSkippedProgram !== false;
+
+/** The container's mounts whose files a skipped program may have written. */
+export const foreignMountPaths = ({ runtime, container, skipped }: HandlerTarget): string[] =>
+  (container.spec.volumeMounts ?? [])
+    .map(({ mountPath }) => normalizePath(mountPath))
+    .filter((path) => isForeignVolume(runtime, container, path, skipped));
+
+/** Whether the real server may have a configuration that opens other ports. */
+const mayListenElsewhere = (target: HandlerTarget): boolean =>
+  target.running.ignoredByServer === "ports" || foreignMountPaths(target).some((path) => /\/etc\b|conf/.test(path));
 
 /** Whether no skipped program of another container can have the port, because the container's own server needs it. */
 function isOwnPort({ container, containers }: HandlerTarget, port: number): boolean {
@@ -47,6 +63,7 @@ function mayRealPodListen(target: HandlerTarget, port: number): boolean {
   const { pod, runtime, container, containers } = target;
   const { outlivesProgram, ports } = container.prediction ?? {};
   if (outlivesProgram && !runtime.listenCount) return true;
+  if (!containers.isStrict && mayListenElsewhere(target)) return true;
   // A simulated server opens only the first of its image's ports: MySQL, for example, lacks the X protocol.
   if (!containers.isStrict && (ports?.indexOf(port) ?? 0) > 0) return true;
   // In any other pod, a skipped program is replaced by a listener on all free ports, which would have answered.
@@ -60,7 +77,8 @@ function open({ pod, runtime, containers }: HandlerTarget, host: string, port: n
   if (host === ip) return containers.connect(ip, port, gatewayOf(ip));
   if (isLoopback(host)) return containers.dial("127.0.0.1", port, hostIP);
   if (host === node || isIP(host)) return containers.dial(host === node ? hostIP : host, port, gatewayOf(ip));
-  if (containers.isOnInternet(host) && !containers.isStrict) throw new UnknownTargetError();
+  const isOnInternet = containers.isOnInternet(host) || /(?:^|\.)example\.(?:com|org|net)$/.test(host);
+  if (isOnInternet && !containers.isStrict) throw new UnknownTargetError();
   throw new DialError(`dial tcp: lookup ${host}: no such host`);
 }
 
@@ -78,6 +96,7 @@ export async function dialFromNode(target: HandlerTarget, host: string, port: nu
     if (error instanceof DialError || error instanceof UnknownTargetError) throw error;
     if (!isLoopback(host)) code = (error as { code?: string }).code ?? code;
     if (isOwnPod && mayRealPodListen(target, port)) throw new UnknownTargetError();
+    if (code === "EHOSTUNREACH" && isPublicIPv4(host) && !target.containers.isStrict) throw new UnknownTargetError();
   }
   const address = host === "localhost" ? "127.0.0.1" : host;
   throw new DialError(`dial tcp ${address}:${port}: ${CAUSES[code] ?? CAUSES.ECONNREFUSED}`, code === "ECONNREFUSED");

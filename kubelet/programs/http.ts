@@ -78,6 +78,8 @@ export async function sendHttpGet(
       port,
       path: path.startsWith("/") ? path : `/${path}`,
       headers: { "User-Agent": agent, Accept: "*/*", ...customHeaders },
+      // Go's client accepts lines that end with a bare LF, as scripts around `nc` often send them.
+      insecureHTTPParser: true,
       signal,
     });
     outgoing.on("error", reject);

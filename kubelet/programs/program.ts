@@ -80,8 +80,8 @@ export class ContainerProgram {
   hasIgnoredSignal: boolean | undefined;
   /** Set while a deferred program starts and catches up. */
   waking: Promise<void> | undefined;
-  /** Whether the first readiness probe succeeded, right after the start. */
-  isPrompt = false;
+  /** Whether the container needed time to start: its hook took a while, or a probe did not pass right away. */
+  isSlow = false;
   hasListened = false;
   /** Whether a client, probe or hook has asked for the running container. */
   hasClients = false;

@@ -88,6 +88,8 @@ export interface Runner extends ContainerAccess {
  * early would fail, and would not be repeated until its next period.
  */
 const STARTUP_WAIT_MS = 5_000;
+/** A container whose hook takes this long counts as slow to start. */
+const PROMPT_HOOK_MS = 100;
 
 const restartsAlways = (pod: Pod, c: ContainerRuntime): boolean =>
   (c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always";
@@ -152,6 +154,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   private readonly work: PodWork;
   private readonly host: ProgramHost;
   readonly wakeContainer: ReturnType<typeof createWaker>;
+  /** The latest network probe of each container that has one in progress. */
+  private readonly networkProbes = new Map<ContainerRuntime, Promise<ProbeResult>>();
   private hasStartedAnyContainer = false;
 
   constructor(private readonly options: RunnerOptions) {
@@ -313,6 +317,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const handler = spec.lifecycle?.[type] ?? {};
     const recordEvent = (event: PodEvent): void => this.options.recordEvents(runtime, [event]);
     const isCommand = handler.exec !== undefined;
+    const startedAt = this.options.clock.now();
     this.runHandler(
       runtime,
       c,
@@ -322,6 +327,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
         // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
         // program that the hook depends on, and then the failure is ignored.
         if (error !== undefined && program && type === "postStart") await waitAtMost(program.whenIdle());
+        if (program && this.options.clock.now() - startedAt >= PROMPT_HOOK_MS) program.isSlow = true;
         if (!program?.runsCommand) error = undefined;
         if (error !== undefined && type === "preStop") recordEvent(hookFailedEvent(c, "PreStop"));
         done(error);
@@ -337,7 +343,28 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void {
     const { type, probe, waitsForIdle } = request;
     const handler = { source: PROBE_FIELDS[type], isCommand: probe.exec !== undefined, waitsForIdle };
-    this.runHandler(runtime, c, handler, async (target) => done(target ? await runProbe(target, probe) : UNKNOWN));
+    this.runHandler(runtime, c, handler, async (target) =>
+      done(target ? await this.sendProbe(target, probe) : UNKNOWN),
+    );
+  }
+
+  /**
+   * Sends a container's network probes in turn. A real kubelet's workers start at random offsets, so a server that
+   * accepts one connection at a time, such as a loop around `nc -l`, does not get two probes in the same moment.
+   */
+  private async sendProbe(target: HandlerTarget, probe: Probe): Promise<ProbeResult> {
+    if (probe.exec) return runProbe(target, probe);
+    const { container, running } = target;
+    const previous = this.networkProbes.get(container);
+    const whenServerIsIdle = previous?.then(() => new Promise(setImmediate)).then(() => running.whenIdle());
+    const send = (): Promise<ProbeResult> => runProbe(target, probe);
+    const result = whenServerIsIdle ? waitAtMost(whenServerIsIdle).then(send) : send();
+    this.networkProbes.set(container, result);
+    try {
+      return await result;
+    } finally {
+      if (this.networkProbes.get(container) === result) this.networkProbes.delete(container);
+    }
   }
 
   whenIdle(runtime: PodRuntime): Promise<void> | undefined {

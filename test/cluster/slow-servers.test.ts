@@ -84,3 +84,31 @@ it("starts no program in an untouched fork whose servers start promptly", async 
   await cluster.settle();
   expect([await readinessOf(await cluster.fork()), starts]).toEqual([["shop ready 0"], 1]);
 });
+
+const sh = (script: string): string[] => ["sh", "-c", script];
+const slowSidecar = {
+  name: "cache",
+  image: "redis",
+  restartPolicy: "Always",
+  command: sh("sleep 5; exec redis-server"),
+  startupProbe: { tcpSocket: { port: 6379 } },
+};
+it.each<[string, object, object[]]>([
+  ["postStart hook", { lifecycle: { postStart: { exec: { command: sh("sleep 0.5") } } } }, []],
+  ["command before an unknown program", { image: "example.com/shop", command: sh("sleep 5; exec /shop") }, []],
+  ["sidecar", {}, [slowSidecar]],
+])("makes a pod with a slow %s unready in a fork from the first read", async (_cause, container, initContainers) => {
+  const cluster = await startCluster({ clock: "manual" });
+  onTestFinished(() => cluster.stop());
+  const containers = [{ name: "web", image: "nginx", readinessProbe: { tcpSocket: { port: 80 } }, ...container }];
+  await cluster.apply({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "web" },
+    spec: { containers, initContainers },
+  });
+  await cluster.wait("pod/web", "ready");
+  const fork = await cluster.fork();
+  expect(await readinessOf(fork)).toEqual(["web unready 0"]);
+  await fork.wait("pod/web", "ready");
+});

@@ -52,6 +52,14 @@ describe("a network probe", () => {
     expect(node.status().restartCount).toBe(1);
   });
 
+  it("does not collide with another at a server that takes one connection at a time", async () => {
+    const probe = { httpGet: { port: 80 } };
+    const command = sh('while true; do printf "HTTP/1.1 200 OK\\n\\nok" | nc -l -p 80; done');
+    const node = await runContainer({ command, readinessProbe: probe, livenessProbe: probe });
+    await node.pass(60);
+    expect([node.status().ready, node.events("Unhealthy")]).toEqual([true, []]);
+  });
+
   const loopbackServer = { command: ["httpd", "-f", "-p", "127.0.0.1:80"] };
   it.each<[string, object, string | undefined, object, string | undefined]>([
     ["the node's loopback", { image: "nginx" }, "127.0.0.1", {}, "dial tcp 127.0.0.1:80: connect: connection refused"],
@@ -101,6 +109,49 @@ describe("a probe whose result is unknown", () => {
     await node.create({ containers: [{ name: "c", image: "busybox", ...container, readinessProbe }, EXPORTER] });
     await node.pass(30);
     expect([node.status().ready, node.skipped()]).toEqual([isReady, skipped]);
+  });
+
+  it.each<[string, string, object, boolean, object[]]>([
+    ["stub_status", "location /s { stub_status; }", { httpGet: { port: 80, path: "/s" } }, true, unknown],
+    ["rewrite", "rewrite ^/s$ / last;", { httpGet: { port: 80, path: "/s" } }, true, unknown],
+    ["grpc_pass", "location / { grpc_pass 127.0.0.1:9000; }", { grpc: { port: 80 } }, true, unknown],
+    ["stream", "} } stream { server { listen 81; proxy_pass 127.0.0.1:80;", { tcpSocket: { port: 81 } }, true, unknown],
+    ["rewrite and a wrong port", "rewrite ^/s$ / last;", { tcpSocket: { port: 81 } }, false, []],
+    ["gzip and a wrong path", "gzip on;", { httpGet: { port: 80, path: "/s" } }, false, []],
+    ["error_page =200", "error_page 404 =200 /index.html;", { httpGet: { port: 80, path: "/s" } }, true, []],
+  ])("is judged by what nginx ignores: %s", async (_title, directives, readinessProbe, isReady, skipped) => {
+    const config = `events {} http { server { root /usr/share/nginx/html; ${directives} } }`;
+    const command = sh(`echo '${config}' > /etc/nginx/nginx.conf; exec nginx -g "daemon off;"`);
+    const node = await runContainer({ image: "nginx", command, readinessProbe });
+    await node.pass(5);
+    expect([node.status().ready, node.status().restartCount, node.skipped()]).toEqual([isReady, 0, skipped]);
+  });
+
+  it.each(["example.com", "203.0.113.7"])("passes for the host %s", async (host) => {
+    const node = await runContainer({ image: "nginx", readinessProbe: { tcpSocket: { host, port: 80 } } });
+    await node.pass(5);
+    expect([node.status().ready, node.skipped()]).toEqual([true, unknown]);
+  });
+
+  it("is reported if a placeholder answers the request of a command", async () => {
+    const readinessProbe = { exec: { command: ["curl", "-f", "localhost"] } };
+    const node = await simulatedNode();
+    await node.create({ containers: [{ name: "c", ...slowNginx(300), readinessProbe }, EXPORTER] });
+    await node.pass(5);
+    expect(node.skipped()).toEqual([{ source: "readinessProbe", missing: "the request to port 80" }]);
+  });
+
+  it.each([
+    ["/etc/nginx/conf.d", true],
+    ["/usr/share/nginx/html", false],
+  ])("passes on a closed port only if a skipped program wrote the configuration: %s", async (mountPath, isReady) => {
+    const volumeMounts = [{ name: "files", mountPath }];
+    const node = await runContainer(
+      { image: "nginx", volumeMounts, readinessProbe: { httpGet: { port: 8080 } } },
+      { initContainers: [{ ...EXPORTER, volumeMounts }], volumes: [{ name: "files", emptyDir: {} }] },
+    );
+    await node.pass(10);
+    expect(node.status().ready).toBe(isReady);
   });
 
   it("passes if a skipped init container could have written the page", async () => {

@@ -15,3 +15,12 @@ export const ignoredDirectives = (directives: readonly NginxDirective[]): string
     if (IMPLEMENTED.has(name)) return ignoredDirectives(block);
     return TUNING.test(name) ? [] : [name];
   });
+
+/** Directives that can answer a request for which the simulation finds no page. */
+const RESPONDING = /^(?:rewrite|if|map|stub_status|empty_gif|js_content|proxy_intercept_errors)$|_pass$|_by_lua/;
+
+/** What the ignored directives would have changed, as far as it can make a probe succeed. */
+export function effectOfIgnored(names: readonly string[]): "responses" | "ports" | undefined {
+  if (names.includes("stream") || names.includes("mail")) return "ports";
+  return names.some((name) => RESPONDING.test(name)) ? "responses" : undefined;
+}

@@ -237,7 +237,10 @@ function errorPage(
   if (/^https?:/.test(target))
     return { status: args.includes("=301") ? 301 : 302, headers: { Location: expandVariables(target, context) } };
   const customPage = serveStatic(context, selectLocation(context.site, target), target, "text/html");
-  return customPage.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
+  if (customPage.status !== 200 || customPage.body === undefined) return undefined;
+  // `=404` replaces the status, and a bare `=` takes that of the page.
+  const override = args.at(-2) ?? "";
+  return { status: override.startsWith("=") ? Number(override.slice(1)) || 200 : status, body: customPage.body };
 }
 
 /** Builds the final response, applying error pages. */
