@@ -413,3 +413,9 @@ export interface Containers {
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
 }
+
+/**
+ * How long a program's clock and log stay backdated if it never becomes idle, in real milliseconds. A program that
+ * starts long after its container is certain to become idle, so it gets as long as a busy machine may need.
+ */
+export const maxBackdateMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);

@@ -1,10 +1,5 @@
+import { maxBackdateMs } from "../container.js";
 import type { KernelClock } from "../kernel/kernel.js";
-
-/**
- * How long the clock stays at an earlier time if the programs never block, in real milliseconds. A program that starts
- * long after its container is certain to block, so it gets as long as a busy machine may need.
- */
-const catchUpMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);
 
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements KernelClock {
@@ -41,6 +36,6 @@ export class ContainerClock implements KernelClock {
   /** Freezes the clock at an earlier time, or lets it show the cluster's current time again. */
   backdate(time: number | undefined): void {
     this.frozenAt = time;
-    if (time !== undefined) this.frozenUntil = performance.now() + catchUpMs(this.time.now() - time);
+    if (time !== undefined) this.frozenUntil = performance.now() + maxBackdateMs(this.time.now() - time);
   }
 }

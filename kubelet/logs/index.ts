@@ -2,10 +2,11 @@
  * Stores container logs on disk, below the state folder. Each run of a container has a folder of numbered files
  * ("segments"). The output of a program's startup is backdated: it is stamped with the container's start time.
  */
+
 import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
-import type { Sink } from "../../containers/container.js";
+import { maxBackdateMs, type Sink } from "../../containers/container.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
 import { createLogLineFilter, formatLogTime, LogLineSplitter, type OutputName } from "./lines.js";
@@ -55,12 +56,6 @@ interface LogsOptions {
 
 /** Output of one turn of the event loop is written together, up to this size. */
 const MAX_BUFFERED_BYTES = 256 * 1024;
-
-/**
- * Startup output is stamped with the container's start time. This limits how long that lasts if the program never
- * becomes idle. A program that starts long after its container is certain to, so it gets as long as it may need.
- */
-const maxBackdateMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);
 
 /** A log that is being written. */
 class OpenLog implements LogWriter {
