@@ -19,7 +19,9 @@ import type {
 import type { Job } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ReplicationController, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
+import type { Informers } from "../../client/index.js";
 import { badRequest } from "../../server/errors.js";
+import { findUnfinishedRollout } from "./rollout.js";
 
 /**
  * True if the object is in the desired state. Otherwise the reason, with `isUnreachable` set if the state is
@@ -200,6 +202,16 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
   // An object without conditions, such as a ConfigMap, is ready as soon as it exists.
   if (!kindChecks) return { ready: exists, created, deleted };
   return { ...kindChecks, created, deleted };
+}
+
+/** Returns the check for `ready`. Once a workload's status says so, its pods must agree. */
+export function createReadyCheck(kind: Kind, informers: Informers): WaitCheck {
+  const checkStatus = createWaitCheck(kind, "ready");
+  return (object) => {
+    const verdict = checkStatus(object);
+    const because = verdict === true && kind.schema.builtIn && findUnfinishedRollout(informers, kind.kind, object);
+    return because ? notYet(because) : verdict;
+  };
 }
 
 /** Returns the check for a named state. Throws an error that lists the valid states if it is unknown. */

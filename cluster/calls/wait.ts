@@ -3,9 +3,10 @@ import { cloneJson } from "../../api/machinery/exact.js";
 import type { ManualClock } from "../../client/clock/clock.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import { isNonNegativeInteger, type OptionRule, validateCallOptions } from "../options/rules.js";
-import { createWaitCheck, type WaitCondition, type WaitVerdict } from "./conditions.js";
+import { createReadyCheck, createWaitCheck, type WaitCondition, type WaitVerdict } from "./conditions.js";
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES, SELECTOR_RULE, TIMEOUT_RULE } from "./options.js";
+import { watchRolloutPods } from "./rollout.js";
 import { resolveSelection, type SelectorInput, selectedObjects } from "./selection.js";
 import { assertRunning } from "./stopped.js";
 import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
@@ -88,6 +89,7 @@ const checkFromPredicate =
   };
 
 const isDeletedState = (state: string | undefined): boolean => state?.toLowerCase() === "deleted";
+const isReadyState = (state: string | undefined): boolean => state?.toLowerCase() === "ready";
 
 /** Converts the arguments of `cluster.wait` to a goal. */
 function createGoal(
@@ -103,7 +105,9 @@ function createGoal(
   if (count !== undefined && (selection.name !== undefined || isDeletion))
     throw new TypeError('wait: count needs labels, and a state other than "deleted"');
 
-  const check = typeof until === "function" ? checkFromPredicate(until) : createWaitCheck(selection.kind, `${until}`);
+  const checkFromState = (name: string): AsyncWaitCheck =>
+    isReadyState(name) ? createReadyCheck(selection.kind, context.informers) : createWaitCheck(selection.kind, name);
+  const check = typeof until === "function" ? checkFromPredicate(until) : checkFromState(`${until}`);
   const progress = isDeletion
     ? trackDeletion(selectedObjects(context, selection))
     : trackState(selection.selects, check, count);
@@ -163,12 +167,14 @@ function watchUntil(
   return new Promise((resolve, reject) => {
     let isFinished = false;
     let removeHandler = (): void => {};
+    let removePodHandler = (): void => {};
     const finish = (settlePromise: () => void): void => {
       if (isFinished) return;
       isFinished = true;
       clearTimeout(timeoutTimer);
       clearTimeout(failFastTimer);
       removeHandler();
+      removePodHandler();
       unsubscribe();
       settlePromise();
     };
@@ -217,6 +223,8 @@ function watchUntil(
         { add: createHandler(observe), update: createHandler(observe), delete: createHandler(progress.forget) },
         CHANGES_ONLY,
       );
+    if (isReadyState(goal.state) && selection.kind.schema.builtIn)
+      removePodHandler = watchRolloutPods(context.informers, selection.kind.kind, createHandler(observe));
 
     advanceManualClock(context, async () => {
       await pendingCheck;

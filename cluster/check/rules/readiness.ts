@@ -10,7 +10,7 @@ import { type Phrase, say, verbatim } from "../../../client/component/phrase.js"
 import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
 import { buildDecisionChains } from "../../../controllers/why/explain.js";
 import { type DecisionChain, flattenChain, formatSentence } from "../../../controllers/why/sentence.js";
-import { createWaitCheck, type WaitVerdict } from "../../calls/conditions.js";
+import { createReadyCheck, type WaitVerdict } from "../../calls/conditions.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { type CheckSubject, childrenOf, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
@@ -55,7 +55,7 @@ export function readinessOf(context: CheckContext, subject: CheckSubject): WaitV
   const { spec, status } = workload.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", isUnreachable: true };
-  return createWaitCheck(kind, "ready")(workload.object);
+  return createReadyCheck(kind, context.informers)(workload.object);
 }
 
 /** Suggests a fix, using the deepest link of the chain that says what would unblock it. */
