@@ -3,7 +3,7 @@ import { parseDuration, TimeError } from "../api/kinds/time.js";
 import { inEnglish } from "../client/component/phrase.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import { type Finding, formatFinding, NOT_RUN } from "../cluster/check/finding.js";
+import { type Finding, formatFinding, formatList, NOT_RUN } from "../cluster/check/finding.js";
 import type { CheckReport } from "../cluster/check/index.js";
 import { green, print, printJson, printProgress, red } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
@@ -12,6 +12,7 @@ interface CheckFlags extends ListFlags {
   readonly namespace?: string;
   readonly timeout: string;
   readonly minUptime: string;
+  readonly allNotes?: boolean;
   readonly failOnWarnings?: boolean;
 }
 
@@ -37,6 +38,7 @@ export function checkCommand(): Command {
       "3s",
     )
     .option("--fail-on-warnings", "exit with code 1 if there are warnings")
+    .option("--all-notes", "list every skipped command, instead of one line per workload")
     .option("--json", "print the report as JSON");
   return addTargetFlags(command)
     .addHelpText(
@@ -62,6 +64,23 @@ function findingLines(finding: Finding): readonly string[] {
   // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
   // always the same.
   return finding.code === NOT_RUN ? lines.slice(0, 1) : lines;
+}
+
+/** Replaces the "not run" notes of each workload with one. */
+function summarizeSkips(findings: readonly Finding[]): Finding[] {
+  const groups = new Map<Finding | string, Finding[]>();
+  for (const finding of findings) {
+    const key = finding.code === NOT_RUN ? JSON.stringify(finding.object) : finding;
+    groups.set(key, [...(groups.get(key) ?? []), finding]);
+  }
+  return [...groups.values()].map((group) => {
+    if (group.length === 1) return group[0];
+    const containers = formatList(group.map(({ field }) => /\[(.*?)\]/.exec(field)?.[1] ?? field));
+    return {
+      ...group[0],
+      message: `${group.length} commands were not really run (containers: ${containers}); --all-notes lists them`,
+    };
+  });
 }
 
 function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
@@ -96,6 +115,7 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
     ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),
   );
   if (flags.json) printJson(JSON.stringify({ ...report, passed }, null, 2));
-  else print(...formatReport(report, passed));
+  else
+    print(...formatReport(flags.allNotes ? report : { ...report, findings: summarizeSkips(report.findings) }, passed));
   if (!passed) process.exitCode = 1;
 }

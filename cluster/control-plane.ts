@@ -316,7 +316,9 @@ export function createControlPlane(
     informers,
     journal,
     skipHistory,
+    clusterDomain: "cluster.local",
     now: () => clock.now(),
+    configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
   const explain = createWhy({

@@ -69,6 +69,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       hasSlowServer: () => inside?.hasSlowServer() ?? false,
       skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],
+      configAtStart: (uid, name) => inside?.configAtStart(uid, name),
       writtenBytes: (uid, name) => inside?.writtenBytes(uid, name) ?? 0,
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,

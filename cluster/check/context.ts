@@ -4,6 +4,7 @@ import type { KindHook } from "../../api/kinds/kind.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { Informers } from "../../client/index.js";
 import type { PhraseTranslator } from "../../controllers/why/sentence.js";
+import type { ConfigLookup } from "../../kubelet/config.js";
 import type { SkippedCommand } from "../../kubelet/logs/skipped.js";
 import type { RawFinding } from "./finding.js";
 import type { SkipHistory } from "./skip-history.js";
@@ -16,7 +17,10 @@ export interface CheckContext {
   /** The controllers' records of what each object is waiting for. */
   readonly journal: DecisionJournal;
   readonly skipHistory: SkipHistory;
+  readonly clusterDomain: string;
   now(): number;
+  /** Finds ConfigMaps and Secrets as a running container read them at its start. */
+  configAtStart(podUid: string, container: string): ConfigLookup | undefined;
   /** Lists the commands of a container that mockube skipped instead of running. */
   skippedCommands(podUid: string, container: string): readonly SkippedCommand[];
 }

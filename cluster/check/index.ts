@@ -8,7 +8,7 @@ import { inEnglish } from "../../client/component/phrase.js";
 import type { LogsCall } from "../calls/logs.js";
 import type { ControlPlane } from "../types.js";
 import { type Finding, type RawFinding, translateFinding } from "./finding.js";
-import { listSubjects, runCheckRules } from "./inspect.js";
+import { isSilenced, listSubjects, runCheckRules } from "./inspect.js";
 import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { type CheckOptions, settle } from "./settle.js";
@@ -64,7 +64,8 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   await settle(plane, options);
 
   const subjects = listSubjects(informers, namespace);
-  const rawFindings = await findFailingLivenessProbes(checkContext, client, namespace);
+  const failingProbes = await findFailingLivenessProbes(checkContext, client, namespace);
+  const rawFindings = failingProbes.filter((finding) => !isSilenced(informers, finding));
   for (const [i, subject] of subjects.entries()) {
     rawFindings.push(...runCheckRules(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();

@@ -463,4 +463,33 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "you approve it: kubectl certificate approve {0}": "승인하면 (kubectl certificate approve {0})",
   "signer {0} has not signed it": "서명자 {0}이(가) 서명하지 않았습니다",
   "a client writes the certificate into its status": "클라이언트가 인증서를 status에 쓰면",
+
+  // mockube check: volumes, DNS names, Ingresses and Secrets
+  "no container mounts the volume {0}, so nothing is stored on its claim":
+    "볼륨 {0}을(를) 마운트하는 컨테이너가 없어 클레임에 아무것도 저장되지 않습니다",
+  "add {0} to the volumeMounts of the container that writes the data (volumeDevices for a block volume); this replaces the pods, so first copy the files that you need":
+    "데이터를 쓰는 컨테이너의 volumeMounts(블록 볼륨은 volumeDevices)에 {0}을(를) 추가하세요. 파드가 교체되므로 필요한 파일을 먼저 복사하세요",
+  "no container mounts the volume {0}, so none can read its files":
+    "볼륨 {0}을(를) 마운트하는 컨테이너가 없어 파일을 읽을 수 없습니다",
+  "add {0} to the volumeMounts of a container, or remove the volume":
+    "컨테이너의 volumeMounts에 {0}을(를) 추가하거나 볼륨을 제거하세요",
+  "it routes requests to Service {0}, which does not exist": "존재하지 않는 서비스 {0}(으)로 요청을 보냅니다",
+  "create Service {0}, or use the nearest name that exists: {1}":
+    "서비스 {0}을(를) 만들거나 가장 비슷한 기존 이름을 사용하세요: {1}",
+  "create Service {0}, or correct the name": "서비스 {0}을(를) 만들거나 이름을 수정하세요",
+  "add the port to Service {0}": "서비스 {0}에 포트를 추가하세요",
+  "it routes requests to port {0}, which Service {1} does not have": "서비스 {1}에 없는 포트 {0}(으)로 요청을 보냅니다",
+  "restart the pods: {0}": "파드를 재시작하세요: {0}",
+  "recreate the pods": "파드를 다시 만드세요",
+  "Secret {0} has changed (keys: {1}), but pod {2} still has the old value in its environment":
+    "시크릿 {0}이(가) 변경되었지만(키: {1}) 파드 {2}의 환경 변수에는 이전 값이 남아 있습니다",
+  "restore the old value, and keep it across upgrades, because stored data may depend on it; if the change is intended, {0}":
+    "저장된 데이터가 이전 값에 의존할 수 있으므로 이전 값을 복원하고 업그레이드할 때도 유지하세요. 의도한 변경이라면 {0}",
+  "no pod has the host name {0} and the subdomain {1}": "호스트네임이 {0}이고 서브도메인이 {1}인 파드가 없습니다",
+  "namespace {0} has no Service {1}": "네임스페이스 {0}에 서비스 {1}이(가) 없습니다",
+  "the cluster domain is {0}": "클러스터 도메인은 {0}입니다",
+  "install what provides this name": "이 이름을 제공하는 구성 요소를 설치하세요",
+  "use the nearest name that exists: {0}": "가장 비슷한 기존 이름을 사용하세요: {0}",
+  " (ConfigMap {0}, key {1})": " (컨피그맵 {0}, 키 {1})",
+  "the name {0}{1} cannot resolve: {2}": "이름 {0}{1} 조회가 불가능합니다: {2}",
 };

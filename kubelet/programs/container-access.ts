@@ -48,6 +48,11 @@ export function createContainerAccess({
       for (const runtime of pods()) if (isSlowServer(runtime)) return true;
       return false;
     },
+    configAtStart(uid, name) {
+      const container = find(uid)?.containers.find((candidate) => candidate.spec.name === name && isRunning(candidate));
+      const objects = container?.program?.snapshot.objects;
+      return objects && ((kind, objectName) => objects.get(`${kind}/${objectName}`));
+    },
     writtenBytes(uid, name) {
       const runtime = find(uid);
       const container = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);

@@ -94,7 +94,7 @@ export class ContainerProgram {
   private container: RunningContainer | undefined;
   private log: LogWriter | undefined;
   private readonly spec: ContainerRuntime["spec"];
-  private readonly snapshot: StartSnapshot;
+  readonly snapshot: StartSnapshot;
   private readonly mustEnd: boolean;
   /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
   private recordedSkips: Set<string> | undefined;

@@ -118,6 +118,8 @@ export interface ContainerAccess {
   hasSlowServer(): boolean;
   /** Lists the commands in a container that were skipped because they are not simulated. */
   skippedCommands(uid: string, name: string): readonly SkippedCommand[];
+  /** Finds ConfigMaps and Secrets as a container read them at its start. Undefined unless it runs and uses any. */
+  configAtStart(uid: string, name: string): ConfigLookup | undefined;
   /** How many bytes a container has written outside of its volumes. */
   writtenBytes(uid: string, name: string): number;
   /** The running pod that has the address. */

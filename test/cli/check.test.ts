@@ -41,6 +41,19 @@ describe("mockube check", () => {
     expect(code).toBe(0);
   });
 
+  it("prints one line for a workload's skipped commands, unless all are requested", async () => {
+    const kubeconfig = join(folder, "notes");
+    const initContainers = [{ name: "setup", image: "example.com/setup:1" }];
+    await (await start({ kubeconfig })).apply(pod("app", {}, { initContainers }));
+    const notes = async (...flags: string[]) =>
+      (await run(["check", "--kubeconfig", kubeconfig, ...flags])).stdout.match(/^note.*|"NotRun"/gm);
+    expect(await notes()).toEqual([
+      "note: pod/app: 2 commands were not really run (containers: setup, main); --all-notes lists them",
+    ]);
+    expect(await notes("--all-notes")).toHaveLength(2);
+    expect(await notes("--json")).toHaveLength(2);
+  });
+
   it("rejects a timeout without a unit", async () => {
     expect((await run(["check", "--timeout", "30"])).stderr).toContain("must be a duration");
   });

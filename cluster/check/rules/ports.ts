@@ -3,9 +3,12 @@ import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
 import type { Container, ContainerPort, PodSpec, Service, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
-import type { CheckRule } from "../context.js";
+import { isPodReady } from "../../../client/helpers/pod-util.js";
+import type { Informers } from "../../../client/index.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
-import { podSpecField, templateOf } from "../workloads.js";
+import { settingsOf, withoutComments } from "../settings.js";
+import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
 import { selectedPodSpecs } from "./services.js";
 
 /**
@@ -21,6 +24,39 @@ const declares = (ports: readonly ContainerPort[], port: string | number, protoc
       (declared.name === port || declared.containerPort === port) &&
       (!protocol || (declared.protocol ?? "TCP") === protocol),
   );
+
+const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
+const HANDLERS = ["httpGet", "tcpSocket", "grpc"] as const;
+/** The address of another server, such as `postgres://user@db:5432`. Its port says nothing about this pod. */
+const REMOTE_ADDRESS = /(?:\/\/|@)(?!localhost:)[a-z][\w.-]*:\d+/g;
+
+/** Whether the pod's arguments, environment or configuration files have the number, so that it is probably served. */
+function isPortConfigured(informers: Informers, namespace: string | undefined, spec: PodSpec, port: number): boolean {
+  const number = new RegExp(`(?<![\\w.-])${port}(?![\\w%]|\\.\\d)`);
+  return containersWithFields(spec).some(([container]) =>
+    settingsOf(informers, namespace ?? "", spec, container).some(({ text }) =>
+      number.test(withoutComments(text).replace(REMOTE_ADDRESS, "")),
+    ),
+  );
+}
+
+const isPortProbed = (spec: PodSpec, port: number): boolean =>
+  containersWithFields(spec).some(([container]) =>
+    PROBES.some((probe) => HANDLERS.some((handler) => container[probe]?.[handler]?.port === port)),
+  );
+
+/** Whether the pods are ready with nothing skipped, which proves that their startup and readiness probes succeeded. */
+function hasPassedProbes({ informers, skippedCommands }: CheckContext, subject: CheckSubject): boolean {
+  const pods = podsOf(informers, subject);
+  return (
+    pods.length > 0 &&
+    pods.every(
+      (pod) =>
+        isPodReady(pod) &&
+        pod.spec.containers.every(({ name }) => skippedCommands(pod.metadata.uid ?? "", name).length === 0),
+    )
+  );
+}
 
 const formatPort = (port: string | number, protocol = "TCP"): string =>
   protocol === "TCP" ? `${port}` : `${port}/${protocol}`;
@@ -59,8 +95,8 @@ function isProbePortAcceptable(
 /** Returns the probes of a container that use an undeclared port. */
 function undeclaredProbes(spec: PodSpec, container: Container): ProbePortUse[] {
   const uses: ProbePortUse[] = [];
-  for (const probe of ["startupProbe", "readinessProbe", "livenessProbe"] as const) {
-    for (const handler of ["httpGet", "tcpSocket", "grpc"] as const) {
+  for (const probe of PROBES) {
+    for (const handler of HANDLERS) {
       const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
       if (port !== undefined && !isProbePortAcceptable(spec, container, port, host))
         uses.push({ probe, handler, port });
@@ -70,7 +106,7 @@ function undeclaredProbes(spec: PodSpec, container: Container): ProbePortUse[] {
 }
 
 /** Reports probes that use undeclared ports. Probes usually share a port, so each port is reported once. */
-export const checkProbePorts: CheckRule = (_context, subject) => {
+export const checkProbePorts: CheckRule = (context, subject) => {
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
   return containersWithFields(spec).flatMap(([container, field]) => {
@@ -78,8 +114,12 @@ export const checkProbePorts: CheckRule = (_context, subject) => {
     return [...new Set(undeclared.map(({ port }) => port))].map((port): RawFinding => {
       const uses = undeclared.filter((use) => use.port === port);
       const probes = uses.map(({ probe }) => probe).join("/");
+      const isProven = uses.some(({ probe }) => probe !== "livenessProbe") && hasPassedProbes(context, subject);
+      const isServed =
+        typeof port === "number" &&
+        (isProven || isPortConfigured(context.informers, subject.ref.namespace, spec, port));
       return {
-        severity: "warning",
+        severity: isServed ? "note" : "warning",
         code: "UndeclaredProbePort",
         object: subject.ref,
         field: podSpecField(subject.ref, `${field}.${uses[0].probe}.${uses[0].handler}.port`),
@@ -93,7 +133,7 @@ export const checkProbePorts: CheckRule = (_context, subject) => {
 /** Reports each `targetPort` of a Service that none of the selected pods declares. */
 export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
-  const specs = selectedPodSpecs(informers, service);
+  const specs = selectedPodSpecs(informers, service.object);
   if (specs.length === 0) return [];
   const declared = specs.flatMap(declaredPorts);
 
@@ -116,6 +156,9 @@ export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => 
     }
     if (declared.length === 0 || isHeadless) return [];
     const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;
-    return [{ ...common, severity: "warning", code: "UndeclaredTargetPort", message }];
+    const isServed = specs.some(
+      (spec) => isPortProbed(spec, targetPort) || isPortConfigured(informers, service.ref.namespace, spec, targetPort),
+    );
+    return [{ ...common, severity: isServed ? "note" : "warning", code: "UndeclaredTargetPort", message }];
   });
 };

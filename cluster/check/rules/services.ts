@@ -12,12 +12,12 @@ import type { Informers } from "../../../client/index.js";
 import { listByLabels } from "../../../controllers/runtime/label-index.js";
 import type { CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
-import { type CheckSubject, podsOf, templateOf } from "../workloads.js";
+import { podsOf, templateOf } from "../workloads.js";
 
 type Labels = Readonly<Record<string, string>>;
 
 /** Returns a Service's selector, or undefined if Kubernetes does not manage its endpoints. */
-const selectorOf = ({ spec }: Service): Labels | undefined =>
+export const selectorOf = ({ spec }: Service): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
 /** Finds the active pods with these labels, falling back to the pod templates of workloads. */
@@ -32,9 +32,36 @@ function selectPods(informers: Informers, namespace = "", labels: Labels = {}): 
     .filter(matches);
 }
 
-export function selectedPodSpecs(informers: Informers, { ref, object }: CheckSubject<Service>): PodSpec[] {
-  const labels = selectorOf(object);
-  return labels ? selectPods(informers, ref.namespace, labels).flatMap(({ spec }) => spec ?? []) : [];
+export function selectedPodSpecs(informers: Informers, service: Service): PodSpec[] {
+  const labels = selectorOf(service);
+  return labels ? selectPods(informers, service.metadata.namespace, labels).flatMap(({ spec }) => spec ?? []) : [];
+}
+
+/** Counts the characters that two names share at their start and at their end. */
+function sharedEnds(a: string, b: string): number {
+  const limit = Math.min(a.length, b.length);
+  let start = 0;
+  while (start < limit && a[start] === b[start]) start++;
+  let end = 0;
+  while (start + end < limit && a.at(-1 - end) === b.at(-1 - end)) end++;
+  return start + end;
+}
+
+/**
+ * Returns the most similar name of a Service in the namespace, if any is similar. Edit distance would not do, because
+ * wrong names often have a whole word too many or too few.
+ */
+export function nearestService(informers: Informers, namespace: string, wanted: string): string | undefined {
+  let nearest: string | undefined;
+  let bestScore = 0;
+  for (const {
+    metadata: { name = "" },
+  } of informers.informer(SERVICES).list(namespace)) {
+    const shared = sharedEnds(name, wanted);
+    const score = shared / (name.length + wanted.length);
+    if (2 * shared >= Math.min(name.length, wanted.length) && score > bestScore) [nearest, bestScore] = [name, score];
+  }
+  return nearest;
 }
 
 /**
@@ -52,7 +79,7 @@ function findMisspeltKey(selector: Labels, labels: Labels): string | undefined {
  */
 export const checkServiceSelector: CheckRule<Service> = ({ informers }, service) => {
   const selector = selectorOf(service.object);
-  if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
+  if (!selector || selectedPodSpecs(informers, service.object).length > 0) return [];
 
   const allPods = selectPods(informers, service.ref.namespace);
   for (const { metadata } of allPods) {
@@ -77,7 +104,7 @@ export const checkServiceSelector: CheckRule<Service> = ({ informers }, service)
  * Whether `wanted` looks like a typo of `actual`. Values that differ only in digits, such as `db-0` and `db-1`, do not
  * count.
  */
-const isMisspelling = (wanted: string, actual: string): boolean =>
+export const isMisspelling = (wanted: string, actual: string): boolean =>
   wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && correctTypo(actual, [wanted]) !== undefined;
 
 /**
@@ -108,7 +135,9 @@ export const checkGoverningService: CheckRule = ({ informers }, subject) => {
   const services = informers.informer(SERVICES);
   const service = services.get(ref.namespace ?? "", name);
   if (service) {
-    if (selectsPods(service)) return [];
+    // A Service without a selector is deliberate: a program manages its endpoints.
+    const hasManualEndpoints = service.spec.type !== "ExternalName" && !selectorOf(service);
+    if (hasManualEndpoints || selectsPods(service)) return [];
     return warning(
       say`Service ${name} does not select them`,
       say`set the selector of that Service to the labels of the pods`,

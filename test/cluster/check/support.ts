@@ -49,7 +49,7 @@ export const statefulSet = (container: object = {}, spec: object = {}) =>
   manifest("apps/v1", "StatefulSet", "shop", {
     spec: {
       serviceName: "shop",
-      ...replicated(container, spec),
+      ...replicated({ volumeMounts: [{ name: "data", mountPath: "/data" }], ...container }, spec),
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM_SPEC }],
     },
   });
