@@ -142,9 +142,10 @@ export type StandIn = (config: ContainerConfig) => Program;
 
 /**
  * Called when a command is skipped because it cannot be simulated. `missing` names the unsupported program or feature,
- * and is undefined if the whole command was skipped.
+ * and is undefined if the whole command was skipped. `failure` is the message of an error that was overridden, although
+ * it may be the user's mistake.
  */
-export type OnSkipped = (missing: string | undefined) => void;
+export type OnSkipped = (missing: string | undefined, failure?: string) => void;
 
 /**
  * The prefix of `OnSkipped`'s `missing` argument when a database's init scripts could not load some rows. The affected

@@ -13,10 +13,11 @@ import { CHANGES_ONLY, type Informers } from "../../client/index.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import type { SecretCreators } from "../../controllers/placeholder-secrets/index.js";
 import { lacksRealData } from "../../controllers/placeholder-secrets/plan.js";
-import type { SkippedCommand } from "../../kubelet/logs/skipped.js";
+import { type SkippedCommand, toRecordField } from "../../kubelet/logs/skipped.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Authorizer } from "../../server/auth/authorizer.js";
 import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
+import { findMissingScripts, type MissingScript } from "./missing-scripts.js";
 import { type CheckSubject, containerFieldPath, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
 
 export interface SkippedContainer {
@@ -27,6 +28,8 @@ export interface SkippedContainer {
   /** The container's path within the pod spec. */
   readonly field: string;
   readonly skip: SkippedCommand;
+  /** Absent in the histories of earlier releases. */
+  readonly missingScripts?: readonly MissingScript[];
 }
 
 interface NamespaceHistory {
@@ -115,10 +118,23 @@ export class SkipHistory implements SecretCreators, Controller {
   private recordHook(pod: Pod, container: string, skip: SkippedCommand, { ref: workload, object }: CheckSubject): void {
     const { namespace = "", name = "" } = pod.metadata;
     const { hooks } = this.forNamespace(namespace);
-    if (hooks.some((hook) => hook.pod === name && hook.container === container)) return;
-    const field = containerFieldPath(pod.spec, container);
-    const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
-    this.save(namespace, { hooks: [...hooks, hook].slice(-MAX_HOOK_CONTAINERS) });
+    const earlier = hooks.find((hook) => hook.pod === name && hook.container === container);
+    // Look for scripts now, because Helm may delete the hook's ConfigMap too.
+    const newScripts = findMissingScripts(this.deps.informers, pod, container, skip).filter(
+      ({ path }) => !earlier?.missingScripts?.some((known) => known.path === path),
+    );
+    // A container's first skip stands for all. Later ones only add the failures that they have hidden.
+    if (earlier && !skip.failure && newScripts.length === 0) return;
+    const hook = {
+      workload,
+      pod: name,
+      container,
+      field: containerFieldPath(pod.spec, container),
+      skip: { ...(earlier?.skip ?? skip), ...(skip.failure ? { failure: toRecordField(skip.failure) } : {}) },
+      missingScripts: [...(earlier?.missingScripts ?? []), ...newScripts],
+      isTest: isHelmTest(object),
+    };
+    this.save(namespace, { hooks: [...hooks.filter((other) => other !== earlier), hook].slice(-MAX_HOOK_CONTAINERS) });
   }
 
   private recordIfSecretCreator(pod: Pod, workload: NamedObject): void {

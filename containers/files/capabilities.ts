@@ -1,6 +1,7 @@
 /** The capabilities of a container's processes, as `/proc/self/status` shows them. */
 
 import type { Process } from "../program.js";
+import type { ProcessFiles } from "./files.js";
 
 /** Capability names, ordered by bit number. Source: Linux, include/uapi/linux/capability.h. */
 const NAMES =
@@ -8,7 +9,7 @@ const NAMES =
     " ",
   );
 
-export type Capability = "NET_ADMIN" | "SYS_ADMIN";
+export type Capability = "CHOWN" | "NET_ADMIN" | "SYS_ADMIN";
 
 export interface CapabilityChanges {
   readonly add?: readonly string[];
@@ -38,5 +39,10 @@ export function computeCapabilities(isPrivileged = false, { add = [], drop = [] 
   return (baseMask | toBitMask(add)) & ~toBitMask(drop);
 }
 
+export const includesCapability = (mask: bigint, name: Capability): boolean => (mask & toBitMask([name])) !== 0n;
+
+/** Whether a process may give any file to any user and group. */
+export const mayChangeOwners = (files: ProcessFiles): boolean => files.user.uid === 0 && !files.lacksChownCapability;
+
 export const hasCapability = ({ machine, files }: Process, name: Capability): boolean =>
-  files.user.uid === 0 && (machine.capabilities & toBitMask([name])) !== 0n;
+  files.user.uid === 0 && includesCapability(machine.capabilities, name);

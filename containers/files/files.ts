@@ -83,6 +83,8 @@ export interface ProcessFiles {
   pid: number;
   /** @internal The owner of the files that the process and its children create. Defaults to `user`. */
   newFileOwner?: FileOwner | undefined;
+  /** @internal Set if the container has dropped the capability CHOWN, which only root would have. */
+  lacksChownCapability?: boolean;
   /** @internal */
   observer?: FileObserver | undefined;
   /** Changes the working directory. */

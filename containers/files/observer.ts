@@ -10,13 +10,30 @@ export interface FileAccess {
   readonly mount: Mount | undefined;
 }
 
+/** A change to a file that the file system has refused. */
+export interface RefusedChange extends FileAccess {
+  /**
+   * - `read-only`: the file system is read-only.
+   * - `read-only-entry`: the same for a new folder, link or pipe, which programs often create only if it is missing.
+   * - `missing`: the file or its folder does not exist.
+   * - `not-owner`: the file belongs to another user.
+   * - `new-owner`, `new-group`: the user may not give the file to that user or group.
+   */
+  readonly reason: "read-only" | "read-only-entry" | "missing" | "not-owner" | "new-owner" | "new-group";
+  /** Whether the program gave a relative path. */
+  readonly isRelative: boolean;
+}
+
 /** Observes the file accesses of one process. */
 export interface FileObserver {
   onFileMissing(access: FileAccess): void;
   onFileOpened(access: FileAccess, isWrite: boolean): void;
   onFileRemoved(path: string): void;
-  /** Called when a file cannot be created because the file system is read-only. */
-  onReadOnlyWrite(): void;
+  onChangeRefused(change: RefusedChange): void;
+  /** Called after `onFileMissing` if the program meant to change that file. `path` is as the program gave it. */
+  onChangeOfMissingFile(path: string): void;
+  /** Called after `onFileMissing` if the program needed only that file's folder, which is missing too. */
+  onFolderMissing(): void;
   /** Whether a program that is missing from the simulated container might exist in the real one. */
   mayHaveProgram(name: string): boolean;
   /** Whether a command that mockube skipped, instead of simulating it, might have made this file executable. */

@@ -1,9 +1,10 @@
 import { posix } from "node:path";
 import { SystemError } from "../errors.js";
+import { mayChangeOwners } from "./capabilities.js";
 import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
 import { OpenFile } from "./handle.js";
-import { type ContainerVolume, createSubVolume, type FileOwner, type FileTreeNode } from "./node.js";
-import type { FileAccess, FileObserver } from "./observer.js";
+import { type ContainerVolume, createSubVolume, type FileOwner } from "./node.js";
+import type { FileAccess, FileObserver, RefusedChange } from "./observer.js";
 import {
   type DirectoryEntry,
   type FileTree,
@@ -35,6 +36,13 @@ const describeAccess = (path: string, { path: mountPath, config }: MountedNode["
   mount: config,
 });
 
+type FileLocation = Pick<MountedNode, "path" | "mount">;
+
+const locateEntry = ({ path, mount }: MountedFolder, name: string): FileLocation => ({
+  path: posix.join(path, name),
+  mount,
+});
+
 /** One process's view of a file tree. Errors are checked in the same order as on Linux. */
 export class FileTreeView implements ProcessFiles {
   umask = 0o022;
@@ -42,6 +50,7 @@ export class FileTreeView implements ProcessFiles {
   pid = 0;
   /** The owner of the files that the process creates. Defaults to `user`. */
   newFileOwner: FileOwner | undefined;
+  lacksChownCapability = false;
   /** Is notified of the files that the process opens, removes or fails to find. */
   observer: FileObserver | undefined;
   /** The cached result of `credentials`, which every path lookup needs. */
@@ -100,9 +109,12 @@ export class FileTreeView implements ProcessFiles {
 
   open(path: string, flags: Opening): Handle {
     if (this.openFiles.size >= MAX_OPEN_FILES) throw new SystemError("EMFILE");
-    const { node, mount, isNew } = flags.create ? this.findOrCreate(path, flags) : { ...this.find(path), isNew: false };
+    const place = flags.create ? this.findOrCreate(path, flags) : { ...this.find(path), isNew: false };
+    const { node, mount, isNew } = place;
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
+      // Report this first, because the write would fail with any permissions.
+      if (flags.write && mount.readOnly) this.reportRefusal("read-only", path, place);
       if (flags.read && !hasPermission(this.user, { node }, "read")) throw new SystemError("EACCES");
       if (flags.write && !hasPermission(this.user, { node }, "write")) throw new SystemError("EACCES");
       if (flags.write && mount.readOnly) throw new SystemError("EROFS");
@@ -207,19 +219,26 @@ export class FileTreeView implements ProcessFiles {
   }
 
   setMode(path: string, mode: number): void {
-    const node = this.resolveOwned(path);
-    const { gid } = node.stat();
+    const place = this.resolveWritable(path);
+    const { node } = place;
+    const { uid, gid } = node.stat();
+    if (this.user.uid !== 0 && this.user.uid !== uid) {
+      this.reportRefusal("not-owner", path, place);
+      throw new SystemError("EPERM");
+    }
     // Users may not set setgid for a group that they are not in.
-    node.setMode(mode & (this.isRootOrInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
+    node.setMode(mode & (this.user.uid === 0 || this.isInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
   }
 
   setOwner(path: string, uid: number, gid: number): void {
-    const node = this.resolveOwned(path);
+    const place = this.resolveWritable(path);
+    const { node } = place;
     const old = node.stat();
-    // Only root may change the owner. Other users may change the group, but only to one of their own.
-    const isGroupAllowed = gid === old.gid || this.isRootOrInGroup(gid);
-    const isAllowed = this.user.uid === 0 || (uid === old.uid && isGroupAllowed);
-    if (!isAllowed) throw new SystemError("EPERM");
+    const refusal = this.findChownRefusal(old, { uid, gid });
+    if (refusal) {
+      this.reportRefusal(refusal, path, place);
+      throw new SystemError("EPERM");
+    }
 
     node.setOwner(uid, gid);
     // Changing a file's owner clears its setuid and setgid bits.
@@ -228,8 +247,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   setTime(path: string, modified: number): void {
-    const place = this.find(path);
-    if (place.mount.readOnly) throw new SystemError("EROFS");
+    const place = this.resolveWritable(path);
     if (!hasPermission(this.user, place, "write") && this.user.uid !== place.node.stat().uid)
       throw new SystemError("EACCES");
     place.node.setTime(modified);
@@ -256,6 +274,7 @@ export class FileTreeView implements ProcessFiles {
   fork(user = this.user): ProcessFiles {
     const child = new FileTreeView(this.tree, user, this.folder);
     child.umask = this.umask;
+    child.lacksChownCapability = this.lacksChownCapability;
     child.observer = this.observer;
     if (user === this.user) child.newFileOwner = this.newFileOwner;
     return child;
@@ -273,6 +292,7 @@ export class FileTreeView implements ProcessFiles {
     const place = this.resolveFolder(path);
     if (this.user.uid !== 0) throw new SystemError("EPERM");
     const child = new FileTreeView(this.tree.chroot(place, isNode), this.user);
+    child.lacksChownCapability = this.lacksChownCapability;
     child.umask = this.umask;
     return child;
   }
@@ -326,30 +346,33 @@ export class FileTreeView implements ProcessFiles {
     noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
     followLinks = false,
   ): DirectoryEntry {
-    return this.tree.resolveEntry(this.credentials, this.folder, path, followLinks, noParentError);
+    try {
+      return this.tree.resolveEntry(this.credentials, this.folder, path, followLinks, noParentError);
+    } catch (error) {
+      if (error instanceof SystemError && error.code === "ENOENT") this.observer?.onFolderMissing();
+      throw error;
+    }
   }
 
-  private findOrCreate(
-    path: string,
-    flags: Opening,
-  ): Pick<MountedNode, "node" | "mount"> & { readonly isNew: boolean } {
+  private findOrCreate(path: string, flags: Opening): MountedNode & { readonly isNew: boolean } {
+    if (this.observer && !this.tryFind(path)) this.observer.onChangeOfMissingFile(path);
     const followLinks = !flags.exclusive;
     const { folder, name, resolved } = this.resolveEntry(path, "EISDIR", followLinks);
     if (resolved && flags.exclusive) throw new SystemError("EEXIST");
     if (resolved) return { ...resolved, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
-    // Report the failed write only for an absolute path. With the real image's WORKDIR, a relative path might lead to a
-    // writable volume.
-    if (folder.mount.readOnly && path.startsWith("/")) this.observer?.onReadOnlyWrite();
+    const place = locateEntry(folder, name);
+    if (folder.mount.readOnly) this.reportRefusal("read-only", path, place);
     this.checkFolderWritable(folder);
     const node = folder.node.makeFile(name, (flags.mode ?? 0o666) & ~this.umask, this.ownerForNewEntry(folder));
-    return { node, mount: folder.mount, isNew: true };
+    return { ...place, node, isNew: true };
   }
 
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private resolveForCreate(path: string): DirectoryEntry {
     const entry = this.resolveEntry(path, "EEXIST");
     if (entry.resolved) throw new SystemError("EEXIST");
+    if (entry.folder.mount.readOnly) this.reportRefusal("read-only-entry", path, locateEntry(entry.folder, entry.name));
     this.checkFolderWritable(entry.folder);
     return entry;
   }
@@ -362,6 +385,7 @@ export class FileTreeView implements ProcessFiles {
     const { folder, name, resolved } = this.resolveEntry(stripTrailingSlash(path), noParentError);
     if (!resolved) throw new SystemError("ENOENT");
     if (hasDirectorySuffix(path) && resolved.node.kind !== "directory") throw new SystemError("ENOTDIR");
+    if (folder.mount.readOnly) this.reportRefusal("read-only", path, resolved);
     this.checkFolderWritable(folder, resolved);
     return { folder, name, resolved };
   }
@@ -392,17 +416,30 @@ export class FileTreeView implements ProcessFiles {
     return { uid: owner.uid, gid: (mode & SETGID) !== 0 ? gid : owner.gid };
   }
 
-  private isRootOrInGroup(gid: number): boolean {
-    return this.user.uid === 0 || this.user.gid === gid || this.user.groups.includes(gid);
+  private isInGroup(gid: number): boolean {
+    return this.user.gid === gid || this.user.groups.includes(gid);
   }
 
   /**
-   * Resolves a path for chmod or chown. Throws unless the mount is writable and the user is root or the file's owner.
+   * Without the capability CHOWN, users may change only the group of their own files, and only to one of their groups.
+   * Source: chown(2).
    */
-  private resolveOwned(path: string): FileTreeNode {
-    const { node, mount } = this.find(path);
-    if (mount.readOnly) throw new SystemError("EROFS");
-    if (this.user.uid !== 0 && this.user.uid !== node.stat().uid) throw new SystemError("EPERM");
-    return node;
+  private findChownRefusal(old: FileOwner, { uid, gid }: FileOwner): RefusedChange["reason"] | undefined {
+    if (mayChangeOwners(this)) return undefined;
+    if (uid !== old.uid && uid !== this.user.uid) return "new-owner";
+    if (old.uid !== this.user.uid) return "not-owner";
+    return gid === old.gid || this.isInGroup(gid) ? undefined : "new-group";
+  }
+
+  /** Resolves a path whose metadata is to be changed. Throws unless its mount is writable. */
+  private resolveWritable(path: string): MountedNode {
+    const place = this.find(path);
+    if (!place.mount.readOnly) return place;
+    this.reportRefusal("read-only", path, place);
+    throw new SystemError("EROFS");
+  }
+
+  private reportRefusal(reason: RefusedChange["reason"], givenPath: string, { path, mount }: FileLocation): void {
+    this.observer?.onChangeRefused({ ...describeAccess(path, mount), reason, isRelative: !givenPath.startsWith("/") });
   }
 }

@@ -21,7 +21,8 @@ export function assignDataOwner(files: ProcessFiles, folder: string, accountName
   const account = readUsers(files).find(({ name }) => name === accountName);
   if (files.user.uid !== 0 || !account) return;
   makeFolders(files, posix.dirname(folder));
-  if (files.kind(folder)) changeOwnerRecursively(files, files.real(folder), account.id);
+  // Without the capability, some real entry points fail and others skip this step, depending on the image's version.
+  if (files.kind(folder) && !files.lacksChownCapability) changeOwnerRecursively(files, files.real(folder), account.id);
   const [_name, _password, _uid, gid] = account.fields;
   files.newFileOwner = { uid: account.id, gid: Number(gid) };
 }

@@ -268,7 +268,7 @@ export class Task implements Process, Child {
     await this.turn();
     const sink = this.descriptors.get(fd)?.sink;
     if (!sink) throw new SystemError("EBADF");
-    if (typeof data === "string") this.trace?.onOutput(data);
+    if (typeof data === "string") this.trace?.onOutput(data, fd === 2);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     const isReaderOpen = await this.wait<boolean>((done) => sink.write(bytes, done));
     if (isReaderOpen) return;

@@ -50,7 +50,7 @@ export class MainProcess {
       stopsAtProgram: isStrict || image.main !== undefined,
       isStrict,
       onGap: (gap) => this.reportGap(gap),
-      onAbandon: () => this.replaceAbandonedCommand(),
+      onAbandon: (failure) => this.replaceAbandonedCommand(failure),
       isUnknown: (code) => this.isExitCodeUncertain(code),
     });
 
@@ -142,7 +142,7 @@ export class MainProcess {
    * Replaces a command whose result cannot be simulated. The replacement is the program that the user registered for
    * the image, or else a process that idles or exits at once.
    */
-  private replaceAbandonedCommand(): void {
+  private replaceAbandonedCommand(failure: string | undefined): void {
     const { kernel, supervisor, config, image, args, isStrict } = this;
     this.closePorts?.();
     this.isPlaceholder = true;
@@ -166,7 +166,7 @@ export class MainProcess {
       return;
     }
     // Passing no name reports the whole command as skipped.
-    config.onSkipped?.(undefined);
+    config.onSkipped?.(undefined, isStrict ? undefined : failure);
     if (!isStrict) config.onAbandoned?.();
   }
 }

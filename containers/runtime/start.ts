@@ -1,5 +1,5 @@
 import type { ContainerConfig, RunningContainer } from "../container.js";
-import { computeCapabilities } from "../files/capabilities.js";
+import { computeCapabilities, includesCapability } from "../files/capabilities.js";
 import { FileQuota } from "../files/quota.js";
 import type { Image } from "../images/image.js";
 import { makeFolders } from "../images/write.js";
@@ -78,6 +78,7 @@ export function startContainer(
   makeFolders(writableRoot, workingDir);
   image.prepareFiles?.(writableRoot);
   const files = root.fork(user);
+  files.lacksChownCapability = !includesCapability(kernel.capabilities, "CHOWN");
   files.enter(workingDir);
 
   const env = buildEnvironment(config, image, home);

@@ -30,9 +30,9 @@ export function startSupervised(
     streams: initialState.descriptors,
     main: main.supervisor,
     onGap: ({ name }) => onSkipped(name),
-    onAbandon() {
+    onAbandon(failure) {
       // If no specific program or feature was reported, report the whole command as skipped.
-      if (supervisor.counts.gaps === 0) onSkipped(undefined);
+      if (supervisor.counts.gaps === 0 || failure) onSkipped(undefined, failure);
       kernel.endSupervised(supervisor);
     },
   });

@@ -15,8 +15,17 @@ import { DEFAULT_PATH, INCOMPLETE_MARKER, mayExistInRealImage, PACKAGE_FOLDER } 
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
 /** Matches paths in the folders that packages install into. */
 const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
-/** Matches library and certificate files. A real image has many that the simulated image lacks. */
-const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
+/** Matches library files. A real image has many that the simulated image lacks. */
+const LIBRARY_FILE = /^\/usr\/(?:local\/)?(?:lib|share)\/(?!nginx\/html)/;
+/** Match what distributions ship in /etc/ssl and /etc/pki. Any other certificate must come from the pod. */
+const TRUST_STORE_FILES = [
+  /^\/etc\/ssl(?:\/(?:certs|private|cert\.pem|misc(?:\/.*)?|[^/]+\.cnf(?:\.dist)?))?$/,
+  // Bundles, links named after a hash, and files named after a certificate authority.
+  /^\/etc\/ssl\/certs\/(?:ca-|java|[\da-f]{8}\.\d|.*[A-Z])/,
+  // Debian's sample certificate, and shell patterns that matched nothing.
+  /^\/etc\/(?:ssl|pki)\/.*(?:snakeoil|\*)/,
+  /^\/etc\/pki(?:$|\/(?:ca-trust|java|nssdb|rpm-gpg|tls)(?:\/|$))/,
+];
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 /** Paths in /sys and /proc, of which mockube simulates only the most common. */
 const KERNEL_FILE = /^\/(?:sys|proc)\/\D/;
@@ -46,7 +55,10 @@ export class ContainerKnowledge {
 
   constructor(
     private readonly image: Image,
-    private readonly config: Pick<ContainerConfig, "uid" | "mounts" | "isForeign" | "hasUnknownSecret">,
+    private readonly config: Pick<
+      ContainerConfig,
+      "uid" | "isRootReadOnly" | "mounts" | "isForeign" | "hasUnknownSecret"
+    >,
   ) {}
 
   get isUnknownImage(): boolean {
@@ -56,6 +68,14 @@ export class ContainerKnowledge {
   /** Whether the container's user comes from an image that mockube does not know. */
   get isUnknownUser(): boolean {
     return this.isUnknownImage && this.config.uid === undefined;
+  }
+
+  get isRootReadOnly(): boolean {
+    return this.config.isRootReadOnly === true;
+  }
+
+  get hasWritableVolume(): boolean {
+    return this.config.mounts.some(({ source, readOnly }) => source.kind === "folder" && !readOnly);
   }
 
   /**
@@ -151,7 +171,9 @@ export class ContainerKnowledge {
   /** Whether the path is a library, certificate or entrypoint file, which incomplete simulated images leave out. */
   private isOmittedFromImage(path: string): boolean {
     const { isComplete, entrypoint } = this.image;
-    return !isComplete && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
+    if (isComplete) return false;
+    if (LIBRARY_FILE.test(path) || TRUST_STORE_FILES.some((pattern) => pattern.test(path))) return true;
+    return entrypoint !== undefined && ENTRYPOINT_FILE.test(path);
   }
 
   /** Whether a volume could contain programs on a real node that it lacks in the simulation. */

@@ -4,6 +4,10 @@
  *
  * A gap is a point where the command needed something that mockube lacks. After a gap, a failure counts only if it
  * would also occur on a real node. A command that cannot continue without the missing result is abandoned.
+ *
+ * A failure is certain if the pod's spec or the script's text causes it, and no gap can have changed the failed
+ * command's arguments or the way to it. If only the first holds, the failure is "suspect": it is overridden, but its
+ * message is reported.
  */
 import { DEV_NULL, type Descriptor } from "../kernel/descriptor.js";
 import type { Process } from "../program.js";
@@ -37,8 +41,11 @@ export interface SupervisorOptions {
   readonly isStrict?: boolean;
   /** Called to report a gap. */
   onGap(gap: Gap): void;
-  /** Called when the command is abandoned. It must end the command's processes. */
-  onAbandon(): void;
+  /**
+   * Called when the command is abandoned, with the message of a suspect failure if this overrides one. It must end the
+   * command's processes.
+   */
+  onAbandon(failure: string | undefined): void;
   /** Decides whether the exit code is unreliable. By default, it is unreliable if a gap may have caused the failure. */
   isUnknown?(code: number): boolean;
 }
@@ -48,6 +55,7 @@ export interface SupervisorOptions {
  * misses, such as recursion.
  */
 const MAX_SKIPPED_PROGRAMS = 1000;
+const MAX_CHECKED_SCRIPTS = 8;
 
 export class Supervisor {
   /** Running totals, which a shell compares before and after a condition or loop iteration. */
@@ -67,6 +75,10 @@ export class Supervisor {
    * Set if the latest command would also have failed on a real node. "exit" is a deliberate failure, such as `exit 1`.
    */
   private certainFailureCause: "error" | "exit" | undefined;
+  /** The error message of the latest command, if its failure may be the user's mistake. */
+  private suspectFailure: string | undefined;
+  private hasReadGuessedValue = false;
+  private readonly syntaxChecks: (() => string | undefined)[] = [];
 
   constructor(readonly options: SupervisorOptions) {}
 
@@ -86,6 +98,20 @@ export class Supervisor {
   /** Whether anything in the container may differ from the real one. */
   get hasUnknownState(): boolean {
     return this.hasGap("program") || this.hasUnknownData;
+  }
+
+  /** Whether the command has needed a file, variable or result that only the real container has. */
+  get lacksData(): boolean {
+    return this.hasGap("content") || this.hasGap("result");
+  }
+
+  /** Whether a script's variables may have other values in the real container. */
+  get hasGuessedValue(): boolean {
+    return this.hasReadGuessedValue || this.lacksData;
+  }
+
+  recordGuessedValue(): void {
+    this.hasReadGuessedValue = true;
   }
 
   /** Whether a failure at this point may be due to a gap. */
@@ -124,6 +150,7 @@ export class Supervisor {
 
   private recordSkippedProgram(name: string, isNeeded: boolean): void {
     this.counts.skippedPrograms++;
+    this.suspectFailure = undefined;
     this.options.knowledge.noteSkippedProgram(name);
     if (isNeeded || this.options.stopsAtProgram || this.counts.skippedPrograms >= MAX_SKIPPED_PROGRAMS) this.abandon();
   }
@@ -133,6 +160,19 @@ export class Supervisor {
     if (this.hasUnknownData) return;
     this.counts.certainFailures++;
     this.certainFailureCause = "error";
+  }
+
+  /** Records the error output of a failure that may be the user's mistake, in case it is overridden. */
+  recordSuspectFailure(output: string): void {
+    this.suspectFailure = output.trim().split("\n", 1)[0] || undefined;
+  }
+
+  /**
+   * Registers a function that returns a script's syntax error. It is called if the command is abandoned, because the
+   * shell then never reads the rest of the script.
+   */
+  addSyntaxCheck(findError: () => string | undefined): void {
+    if (this.syntaxChecks.length < MAX_CHECKED_SCRIPTS) this.syntaxChecks.push(findError);
   }
 
   /**
@@ -153,6 +193,16 @@ export class Supervisor {
   /** Forgets the cause of the last failure, because the script has continued past it. */
   clearFailure(): void {
     this.certainFailureCause = undefined;
+    this.suspectFailure = undefined;
+  }
+
+  /** Returns a function that restores the cause of the last failure, for a trap that runs before the shell exits. */
+  saveFailure(): () => void {
+    const { certainFailureCause, suspectFailure } = this;
+    return () => {
+      this.certainFailureCause = certainFailureCause ?? this.certainFailureCause;
+      this.suspectFailure = suspectFailure ?? this.suspectFailure;
+    };
   }
 
   /** Called when a built-in server has started, which shows that earlier missing files and results did not matter. */
@@ -164,6 +214,7 @@ export class Supervisor {
   /** Called when the command's main process exits or times out. */
   finish(code: number): void {
     if (!this.isActive) return;
+    if (code === 0) this.suspectFailure = undefined;
     const isCodeUnreliable = this.options.isUnknown?.(code) ?? (code !== 0 && this.isFailureUncertain);
     if (isCodeUnreliable) this.abandon();
     this.release();
@@ -174,7 +225,7 @@ export class Supervisor {
     if (!this.isActive) return;
     this.release();
     if (this.latentGap) this.options.onGap(this.latentGap);
-    this.options.onAbandon();
+    this.options.onAbandon(this.suspectFailure ?? this.syntaxChecks.map((findError) => findError()).find(Boolean));
   }
 
   /** Ends supervision when the user's program takes over, because its results are real. */

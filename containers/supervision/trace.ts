@@ -3,12 +3,14 @@
  * node) or due to a gap (something that mockube lacks; see supervisor.ts). Programs probe for many optional files, so a
  * missing file is usually reported to the supervisor only if the process then fails.
  */
+import { posix } from "node:path";
 import type { Duplex } from "node:stream";
-import { type FileAccess, type FileObserver, runUnobserved } from "../files/observer.js";
+import { type FileAccess, type FileObserver, type RefusedChange, runUnobserved } from "../files/observer.js";
 import { type Connected, isLoopback } from "../kernel/network.js";
 import { isNotSimulatedError } from "../kernel/unsimulated.js";
 import type { Process } from "../program.js";
 import { isInternetHost } from "./knowledge.js";
+import { judgeRefusal, spellsOutPath } from "./refusals.js";
 import type { Gap, Supervisor } from "./supervisor.js";
 
 const MAX_MISSING_FILES = 16;
@@ -29,6 +31,10 @@ export class ProcessTrace implements FileObserver {
   private hasReachedPlaceholder = false;
   private hasWrittenFile = false;
   private hasCertainError = false;
+  private refusedChange: RefusedChange | undefined;
+  /** The source text of the shell command that is running, or that started the process. */
+  private commandText = "";
+  private lastErrorOutput = "";
 
   constructor(
     readonly supervisor: Supervisor,
@@ -41,6 +47,13 @@ export class ProcessTrace implements FileObserver {
 
   inheritFrom(parent: ProcessTrace): void {
     this.hasBackgroundAncestor = parent.isBackground || parent.hasBackgroundAncestor;
+    this.commandText = parent.commandText;
+  }
+
+  onCommandStart(text: string): void {
+    this.commandText = text;
+    // mockube sets HOME, but an unknown image may have another value.
+    if (this.knowledge.isUnknownImage && /\$\{?HOME\b|~\//.test(text)) this.supervisor.recordGuessedValue();
   }
 
   /**
@@ -103,9 +116,26 @@ export class ProcessTrace implements FileObserver {
     this.knowledge.noteChange(path);
   }
 
-  onReadOnlyWrite(): void {
-    // The error is not certain if a variable was missing, because the path may have been built from it.
-    if (this.missingAccountOrVariable === undefined) this.hasCertainError = true;
+  onChangeRefused(change: RefusedChange): void {
+    // In a recursive change, the first refusal is for the path that the command names.
+    if (!this.refusedChange || this.refusedChange.reason === "missing") this.refusedChange = change;
+  }
+
+  onChangeOfMissingFile(path: string): void {
+    const access = this.missingFiles.at(-1);
+    // A lookup can fail without a missing file, and `access` is then about another path.
+    if (!access || posix.basename(access.path) !== posix.basename(path)) return;
+    // On a read-only root, the change fails whether or not the real image has the file.
+    if (access.isInImage && this.knowledge.isRootReadOnly)
+      this.onChangeRefused({ ...access, reason: "missing", isRelative: !path.startsWith("/") });
+  }
+
+  onFolderMissing(): void {
+    const access = this.missingFiles.pop();
+    if (!access) return;
+    // The file stays last, because a gap is named after the last candidate.
+    this.onFileMissing({ ...access, path: posix.dirname(access.path) });
+    this.onFileMissing(access);
   }
 
   /**
@@ -124,8 +154,20 @@ export class ProcessTrace implements FileObserver {
     return this.knowledge.isForeignProgram(this.process.files, name);
   }
 
-  onVariableMissing(name: string): void {
-    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.missingAccountOrVariable = `$${name}`;
+  /** `hasDefault` is set for expansions such as `${NAME:-default}`, which expect that the variable may be unset. */
+  onVariableMissing(name: string, hasDefault = false): void {
+    if (!this.knowledge.isUnknownImage || !/^[A-Z]/.test(name)) return;
+    this.supervisor.recordGuessedValue();
+    if (!hasDefault) this.missingAccountOrVariable = `$${name}`;
+  }
+
+  /** Called when a shell has printed an error in the script itself: invalid syntax, or an unbound variable. */
+  onScriptError(isCertain: boolean): void {
+    const { supervisor } = this;
+    supervisor.clearFailure();
+    if (isCertain) supervisor.recordCertainFailure();
+    // A missing file, such as a library of the image, is the likelier cause.
+    if (isCertain || !supervisor.lacksData) supervisor.recordSuspectFailure(this.lastErrorOutput);
   }
 
   /** Records a DNS lookup. Only the last query counts, because a resolver walks its search list until a name exists. */
@@ -151,7 +193,8 @@ export class ProcessTrace implements FileObserver {
    * Records a gap if the output contains a "not simulated" error. When a simulated server refuses a request, the
    * client's output is the only sign of it.
    */
-  onOutput(text: string): void {
+  onOutput(text: string, isError = false): void {
+    if (isError) this.lastErrorOutput = text;
     if (isNotSimulatedError(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
   }
 
@@ -163,7 +206,9 @@ export class ProcessTrace implements FileObserver {
     const { supervisor, uncertainInput } = this;
     if (isTest) this.missingAccountOrVariable = undefined;
     if (code !== 0 || isTest) {
-      this.classifyFailure();
+      if (!this.classifyRefusal()) this.classifyFailure();
+      // The script may use the output of a command that failed only because a program was skipped.
+      if (supervisor.isFailureUncertain && supervisor.isOutputCaptured(this.process)) supervisor.recordGuessedValue();
     } else if (uncertainInput && this.hasReachedPlaceholder && supervisor.options.main) {
       // A probe or hook reports nothing but its exit code, so its success is unknown too.
       supervisor.addGap(uncertainInput);
@@ -175,6 +220,28 @@ export class ProcessTrace implements FileObserver {
     if (this.missingFiles.length > 0) this.missingFiles = [];
     this.missingAccountOrVariable = undefined;
     this.hasCertainError = false;
+    this.refusedChange = undefined;
+    this.lastErrorOutput = "";
+  }
+
+  /** Classifies a failure that is due to a refused change to a file. Returns false if it may have another cause. */
+  private classifyRefusal(): boolean {
+    const { supervisor, knowledge, process, refusedChange: change } = this;
+    if (!change) return false;
+    const isPathGuessed = supervisor.hasGuessedValue && !spellsOutPath(this.commandText, change.path);
+    const certainty = runUnobserved(process.files, () => judgeRefusal(knowledge, process.files, change, isPathGuessed));
+    if (certainty !== "unknown") supervisor.recordSuspectFailure(this.lastErrorOutput);
+
+    // In the real image, the new owner's name may stand for the user's own ID.
+    const isOwnerGuessed = change.reason === "new-owner" && ACCOUNT_FILES.includes(this.missingAccountOrVariable ?? "");
+    if (certainty === "certain" && !isOwnerGuessed) {
+      // After a branch, the real script may never have reached this command.
+      if (!supervisor.hasBranched) supervisor.recordCertainFailure();
+      return true;
+    }
+    if (!knowledge.isUnknownImage && !knowledge.isForeign(change)) return false;
+    supervisor.addGap({ kind: "content", name: change.path }, supervisor.isOutputCaptured(process));
+    return true;
   }
 
   /**

@@ -29,6 +29,8 @@ export interface SkippedCommand {
   readonly source: SkipSource;
   /** The program or file that mockube lacks. Absent if the entire source was skipped. */
   readonly missing?: string | undefined;
+  /** The message of an error that was overridden, although it may be the user's mistake. */
+  readonly failure?: string | undefined;
 }
 
 /** Whether the container's own command was affected, and not only a probe or hook. */
@@ -43,7 +45,7 @@ export const incompleteDataOf = ({ missing }: SkippedCommand): string | undefine
 
 /** Limits for the record of one container. */
 const MAX_SKIPS_PER_SOURCE = 5;
-const MAX_NAME_LENGTH = 300;
+const MAX_FIELD_LENGTH = 300;
 
 export interface SkippedCommands {
   add(uid: string, container: string, skip: SkippedCommand): void;
@@ -51,14 +53,17 @@ export interface SkippedCommands {
   clear(uid: string, container: string): void;
 }
 
-const formatSkip = ({ source, missing = "" }: SkippedCommand): string =>
-  `${source}\t${missing.slice(0, MAX_NAME_LENGTH).replace(/\s/g, " ")}`;
+/** Shortens a text, and removes the record's separators from it. */
+export const toRecordField = (text: string): string => text.slice(0, MAX_FIELD_LENGTH).replace(/\s/g, " ");
+
+const formatSkip = ({ source, missing = "", failure }: SkippedCommand): string =>
+  [source, missing, ...(failure ? [failure] : [])].map(toRecordField).join("\t");
 
 /** Parses one line of the record. Lines written by earlier releases contain only the name of the missing program. */
 function parseSkip(line: string): SkippedCommand {
   const source = SOURCES.find((name) => line.startsWith(`${name}\t`));
-  const missing = source ? line.slice(source.length + 1) : line;
-  return { source: source ?? "command", ...(missing ? { missing } : {}) };
+  const [missing, failure] = source ? line.split("\t").slice(1) : [line];
+  return { source: source ?? "command", ...(missing ? { missing } : {}), ...(failure ? { failure } : {}) };
 }
 
 /**
@@ -77,6 +82,7 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
       const recorded = list(uid, container).filter(({ source }) => source === skip.source);
       const line = formatSkip(skip);
       if (recorded.map(formatSkip).includes(line)) return;
+      if (skip.failure && recorded.some(({ failure }) => failure)) return;
       // The limit does not apply to an entirely skipped source, or to a report of incomplete data.
       if (skip.missing && !incompleteDataOf(skip) && recorded.length >= MAX_SKIPS_PER_SOURCE) return;
       if (isFolderLost?.()) return;

@@ -155,8 +155,8 @@ export class ContainerProgram {
    * recorded if an idle process has replaced the container's command.
    */
   createSkipRecorder(source: SkipSource): OnSkipped {
-    return (missing) => {
-      const key = `${source} ${missing}`;
+    return (missing, failure) => {
+      const key = `${source} ${missing} ${failure !== undefined}`;
       this.recordedSkips ??= new Set();
       if (!this.runsCommand || this.hasExited || this.recordedSkips.has(key)) return;
       const isWholeSourceSkipped = missing === undefined;
@@ -165,7 +165,7 @@ export class ContainerProgram {
       this.host.recordSkip(
         this.runtime,
         this.containerRuntime,
-        isWholeSourceSkipped ? { source } : { source, missing },
+        isWholeSourceSkipped ? { source, ...(failure ? { failure } : {}) } : { source, missing },
       );
     };
   }

@@ -66,9 +66,9 @@ const expandCommand = ({ env = [] }: ContainerSpec, command: readonly string[] =
 
 async function execProbe(target: HandlerTarget, argv: readonly string[], timeoutSeconds: number): Promise<ProbeResult> {
   let hasSkipped = false;
-  const onSkipped: OnSkipped = (missing) => {
+  const onSkipped: OnSkipped = (missing, failure) => {
     hasSkipped = true;
-    target.onSkipped(missing);
+    target.onSkipped(missing, failure);
   };
   try {
     const outcome = await execInContainer(target.running, argv, target.clock, onSkipped, timeoutSeconds * 1000);

@@ -6,19 +6,15 @@ import { type Phrase, say } from "../../../client/component/phrase.js";
 import { incompleteDataOf } from "../../../kubelet/logs/skipped.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
+import { findMissingScripts } from "../missing-scripts.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
 import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
+import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
 function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
   if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
   const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);
   return say`${what} in container ${container} of pod ${pod} was not really run: it is not simulated by mockube`;
-}
-
-function skipField({ workload, field, skip: { source } }: SkippedContainer): string {
-  if (source === "opaque") return podSpecField(workload, field);
-  const isHook = source === "postStart" || source === "preStop";
-  return podSpecField(workload, isHook ? `${field}.lifecycle.${source}` : `${field}.${source}`);
 }
 
 const FIX = say`run the real program with mockube run, or test it on a real cluster`;
@@ -27,7 +23,7 @@ const toNote = (skipped: SkippedContainer): RawFinding => ({
   severity: "note",
   code: NOT_RUN,
   object: skipped.workload,
-  field: skipField(skipped),
+  field: sourceField(skipped, skipped.skip.source),
   message: describeSkip(skipped),
   fix: FIX,
 });
@@ -62,17 +58,21 @@ const allContainerNames = (spec: Pod["spec"]): string[] =>
  */
 function findSkippedCommands(context: CheckContext, subject: CheckSubject): SkippedContainer[] {
   const skipsByCommand = new Map<string, SkippedContainer>();
-  for (const { metadata, spec } of podsOf(context.informers, subject)) {
+  for (const pod of podsOf(context.informers, subject)) {
+    const { metadata, spec } = pod;
     for (const name of allContainerNames(spec)) {
       for (const skip of context.skippedCommands(metadata.uid ?? "", name)) {
         const key = `${name} ${skip.missing ?? skip.source}`;
-        if (skipsByCommand.has(key)) continue;
+        // Prefer a pod in which the skip has hidden a failure.
+        if (skipsByCommand.has(key) && (!skip.failure || skipsByCommand.get(key)?.skip.failure)) continue;
         skipsByCommand.set(key, {
           workload: subject.ref,
           pod: metadata.name ?? "",
           container: name,
           field: containerFieldPath(spec, name),
           skip,
+          // After an upgrade, a terminating pod may refer to scripts of the previous ConfigMap.
+          missingScripts: metadata.deletionTimestamp ? [] : findMissingScripts(context.informers, pod, name, skip),
         });
       }
     }
@@ -91,7 +91,11 @@ function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
 export const checkSkipped: CheckRule = (context, subject) => {
   const skipped = findSkippedCommands(context, subject);
   const skippedTest = isPassedHelmTest(subject) ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
-  return [...(skippedTest ? [toTestWarning(skippedTest)] : []), ...skipped.map(toFinding)];
+  return [
+    ...(skippedTest ? [toTestWarning(skippedTest)] : []),
+    ...reportOverriddenFailures(skipped),
+    ...skipped.map(toFinding),
+  ];
 };
 
 /** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */
@@ -100,5 +104,5 @@ export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, name
     const resource = WORKLOADS.get(hook.workload.kind);
     const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
     if (workload && !workload.metadata.deletionTimestamp) return [];
-    return hook.isTest ? [toTestWarning(hook), toNote(hook)] : [toNote(hook)];
+    return [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), toNote(hook)];
   });

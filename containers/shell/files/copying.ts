@@ -1,5 +1,7 @@
 /** Copies and removes whole trees of files. */
+
 import { SystemError } from "../../errors.js";
+import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
@@ -54,8 +56,8 @@ async function copyBytes(process: Process, from: Handle, to: Handle): Promise<vo
 }
 
 function preserveAttributes(files: ProcessFiles, path: string, { mode, uid, gid, modified }: Stat): void {
-  // Only root can change the owner. For other users, skip that step silently.
-  if (files.user.uid === 0) files.setOwner(path, uid, gid);
+  // Without the right to change the owner, skip that step silently.
+  if (mayChangeOwners(files)) files.setOwner(path, uid, gid);
   files.setMode(path, mode);
   files.setTime(path, modified);
 }

@@ -1,4 +1,5 @@
 /** Commands that change a file's mode or owner. */
+import { runUnobserved } from "../../files/observer.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { applyModeSpec, formatMode } from "../modes.js";
@@ -16,6 +17,7 @@ async function forEachPath(
   const { files } = process;
   let code = 0;
   const visit = async (path: string): Promise<void> => {
+    if (files.observer && !files.kind(path)) files.observer.onChangeOfMissingFile(path);
     await action(path);
     if (!options.has("R") || files.lstat(path).kind !== "directory") return;
     const children = files.names(path).map((name) => join(path, name));
@@ -75,8 +77,10 @@ async function changeOwner(
   paths: readonly string[],
 ): Promise<number> {
   const { files } = process;
-  const users = readUsers(files);
-  const groups = readGroups(files);
+  const readAccounts = () => [readUsers(files), readGroups(files)];
+  // With numeric IDs, a failure does not depend on the image's accounts.
+  const hasNames = /\D/.test(`${owner ?? ""}${group ?? ""}`);
+  const [users, groups] = hasNames ? readAccounts() : runUnobserved(files, readAccounts);
   const uid = owner ? lookUpId(users, owner) : undefined;
   const gid = group ? lookUpId(groups, group) : undefined;
   if ((owner && uid === undefined) || (group && gid === undefined))

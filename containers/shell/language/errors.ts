@@ -10,6 +10,11 @@ export class ShellSyntaxError extends Error {
   command: string | undefined;
   /** The file that `source` reads. */
   file: string | undefined;
+  /**
+   * Whether a real container would certainly report this error too. Undefined if its shell may accept the script, or if
+   * the script is not supervised.
+   */
+  isCertain: boolean | undefined;
 
   constructor(
     readonly messages: PerDialect<string>,
@@ -37,6 +42,9 @@ export class ShellError extends Error {
     super(forDialect(messages, "ash"));
   }
 }
+
+/** The script needs a variable that is not set, under `set -u` or in `${NAME:?}`. */
+export class UnsetVariableError extends ShellError {}
 
 /** Bash's exit status for an unbound variable. */
 export const FATAL_STATUS = 127;

@@ -3,7 +3,7 @@
  * (invalid syntax). If an error lists three messages or exit codes, they are for dash, ash and bash, in that order.
  */
 import { forDialect } from "./dialect.js";
-import { FATAL_STATUS, ShellError, unsimulatedError } from "./errors.js";
+import { FATAL_STATUS, ShellError, UnsetVariableError, unsimulatedError } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
 import { compileShellPattern } from "./extglob.js";
 import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "./pattern.js";
@@ -20,7 +20,7 @@ type ParameterResult = { readonly value: ParameterValue } | { readonly word: She
 
 /** The error for an unset variable with `set -u`. */
 export const unsetVariableError = (name: string): ShellError =>
-  new ShellError(
+  new UnsetVariableError(
     [
       `${name}: parameter not set`,
       `${name}: parameter not set`,
@@ -200,6 +200,7 @@ function* applyConditionalOperator(shell: Shell, parameter: Parameter, value: Pa
   const word = parameter.word as ShellWord;
   const hasValue = countsAsSet(value, operator);
   const kind = operator.at(-1);
+  if (value === undefined) shell.process.trace?.onVariableMissing(name, true);
   if (kind === "+") return hasValue ? { word } : { value: "" };
   if (hasValue) return { value };
   if (kind === "-") return { word };
@@ -210,7 +211,7 @@ function* applyConditionalOperator(shell: Shell, parameter: Parameter, value: Pa
       operator === ":?"
         ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
         : "parameter not set";
-    throw new ShellError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL_STATUS]);
+    throw new UnsetVariableError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL_STATUS]);
   }
 
   if (!/^[A-Za-z_]/.test(name))

@@ -27,6 +27,7 @@ export function* runList(shell: Shell, list: CommandList, isLast = false): Steps
   if (list.length === 0) shell.status = 0;
   for (const [i, chain] of list.entries()) {
     shell.currentCommandText = chain.text;
+    shell.process.trace?.onCommandStart(chain.text);
     if (chain.isBackground) yield* startJob(shell, chain);
     else if (chain.rest.length === 0) yield* runPipeline(shell, chain.first, isLast && i === list.length - 1);
     else yield* runChain(shell, chain, isLast && i === list.length - 1);

@@ -10,7 +10,7 @@ import { readNextChunk } from "../streams.js";
 import type { CompletionRule } from "./builtins/complete.js";
 import { decode } from "./bytes.js";
 import { type Dialect, forDialect, type PerDialect } from "./dialect.js";
-import { ExecRequest, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { ExecRequest, ShellError, ShellExit, ShellSyntaxError, UnsetVariableError } from "./errors.js";
 import type { CommandHistory } from "./interactive/history.js";
 import { Jobs } from "./jobs.js";
 import { runList } from "./run.js";
@@ -241,9 +241,11 @@ export class Shell {
   async reportError(error: ShellSyntaxError | ShellError): Promise<number> {
     if (error instanceof ShellSyntaxError) {
       await this.printSyntaxError(error);
+      if (error.isCertain !== undefined) this.process.trace?.onScriptError(error.isCertain);
       return 2;
     }
     await this.printError(error.messages, this.line, error.command ?? this.currentBuiltin);
+    if (error instanceof UnsetVariableError) this.process.trace?.onScriptError(false);
     return forDialect(error.status, this.dialect);
   }
 
@@ -300,8 +302,10 @@ export class Shell {
   /** Runs a trap's code in this shell, preserving `$?`. */
   async runPreservingStatus(text: string): Promise<number> {
     const { status } = this;
-    this.process.trace?.supervisor.recordBranch();
-    await runScriptText(this, text, false, this.line);
+    const supervisor = this.process.trace?.supervisor;
+    supervisor?.recordBranch();
+    const restoreFailure = supervisor?.saveFailure();
+    await runScriptText(this, text, false, this.line).finally(restoreFailure);
     this.status = status;
     return status;
   }

@@ -10,6 +10,7 @@ import { ShellParser } from "./parser.js";
 import { runList } from "./run.js";
 import type { Shell } from "./shell.js";
 import { runCoroutine } from "./steps.js";
+import { beforeScript } from "./supervised.js";
 import type { CommandList } from "./tree.js";
 
 const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
@@ -34,6 +35,7 @@ async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promis
 /** Parses and runs a script. `isLast` means that the shell exits afterwards. */
 export async function runScriptText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
   const parser = createParser(shell, text, line);
+  const isSyntaxErrorCertain = beforeScript(shell, text, isLast);
   let status = 0;
   try {
     for (let list = parser.next(); list; list = parser.next()) {
@@ -43,6 +45,7 @@ export async function runScriptText(shell: Shell, text: string, isLast = false, 
   } catch (error) {
     if (error instanceof ShellSyntaxError) {
       error.command ??= shell.currentBuiltin;
+      error.isCertain ??= isSyntaxErrorCertain();
       error.file ??= shell.sourcedFileName;
     }
     throw error;

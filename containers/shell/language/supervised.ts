@@ -3,6 +3,8 @@
  * where the simulation cannot tell what a real container would do. To "abandon" a command is to stop simulating it.
  */
 import type { Supervisor } from "../../supervision/supervisor.js";
+import { ShellSyntaxError } from "./errors.js";
+import { ShellParser } from "./parser.js";
 import type { Shell } from "./shell.js";
 import type { CommandList, ShellCommand, ShellWord } from "./tree.js";
 
@@ -38,7 +40,8 @@ export function beforeCommand(shell: Shell, name: string, words: readonly ShellW
   const sleepsAfterUncertainFailure = name === "sleep" && supervisor.hasBranched && supervisor.isFailureUncertain;
   if (sleepsAfterUncertainFailure && recursionDepth(shell) >= MAX_RETRIES) abandonSimulation(shell);
 
-  if (!FAILURE_REPORTING_COMMANDS.has(name)) supervisor.clearFailure();
+  // For a function, the commands in its body decide.
+  if (!FAILURE_REPORTING_COMMANDS.has(name) && !shell.functions.has(name)) supervisor.clearFailure();
   const exitsWithError = name === "exit" && Number(words[1]?.plain) > 0;
   if (name === "false" || exitsWithError) supervisor.recordExplicitFailure();
 }
@@ -52,6 +55,29 @@ function isTestCommand(command: ShellCommand): boolean {
 
 export function afterCommand({ process }: Shell, command: ShellCommand, status: number): void {
   process.trace?.onCommandEnd(status, isTestCommand(command));
+}
+
+/** Describes a syntax error that even the most permissive shell reports. */
+function findSyntaxError(text: string): string | undefined {
+  try {
+    new ShellParser(text, { dialect: "bash", shoptOptions: new Set(["extglob"]) }).parseAll();
+    return undefined;
+  } catch (error) {
+    return error instanceof ShellSyntaxError ? `line ${error.line}: ${error.message}` : undefined;
+  }
+}
+
+/**
+ * Called before a script runs, because only earlier gaps can have changed its text. Returns a function that gives
+ * `isCertain` for a syntax error in it. `isMain` is false for `eval`, traps and sourced files.
+ */
+export function beforeScript(shell: Shell, text: string, isMain: boolean): () => boolean | undefined {
+  const supervisor = supervisorOf(shell);
+  if (!supervisor?.isActive) return () => undefined;
+  const isCertain = !supervisor.hasGuessedValue && !supervisor.hasBranched;
+  if (isMain && !supervisor.lacksData) supervisor.addSyntaxCheck(findSyntaxError.bind(undefined, text));
+  // In an unknown image, `sh` may be bash, and a missing library may have enabled more syntax.
+  return () => (supervisor.options.knowledge.isUnknownImage && !findSyntaxError(text) ? undefined : isCertain);
 }
 
 /** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */

@@ -1,4 +1,5 @@
 import { SystemError } from "../../../errors.js";
+import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
@@ -56,11 +57,10 @@ export function createExtractor(
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
-  const isRoot = files.user.uid === 0;
   const restoreAttributes = (path: string, member: TarMember): void => {
     // Symbolic links ("link") and hard links ("join") are left as they were created.
     if (member.kind === "link" || member.kind === "join") return;
-    if (isRoot && options.keepOwner)
+    if (mayChangeOwners(files) && options.keepOwner)
       files.setOwner(path, lookUpId(users, member.user) ?? member.uid, lookUpId(groups, member.group) ?? member.gid);
     files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
     if (options.keepTime) files.setTime(path, member.mtimeMs);

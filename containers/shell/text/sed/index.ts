@@ -1,4 +1,5 @@
 import { SystemError } from "../../../errors.js";
+import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { Process, Program, ProgramOutput } from "../../../program.js";
 import { printError, withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
@@ -56,6 +57,7 @@ async function editInPlace(
 ): Promise<SedResult> {
   const { files } = process;
   if (files.kind(path) !== "file") {
+    if (!files.kind(path)) files.observer?.onChangeOfMissingFile(path);
     await printError(
       process,
       `${path}: ${files.kind(path) ? "not a regular file" : new SystemError("ENOENT").message}`,
@@ -75,7 +77,7 @@ async function editInPlace(
 
   try {
     files.setMode(temporary, mode);
-    if (files.user.uid === 0) files.setOwner(temporary, uid, gid);
+    if (mayChangeOwners(files)) files.setOwner(temporary, uid, gid);
     const source = new LineSource(process, [path], terminator);
     const result = await run(source, output);
     if (suffix !== "") files.rename(path, backupPath(path, suffix));
