@@ -17,6 +17,7 @@ import { type SkippedCommand, toRecordField } from "../../kubelet/logs/skipped.j
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Authorizer } from "../../server/auth/authorizer.js";
 import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
+import { ignoredCodesOf } from "./ignored.js";
 import { findMissingScripts, type MissingScript } from "./missing-scripts.js";
 import { type CheckSubject, containerFieldPath, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
 
@@ -36,7 +37,10 @@ interface NamespaceHistory {
   /** The skipped workloads that had permission to create Secrets, oldest first. */
   readonly secretCreators: readonly NamedObject[];
   /** The skipped containers from each hook's latest run. Excludes runs that were deleted before they succeeded. */
-  readonly hooks: readonly (SkippedContainer & { readonly isTest: boolean })[];
+  readonly hooks: readonly (SkippedContainer & {
+    readonly isTest: boolean;
+    readonly ignoredCodes?: readonly string[];
+  })[];
 }
 
 interface SkipHistoryDeps {
@@ -133,6 +137,7 @@ export class SkipHistory implements SecretCreators, Controller {
       skip: { ...(earlier?.skip ?? skip), ...(skip.failure ? { failure: toRecordField(skip.failure) } : {}) },
       missingScripts: [...(earlier?.missingScripts ?? []), ...newScripts],
       isTest: isHelmTest(object),
+      ignoredCodes: ignoredCodesOf(object),
     };
     this.save(namespace, { hooks: [...hooks.filter((other) => other !== earlier), hook].slice(-MAX_HOOK_CONTAINERS) });
   }

@@ -487,6 +487,16 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "저장된 데이터가 이전 값에 의존할 수 있으므로 이전 값을 복원하고 업그레이드할 때도 유지하세요. 의도한 변경이라면 {0}",
   "no pod has the host name {0} and the subdomain {1}": "호스트네임이 {0}이고 서브도메인이 {1}인 파드가 없습니다",
   "namespace {0} has no Service {1}": "네임스페이스 {0}에 서비스 {1}이(가) 없습니다",
+  "container {0} runs {1}, but the volume of ConfigMap {2} has no such file":
+    "컨테이너 {0}에서 {1} 파일을 실행하지만 ConfigMap {2}의 볼륨에 그 파일이 없습니다",
+  "correct the path, or add the file to ConfigMap {0} and to the volume's items, if it lists any":
+    "경로를 고치거나 ConfigMap {0}에 파일을 추가하세요. 볼륨에 items가 있으면 거기에도 추가하세요",
+  "correct the script, or give the container the variable, writable volume or permission that it needs, unless the real image avoids the error":
+    "실제 이미지에서도 이 오류가 난다면 스크립트를 고치거나 컨테이너에 필요한 변수, 쓰기 가능한 볼륨 또는 권한을 주세요",
+  "mockube ignored an error in container {0} that may also occur on a real cluster: {1}":
+    "mockube가 컨테이너 {0}의 오류를 무시했지만 실제 클러스터에서도 발생할 수 있습니다: {1}",
+  "run {0}, which is mounted from ConfigMap {1}, or mount it at {2}":
+    "ConfigMap {1}에서 마운트한 {0} 파일을 실행하거나 그 파일을 {2}에 마운트하세요",
   "the cluster domain is {0}": "클러스터 도메인은 {0}입니다",
   "install what provides this name": "이 이름을 제공하는 구성 요소를 설치하세요",
   "use the nearest name that exists: {0}": "가장 비슷한 기존 이름을 사용하세요: {0}",

@@ -6,6 +6,7 @@ import { type Phrase, say } from "../../../client/component/phrase.js";
 import { incompleteDataOf } from "../../../kubelet/logs/skipped.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
+import { isIgnored } from "../ignored.js";
 import { findMissingScripts } from "../missing-scripts.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
 import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
@@ -104,5 +105,6 @@ export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, name
     const resource = WORKLOADS.get(hook.workload.kind);
     const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
     if (workload && !workload.metadata.deletionTimestamp) return [];
-    return [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), toNote(hook)];
+    const findings = [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), toNote(hook)];
+    return findings.filter((finding) => !isIgnored(finding, hook.ignoredCodes ?? []));
   });

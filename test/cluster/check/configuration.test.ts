@@ -5,6 +5,7 @@ import {
   check,
   claim,
   deployment,
+  job,
   type Manifest,
   manifest,
   pod,
@@ -216,6 +217,15 @@ describe("an undeclared port", () => {
 describe("deliberate configuration", () => {
   it("includes a governing Service without a selector", async () => {
     expect(await findingsFor("NoPodDNSNames", statefulSet(), service({}, { selector: undefined }))).toEqual([]);
+  });
+
+  it("stays silenced after a Helm hook is deleted", async () => {
+    const cluster = await start();
+    const annotations = { "helm.sh/hook": "test", "mockube.dev/ignore-warnings": "HelmTestNotRun" };
+    await cluster.apply({ ...job("smoke"), metadata: { name: "smoke", annotations } });
+    await cluster.wait("job/smoke", "complete");
+    await cluster.delete("job/smoke", { cascade: "foreground" });
+    expect((await check(cluster)).findings).toMatchObject([{ code: "NotRun" }]);
   });
 
   it("is marked with an annotation, which silences only the listed warnings", async () => {
