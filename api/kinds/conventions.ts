@@ -1,5 +1,5 @@
 import type { ApiObject } from "./object.js";
-import type { DaemonSet, StatefulSet } from "./schema/api/apps.v1.js";
+import type { DaemonSet, Deployment, StatefulSet } from "./schema/api/apps.v1.js";
 import type { CronJob, Job } from "./schema/api/batch.v1.js";
 import type { Pod, PodTemplateSpec, ReplicationController, Service } from "./schema/api/core.v1.js";
 import type { Condition } from "./schema/api/meta.v1.js";
@@ -19,6 +19,7 @@ export interface ConventionalObject extends ApiObject {
 interface WellKnownKinds {
   CronJob: CronJob;
   DaemonSet: DaemonSet;
+  Deployment: Deployment;
   Ingress: Ingress;
   Job: Job;
   Pod: Pod;

@@ -1,3 +1,5 @@
+import { shellQuote } from "../../client/component/commands.js";
+
 /** Resolvers that can send the queries for one domain to another server. */
 export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;
 export type ResolverName = (typeof RESOLVERS)[number];
@@ -174,8 +176,6 @@ export function planSetup({ method, folder }: ResolverChoice, responder: DnsServ
   return { resolver, files: renderedFiles, commands };
 }
 
-const shellQuote = (word: string): string =>
-  /^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 const formatCommand = (command: readonly string[]): string => command.map(shellQuote).join(" ");
 
 /** Returns a shell script that is equivalent to `install --yes`. */

@@ -37,6 +37,13 @@ export interface DecisionStatement {
   readonly waitsFor?: readonly NamedObject[];
   /** The action or event that would unblock the object. */
   readonly unblocks?: Phrase;
+  /** What the user should do, in the imperative. Omitted if the wait ends by itself, or depends on `waitsFor`. */
+  readonly fix?: Phrase;
+  /** The root cause as a sentence, if `because` gives only its symptom. */
+  readonly cause?: Phrase;
+  /** The container or volume of a pod that the statement describes. */
+  readonly container?: string;
+  readonly volume?: string;
   /** The next automatic step, such as `next try`, and its time in milliseconds. */
   readonly next?: { readonly what: Phrase; readonly at: number };
   /** When the wait began, in epoch milliseconds. Defaults to when the journal first saw the statement. */
@@ -98,6 +105,7 @@ const isUnchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
   isSameStatement(a, b) &&
   a.next?.at === b.next?.at &&
   phraseValuesEqual(a.unblocks, b.unblocks) &&
+  phraseValuesEqual(a.fix, b.fix) &&
   areSameObjects(a.waitsFor, b.waitsFor);
 
 /** Adapts a function that explains objects of one kind to `DecisionJournal.registerSource`. */
@@ -117,6 +125,11 @@ const keyForObject = ({ namespace, name }: NamedObject): string => (namespace ? 
 
 class ComponentNotes implements DecisionNotes {
   private readonly decisions = new Map<string, readonly ControllerDecision[]>();
+  /**
+   * For each object name, the keys whose decisions are about an object of that name. It is built on the first query, so
+   * that a cluster that is never asked does not pay for it.
+   */
+  private keysByName: Map<string, Set<string>> | undefined;
 
   constructor(
     private readonly clock: Clock,
@@ -128,7 +141,7 @@ class ComponentNotes implements DecisionNotes {
   record(key: string, statements: readonly DecisionStatement[] = NONE): void {
     const previous = this.decisions.get(key);
     if (statements.length === 0) {
-      if (previous) this.decisions.delete(key);
+      if (previous) this.remove(key);
       return;
     }
 
@@ -147,19 +160,49 @@ class ComponentNotes implements DecisionNotes {
 
     if (!previous && this.decisions.size >= this.maxKeys) {
       const [oldestKey] = this.decisions.keys();
-      this.decisions.delete(oldestKey);
+      this.remove(oldestKey);
     }
+    this.unindex(key);
     this.decisions.set(key, decisions);
+    this.index(key);
+  }
+
+  private remove(key: string): void {
+    this.unindex(key);
+    this.decisions.delete(key);
+  }
+
+  private index(key: string): void {
+    if (!this.keysByName) return;
+    for (const { about } of this.decisions.get(key) ?? NONE) {
+      const name = keyForObject(about);
+      this.keysByName.set(name, (this.keysByName.get(name) ?? new Set<string>()).add(key));
+    }
+  }
+
+  private unindex(key: string): void {
+    if (!this.keysByName) return;
+    for (const { about } of this.decisions.get(key) ?? NONE) {
+      const name = keyForObject(about);
+      const keys = this.keysByName.get(name);
+      if (keys?.delete(key) && keys.size === 0) this.keysByName.delete(name);
+    }
   }
 
   clear(): void {
     this.decisions.clear();
+    this.keysByName = undefined;
   }
 
   *about(object: NamedObject): Iterable<ControllerDecision> {
     const ownDecisions = object.kind === this.kind ? this.decisions.get(keyForObject(object)) : undefined;
     if (ownDecisions) yield* ownDecisions;
-    for (const decisions of this.decisions.values()) {
+    if (!this.keysByName) {
+      this.keysByName = new Map();
+      for (const key of this.decisions.keys()) this.index(key);
+    }
+    for (const key of this.keysByName.get(keyForObject(object)) ?? []) {
+      const decisions = this.decisions.get(key) ?? [];
       if (decisions === ownDecisions) continue;
       yield* decisions.filter((decision) => isSameObject(decision.about, object));
     }

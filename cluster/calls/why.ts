@@ -12,13 +12,14 @@ import type { Client } from "../../client/index.js";
 import { buildDecisionChains } from "../../controllers/why/explain.js";
 import {
   type DecisionChain,
+  describeWait,
   explainStoppedClock,
-  formatParagraph,
   formatSentence,
   objectPhrase,
   type PhraseTranslator,
 } from "../../controllers/why/sentence.js";
 import { isNotFound } from "../../server/errors.js";
+import { findRootCauses, formatCause, formatEffects, type RootCause } from "../check/causes/index.js";
 import type { CheckContext } from "../check/context.js";
 import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "../check/finding.js";
 import { hasRules, runCheckRules } from "../check/inspect.js";
@@ -64,6 +65,13 @@ export interface Explanation {
     readonly apiVersion: string;
     readonly exists: boolean;
   };
+  /** The root causes in `reasons`, starting with the deepest. Omitted if there is none. */
+  readonly causes?: readonly {
+    /** What is wrong. */
+    readonly message: string;
+    /** What to do. Omitted if no fix is known or needed. */
+    readonly fix?: string;
+  }[];
   /** What the object is waiting for. */
   readonly reasons: readonly Reason[];
   /** A sentence for each command in the object's pods that was not really run. Omitted if there is none. */
@@ -114,6 +122,11 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
   };
 }
 
+const toCause = (cause: RootCause, now: number, translate: PhraseTranslator) => ({
+  message: escapeControlCharacters(formatCause(cause, now, translate)),
+  ...(cause.fix ? { fix: escapeControlCharacters(translate(cause.fix)) } : {}),
+});
+
 /**
  * Kinds whose controllers record every reason for waiting. For other kinds, only the garbage collector's reasons are
  * known.
@@ -142,19 +155,25 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
  * Describes an object that is not waiting for anything. The sentence includes its phase or its number of ready pods.
  */
 function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
-  if (!EXPLAINED_KINDS.has(about.kind)) return say`${objectPhrase(about)} waits for nothing that is known here`;
+  if (!EXPLAINED_KINDS.has(about.kind)) return say`${objectPhrase(about)} has no known problems`;
 
   const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
-  const ready = (conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
+  const isTrue = (type: string): boolean =>
+    (conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
   const name = objectPhrase(about);
-  if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
+  if (phase === "Succeeded" || isTrue("Complete")) return say`${name} has completed`;
+  // Without controllers, an object has no reasons even though it is not ready.
+  const isReady =
+    about.kind === "Pod" || about.kind === "Node" ? isTrue("Ready") : !phase || phase === "Bound" || phase === "Active";
+  if (!isReady) return say`${name} is not ready, and no controller reports a reason`;
+  if (phase) return say`${name} is ready (${phase})`;
   const describeReadyPods = (count: number, desired: number): Phrase =>
-    say`${name} waits for nothing (${count} of ${desired} pods ready)`;
+    say`${name} is ready (${count} of ${desired} pods)`;
   if (isKind(object, "DaemonSet", about.kind))
     return describeReadyPods(object.status?.numberReady ?? 0, object.status?.desiredNumberScheduled ?? 0);
   return spec?.replicas === undefined || !spec.template
-    ? say`${name} waits for nothing`
+    ? say`${name} is ready`
     : describeReadyPods(readyReplicas ?? 0, spec.replicas);
 }
 
@@ -180,6 +199,7 @@ interface WhyEvidence {
   /** Undefined if the object has not been created yet. */
   readonly storedObject: ConventionalObject | undefined;
   readonly reasonChains: readonly DecisionChain[];
+  readonly causes: readonly RootCause[];
   /** The findings that add something to the reasons, other than the notes about skipped commands. */
   readonly problems: readonly Finding[];
   readonly skippedNotes: readonly string[];
@@ -187,11 +207,19 @@ interface WhyEvidence {
   readonly hasManualClock: boolean;
 }
 
-/** Describes what the object waits for. Without reasons or errors, says that it waits for nothing. */
+/** Formats a cause, its fix, and the chain that leads to it from the explained object. */
+function describeCause(cause: RootCause, now: number, translate: PhraseTranslator): string[] {
+  const remedy = cause.fix ? say`fix: ${cause.fix}` : describeWait(cause.reason, now);
+  const effects = formatEffects(cause, now, translate).map((effect) => say`effect: ${effect}`);
+  const details = [...(remedy ? [remedy] : []), ...effects];
+  return [formatCause(cause, now, translate), ...details.map((detail) => `  ${translate(detail)}`)];
+}
+
+/** Describes what the object waits for. Without reasons or errors, says that it is ready. */
 function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): string[] {
   const { object, storedObject, reasonChains, problems, currentTime, hasManualClock } = evidence;
   if (reasonChains.length > 0) {
-    const lines = reasonChains.flatMap((chain) => formatParagraph(chain, currentTime, translate));
+    const lines = evidence.causes.flatMap((cause) => describeCause(cause, currentTime, translate));
     if (hasManualClock) lines.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
     return lines;
   }
@@ -202,12 +230,14 @@ function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): st
 function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string {
   // Messages and names are untrusted input, and may contain line breaks.
   const waitingLines = describeWaiting(evidence, translate).map(escapeControlCharacters);
-  // Indent the findings if they follow a reason or the "waits for nothing" sentence.
-  const indent = waitingLines.length > 0 ? "  " : "";
-  const problemLines = evidence.problems
-    .flatMap((finding) => formatFinding(finding, translate))
-    .map((line) => indent + line);
-  return [...waitingLines, ...problemLines, ...evidence.skippedNotes].join("\n");
+  const problemLines = evidence.problems.flatMap((finding) => formatFinding(finding, translate));
+  // An error matters more than a wait that needs no fix, such as a CronJob's wait for its next run.
+  const hasError = evidence.problems.some(({ severity }) => severity === "error");
+  const lines =
+    hasError && !evidence.causes.some(({ fix }) => fix)
+      ? [...problemLines, ...waitingLines]
+      : [...waitingLines, ...problemLines.map((line) => `  ${line}`)];
+  return [...lines, ...evidence.skippedNotes].join("\n");
 }
 
 export function createWhy({ context, client, hasManualClock = false, probeEndpoints }: WhyDeps): Why {
@@ -254,10 +284,12 @@ export function createWhy({ context, client, hasManualClock = false, probeEndpoi
     const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
 
+    const causes = findRootCauses(context, reasonChains);
     const evidence: WhyEvidence = {
       object,
       storedObject,
       reasonChains,
+      causes,
       problems,
       skippedNotes,
       currentTime,
@@ -267,6 +299,7 @@ export function createWhy({ context, client, hasManualClock = false, probeEndpoi
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
+      ...(causes.length > 0 ? { causes: causes.map((cause) => toCause(cause, currentTime, translate)) } : {}),
       reasons: reasonChains.map((chain) => toReason(chain, currentTime, translate)),
       ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
       ...(findings.length > 0 ? { findings } : {}),

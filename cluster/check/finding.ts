@@ -15,7 +15,7 @@ export interface Finding {
   readonly field: string;
   /** What is wrong. */
   readonly message: string;
-  /** How to fix it. */
+  /** What to do. Commands are in backticks, and words in capitals, such as `IMAGE`, are for you to fill in. */
   readonly fix: string;
   /** The last log lines of the container that failed. Only `mockube check` sets it. */
   readonly log?: readonly string[];

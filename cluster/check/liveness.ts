@@ -7,6 +7,7 @@ import { say, verbatim } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Client } from "../../client/index.js";
+import { changePodSpec } from "./causes/spec-change.js";
 import type { CheckContext } from "./context.js";
 import type { RawFinding } from "./finding.js";
 import { type CheckSubject, podSpecField, podsOf, topWorkloadOf } from "./workloads.js";
@@ -40,13 +41,17 @@ function recentLivenessFailure({ informers, now }: CheckContext, event: Event): 
 
 const trimTrailingColon = (message: string): string => message.replace(/[:\s]{1,8}$/, "");
 
-const toFinding = ({ ref }: CheckSubject, { containerName, message, isKilled }: LivenessFailure): RawFinding => ({
+const toFinding = (
+  { informers }: CheckContext,
+  { ref }: CheckSubject,
+  { pod, containerName, message, isKilled }: LivenessFailure,
+): RawFinding => ({
   severity: isKilled ? "error" : "warning",
   code: "LivenessProbeFails",
   object: ref,
   field: podSpecField(ref, `containers[${containerName}].livenessProbe`),
   message: verbatim(trimTrailingColon(message)),
-  fix: say`correct the probe, or add a startupProbe if the container starts slowly`,
+  fix: changePodSpec(informers, pod, say`correct the probe, or add a startupProbe if the container starts slowly`).fix,
 });
 
 /**
@@ -75,7 +80,7 @@ export async function findFailingLivenessProbes(
     const { uid } = workload.object.metadata;
     // Keep an error from another pod of this workload, so that a warning cannot replace it.
     if (findingsByWorkload.get(uid)?.severity === "error") continue;
-    findingsByWorkload.set(uid, toFinding(workload, failure));
+    findingsByWorkload.set(uid, toFinding(context, workload, failure));
   }
   return [...findingsByWorkload.values()];
 }

@@ -85,6 +85,7 @@ export async function explainClosedPorts(
         because: say`nothing is listening on it in ${refusingPods.join(", ")}`,
         rule: "targetPort",
         unblocks: say`its targetPort is a port that its pods listen on`,
+        fix: say`set targetPort to a port that its pods listen on`,
       },
     ];
   });

@@ -4,6 +4,7 @@ import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../api/kinds/schema/api/certificates.v1.js";
+import { command } from "../../client/component/commands.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
@@ -22,6 +23,7 @@ export function explainRequest({ metadata, spec, status }: CertificateSigningReq
         because: rejection.message ? verbatim(rejection.message) : say`it is ${rejection.type}`,
         rule: rejection.type,
         unblocks: say`it is deleted, and a new request is made`,
+        fix: say`delete it, and make a new request`,
       },
     ];
   if (!conditions.some(({ type }) => type === "Approved"))
@@ -32,6 +34,7 @@ export function explainRequest({ metadata, spec, status }: CertificateSigningReq
         because: say`nobody has approved it yet`,
         rule: "approval",
         unblocks: say`you approve it: kubectl certificate approve ${name}`,
+        fix: say`approve it: ${command("kubectl", "certificate", "approve", name)}`,
       },
     ];
   return [

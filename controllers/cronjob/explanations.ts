@@ -1,5 +1,6 @@
 /** Explains to `mockube why` what a CronJob is waiting for. */
 import type { CronJob } from "../../client/api.js";
+import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
@@ -25,6 +26,7 @@ export function explainCronJob(
         because: say`it is suspended`,
         rule: "spec.suspend",
         unblocks: say`spec.suspend is false`,
+        fix: say`resume it: ${kubectlPatch(about, { spec: { suspend: false } })}`,
       },
     ];
   if (next instanceof Error)
@@ -35,6 +37,7 @@ export function explainCronJob(
         because: verbatim(next.message),
         rule,
         unblocks: say`its schedule is fixed`,
+        fix: say`correct spec.schedule`,
       },
     ];
 
@@ -61,6 +64,7 @@ export function explainCronJob(
         because: say`its schedule matches no future time`,
         rule,
         unblocks: say`you start one: ${createJobCommand}`,
+        fix: say`correct spec.schedule`,
       },
     ];
   const because = say`it is not time for its next job yet`;

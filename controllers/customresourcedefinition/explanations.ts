@@ -50,6 +50,7 @@ export function explainUnservedDefinition(crd: CustomResourceDefinition): Decisi
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,
       unblocks: say`the other definition is gone, or one of them gets another name`,
+      fix: say`change the conflicting name in spec.names`,
     },
   ];
 }

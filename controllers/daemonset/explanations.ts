@@ -24,7 +24,7 @@ export function explainDaemonSet(
         about,
         state: say`has ${pods.length} of ${wanted} pods`,
         because: verbatim(errorMessage(failure)),
-        unblocks: adviceForRejectedWrite(failure),
+        ...adviceForRejectedWrite(failure, about.namespace),
       },
     ];
   }
@@ -38,6 +38,7 @@ export function explainDaemonSet(
         because: say`its pods cannot run on any node`,
         rule: "nodeSelector, affinity, taints",
         unblocks,
+        fix: say`require only labels that a node has, and tolerate its taints`,
       },
     ];
   }
@@ -57,6 +58,13 @@ export function explainDaemonSet(
   if (outdated <= 0 || spec.updateStrategy?.type !== "OnDelete") return [];
   const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} at an old revision`;
   return [
-    { about, state: say`is only partly updated`, because, rule: "OnDelete", unblocks: say`you delete those pods` },
+    {
+      about,
+      state: say`is only partly updated`,
+      because,
+      rule: "OnDelete",
+      unblocks: say`you delete those pods`,
+      fix: say`delete the old pods, one at a time`,
+    },
   ];
 }

@@ -1,5 +1,6 @@
 /** Explains a Deployment's rollout progress for `mockube why`. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
+import { kubectl } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { adviceForRejectedWrite } from "../runtime/explanations.js";
@@ -31,7 +32,7 @@ export const explainFailedSync = (deployment: Deployment, because: string): Deci
   about: deploymentRef(deployment),
   state: say`is not rolled out`,
   because: verbatim(because),
-  unblocks: adviceForRejectedWrite(because),
+  ...adviceForRejectedWrite(because, deployment.metadata.namespace),
 });
 
 /**
@@ -74,6 +75,7 @@ function explainPaused(deployment: Deployment, sets: DeploymentReplicaSets): Dec
     because: say`it is paused with ${updatedCount(sets)} of ${desiredReplicas(deployment)} pods updated`,
     rule: "spec.paused",
     unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
+    fix: say`resume the rollout: ${kubectl("rollout resume", deploymentRef(deployment))}`,
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
+import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
@@ -13,6 +14,9 @@ const NO_ADDRESS_STATE = say`has no external address`;
  */
 const manualAddressAdvice = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
+
+const setAddress = (object: NamedObject): Phrase =>
+  say`set an address yourself: ${kubectlPatch(object, { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } }, "--subresource=status")}`;
 
 const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
@@ -29,13 +33,14 @@ export function explainLoadBalancer(service: Service, isCloud: boolean): Decisio
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = serviceRef(service);
   const unblocks = manualAddressAdvice(about);
+  const fix = setAddress(about);
   const { loadBalancerClass } = service.spec;
   if (loadBalancerClass !== undefined) {
     const because = say`no controller for its class runs in this cluster`;
-    return [{ about, state: NO_ADDRESS_STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, unblocks }];
+    return [{ about, state: NO_ADDRESS_STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, unblocks, fix }];
   }
   const because = say`a cloud provider creates load balancers, and none runs in this cluster`;
-  return isCloud ? [] : [{ about, state: NO_ADDRESS_STATE, because, rule: "type LoadBalancer", unblocks }];
+  return isCloud ? [] : [{ about, state: NO_ADDRESS_STATE, because, rule: "type LoadBalancer", unblocks, fix }];
 }
 
 export const explainFailedLoadBalancer = (service: Service, because: string): DecisionStatement => ({
@@ -69,6 +74,7 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
       because: say`there is no service ${name}`,
       rule: "spec.rules",
       unblocks: say`service ${name} is created`,
+      fix: say`create ${"Service"} ${name}, or correct the name`,
     };
   });
   if (hasAddress(ingress)) return statements;
@@ -84,6 +90,7 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
       because,
       ...(className ? { rule: `ingressClassName ${className}` } : {}),
       unblocks,
+      fix: say`${say`run mockube up with --publish-ingress PORT`}. Or ${setAddress(about)}`,
     },
   ];
 }

@@ -1,5 +1,6 @@
 /** Explains, for `mockube why`, a deleted object that still exists. */
 import type { ApiObject } from "../../api/kinds/object.js";
+import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER } from "./plan.js";
@@ -16,7 +17,7 @@ const MAX_DEPENDENTS_SHOWN = 3;
 const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
-type FinalizerExplanation = Pick<DecisionStatement, "because" | "rule" | "waitsFor" | "unblocks">;
+type FinalizerExplanation = Pick<DecisionStatement, "because" | "rule" | "waitsFor" | "unblocks" | "fix">;
 
 function explainForegroundDeletion(dependents: readonly NamedObject[]): FinalizerExplanation {
   const shown = dependents.slice(0, MAX_DEPENDENTS_SHOWN);
@@ -48,6 +49,7 @@ function explainFinalizer(
     because: say`it has the finalizer ${finalizer}`,
     rule: "metadata.finalizers",
     unblocks: say`its controller removes the finalizer, or you do: ${removeFinalizersCommand(about)}`,
+    fix: say`run the controller of that finalizer, or skip its cleanup: ${kubectlPatch(about, { metadata: { finalizers: null } })}`,
   };
 }
 

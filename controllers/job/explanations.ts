@@ -1,5 +1,6 @@
 /** Explains, for `mockube why`, what a Job is waiting for. */
 import type { Job } from "../../client/api.js";
+import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
@@ -17,6 +18,10 @@ const refOf = (job: Job): NamedObject => ({
 export function explainFinishedJob(job: Job): DecisionStatement[] {
   const failure = findCondition(job, "Failed");
   if (failure?.status !== "True") return [];
+  const change =
+    failure.reason === "DeadlineExceeded"
+      ? say`raise activeDeadlineSeconds, or make the pods finish sooner`
+      : say`correct what makes its pods fail (restartPolicy Never keeps their logs)`;
   return [
     {
       about: refOf(job),
@@ -24,6 +29,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
       because: verbatim(failure.message ?? ""),
       rule: failure.reason,
       unblocks: say`it is deleted and created again`,
+      fix: say`${change}; then delete job ${job.metadata.name} and create it again`,
     },
   ];
 }
@@ -47,10 +53,19 @@ export function explainRunningJob(
       : say`has ${survey.succeeded} of ${spec.completions} completions`;
 
   if (failure !== undefined)
-    return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
+    return [
+      { about, state, because: verbatim(errorMessage(failure)), ...adviceForRejectedWrite(failure, about.namespace) },
+    ];
   if (spec.suspend)
     return [
-      { about, state, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` },
+      {
+        about,
+        state,
+        because: say`it is suspended`,
+        rule: "spec.suspend",
+        unblocks: say`spec.suspend is false`,
+        fix: say`resume it: ${kubectlPatch(about, { spec: { suspend: false } })}`,
+      },
     ];
   if (waitMs !== undefined) {
     const because = say`${survey.failed} of its pods ${survey.failed === 1 ? "has" : "have"} failed`;

@@ -23,7 +23,7 @@ export function explainReplicaSet(
         about,
         state: say`has ${active.length} of ${wanted} pods`,
         because: verbatim(errorMessage(failure)),
-        unblocks: adviceForRejectedWrite(failure),
+        ...adviceForRejectedWrite(failure, about.namespace),
       },
     ];
 

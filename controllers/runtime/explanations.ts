@@ -1,5 +1,6 @@
 /** Messages that several controllers use to explain what they are waiting for. */
 import type { Pod } from "../../client/api.js";
+import { command, kubectl } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
@@ -8,15 +9,35 @@ import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 /** The maximum number of objects named in a message. */
 export const MAX_NAMES_SHOWN = 3;
 
+function fixForRejectedWrite(message: string, namespace: string | undefined): Phrase {
+  const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
+  if (quota)
+    return say`request less, or raise the quota: ${kubectl("edit", { kind: "ResourceQuota", namespace, name: quota })}`;
+  const [, account] = /serviceaccount "([^"]+)" not found/.exec(message) ?? [];
+  if (account)
+    return say`correct serviceAccountName, or create the account: ${command("kubectl", "create", "serviceaccount", account, "-n", namespace ?? "")}`;
+  if (message.includes("failed calling webhook")) return say`start the webhook's server, or delete its configuration`;
+  if (/ (not|was) found$/.test(message)) return say`create the missing object, or correct its name in the template`;
+  return say`change the template or the policy that the API server's message names`;
+}
+
 /** Suggests how to fix a write that the API server rejected. The controller retries the write by itself. */
-export function adviceForRejectedWrite(error: unknown): Phrase {
+export function adviceForRejectedWrite(
+  error: unknown,
+  namespace: string | undefined,
+): Pick<DecisionStatement, "unblocks" | "fix"> {
   const message = errorMessage(error);
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
   let advice: Phrase;
   if (quota) advice = say`quota ${quota} has room for it`;
   else if (/ not found$/.test(message)) advice = say`the missing object is created`;
   else advice = say`the API accepts it`;
-  return say`${advice}; it is retried with backoff`;
+  // Other errors, such as conflicts and timeouts, need no change.
+  const isRefusal = /forbidden|is invalid|webhook|not found$/.test(message);
+  return {
+    unblocks: say`${advice}; it is retried with backoff`,
+    ...(isRefusal ? { fix: fixForRejectedWrite(message, namespace) } : {}),
+  };
 }
 
 export const podRef = (pod: Pod): NamedObject => ({

@@ -2,6 +2,8 @@
  * Explains why a pod is not scheduled, for the `mockube why` command. In each statement, `because` is the cause, `rule`
  * is the responsible plugin or field, and `unblocks` is the change that would end the wait.
  */
+
+import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList, podRef } from "../runtime/explanations.js";
@@ -79,12 +81,13 @@ function explainUnboundClaim(
   const claimStorageClass = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
   const about = claimRef(keyOf(claim));
-  const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
+  const blocked = (because: Phrase, rule: string, unblocks: Phrase, fix: Phrase): DecisionStatement => ({
     about,
     state: say`is not bound`,
     because,
     rule,
     unblocks,
+    fix,
   });
   const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
 
@@ -94,18 +97,21 @@ function explainUnboundClaim(
       say`its volume is being created for ${selectedNode}, where the pod does not fit any more`,
       "selected-node",
       say`the pod fits there`,
+      say`let the scheduler choose again: ${kubectlPatch(about, { metadata: { annotations: { [SELECTED_NODE_ANNOTATION]: null } } })}`,
     );
   if (!claimStorageClass?.provisioner || claimStorageClass.provisioner === NO_PROVISIONER)
     return blocked(
       say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
       createVolumeAdvice,
+      say`create a PersistentVolume of class ${className} with ${size} or more, on a node that the pod can use`,
     );
   if (claimStorageClass.allowedTopologies?.length)
     return blocked(
       say`class ${className} provisions volumes for other nodes only`,
       "allowedTopologies",
       say`a node with that topology exists`,
+      say`add a node that matches the allowedTopologies of class ${className}, or recreate the class without them`,
     );
 
   const largestVolumeBytes = Math.max(
@@ -116,6 +122,7 @@ function explainUnboundClaim(
     say`${claimStorageClass.provisioner} has no room for ${size} on any of the nodes (${largestVolumeBytes} bytes at most)`,
     "CSIStorageCapacity",
     say`it has more room`,
+    say`recreate the claim with a smaller size, or raise the CSIStorageCapacity of class ${className}`,
   );
 }
 
@@ -182,6 +189,7 @@ export function explainUnscheduledClaim(
       because: say`it gets a volume when the scheduler places a pod that uses it, but ${names} ${pods.length === 1 ? say`bypasses the scheduler` : say`bypass the scheduler`}`,
       rule: "spec.nodeName",
       unblocks: say`it is used by a pod that sets nodeSelector instead of nodeName`,
+      fix: say`recreate the pod with a nodeSelector instead of nodeName`,
     },
   ];
 }
@@ -199,8 +207,8 @@ export const explainSchedulingError = (pod: Pod, error: string): DecisionStateme
  */
 export function explainSkippedPod(pod: Pod, schedulerName: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
-  const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
-    { about: podRef(pod), state: NOT_SCHEDULED, because, rule, unblocks },
+  const blocked = (because: Phrase, rule: string, unblocks: Phrase, fix?: Phrase): DecisionStatement[] => [
+    { about: podRef(pod), state: NOT_SCHEDULED, because, rule, unblocks, fix },
   ];
   const requestedScheduler = pod.spec.schedulerName ?? schedulerName;
   if (requestedScheduler !== schedulerName)
@@ -215,6 +223,7 @@ export function explainSkippedPod(pod: Pod, schedulerName: string, waitsForDevic
       say`it has scheduling gates: ${gates.join(", ")}`,
       "schedulingGates",
       say`a controller or a client removes them from its spec`,
+      say`run the controller that removes them, or do it yourself: ${kubectlPatch(podRef(pod), { spec: { schedulingGates: null } })}`,
     );
   return waitsForDevices
     ? blocked(say`its resource claims do not exist yet`, "DynamicResources", say`they are created`)

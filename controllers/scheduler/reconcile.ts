@@ -18,7 +18,7 @@ import {
 import { describeError } from "../../client/user-error.js";
 import { canStartWork } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { claimKeysOf, keyOf, PODS, type Pod, splitKey } from "../volume/api.js";
+import { claimKeysOf, keyOf, PODS, PODS_BY_CLAIM, type Pod, splitKey } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";
 import { BindingCycle } from "./binding.js";
 import { withPodScheduled } from "./conditions.js";
@@ -160,8 +160,8 @@ export class Scheduler implements RunningController {
     }
     const claim = kind === "PersistentVolumeClaim" ? context.volumes.claim(namespace, name) : undefined;
     if (!claim) return [];
-    const claimKey = keyOf(claim);
-    const activePods = pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(claimKey));
+    pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
+    const activePods = pods.byIndex(PODS_BY_CLAIM, keyOf(claim)).filter((pod) => !isPodTerminal(pod));
     return explainUnscheduledClaim(claim, activePods, context.volumes);
   }
 

@@ -4,13 +4,14 @@
  * `next` is the next timed event.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
+import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";
-import { claimNames, isOrdinalInRange, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
+import { claimNames, isOrdinalInRange, ordinalOf, podName, replicasOf, revisionOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import type { ReplicaCounts } from "./status.js";
 
@@ -103,6 +104,7 @@ function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
     rule: RULES.OrderedReady,
     waitsFor: [podRef(set, name)],
     unblocks: say`you delete it (kubectl delete pod ${name}): it is recreated from the current template`,
+    fix: say`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(set, name))}`,
   };
 }
 
@@ -138,13 +140,15 @@ function explainPartialUpdate(
     ...(rule === "OnDelete" ? onDeleteRule(say`they are deleted by hand`) : partitionRule(set)),
   };
 }
-const onDeleteRule = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks"> => ({
+const onDeleteRule = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks" | "fix"> => ({
   rule: "OnDelete",
   unblocks,
+  fix: say`delete the old pods, one at a time`,
 });
-const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks"> => ({
+const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks" | "fix"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
   unblocks: say`the partition is lowered`,
+  fix: say`lower the partition to update the other pods: ${kubectlPatch(setRef(set), { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })}`,
 });
 
 function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
@@ -201,6 +205,26 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
   }
 }
 
+const adviceForForeignPod = (pod: NamedObject): Pick<DecisionStatement, "unblocks" | "fix"> => ({
+  unblocks: say`the pod with that name, which the StatefulSet does not own, is gone`,
+  fix: say`delete the other pod of that name, which loses its data outside of claims: ${kubectl("delete", pod)}`,
+});
+
+/**
+ * The controller adds missing claims to an adopted pod with an update, which the API server always refuses. It then
+ * never reaches the rolling update. Source: UpdateStatefulPod.
+ */
+function adviceForImmutablePod(set: StatefulSet, pod: Pod): Pick<DecisionStatement, "cause" | "fix"> {
+  const { namespace = "", name = "" } = pod.metadata;
+  const deletion = revisionOf(pod)
+    ? command("kubectl", "delete", "pod", "-n", namespace, "-l", `controller-revision-hash=${revisionOf(pod)}`)
+    : kubectl("delete", podRef(set, name));
+  return {
+    cause: say`statefulset ${set.metadata.name} adopted ${name}, whose volumes do not match its volumeClaimTemplates and cannot be changed`,
+    fix: say`delete the adopted pods, which keeps their claims; do it one at a time to stay available, or all at once: ${deletion}`,
+  };
+}
+
 function explainFailure(set: StatefulSet, { step, error }: StepFailure): DecisionStatement {
   const name = step.do === "create" ? podName(set, step.ordinal) : (step.pod.metadata.name ?? "");
   const ordinal = step.do === "create" ? step.ordinal : ordinalOf(step.pod);
@@ -209,9 +233,12 @@ function explainFailure(set: StatefulSet, { step, error }: StepFailure): Decisio
     state: STATES[step.do],
     because: verbatim(errorMessage(error)),
     waitsFor: claimRefs(set, ordinal),
-    unblocks: isAlreadyExists(error)
-      ? say`the pod with that name, which the StatefulSet does not own, is gone`
-      : adviceForRejectedWrite(error),
+    ...(isAlreadyExists(error)
+      ? adviceForForeignPod(podRef(set, name))
+      : adviceForRejectedWrite(error, set.metadata.namespace)),
+    ...(step.do === "correct" && errorMessage(error).includes("pod updates may not change")
+      ? adviceForImmutablePod(set, step.pod)
+      : {}),
   };
 }
 

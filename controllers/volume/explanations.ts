@@ -1,4 +1,6 @@
 /** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
+
+import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { podRef } from "../runtime/explanations.js";
@@ -26,6 +28,7 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
   state: NOT_BOUND,
   because: verbatim(because),
   unblocks: say`the cause is fixed; it is retried with backoff`,
+  fix: say`correct what the message names in the claim or its StorageClass, and create that object again`,
 });
 
 /** Explains that a claim is waiting for an external provisioner. */
@@ -35,6 +38,7 @@ export const explainProvisionerWait = (claim: PersistentVolumeClaim, provisioner
   because: say`${provisioner} has not created its volume`,
   rule: say`the provisioner of its class creates volumes`,
   unblocks: say`it provisions one, or you create a matching volume`,
+  fix: say`if the claim stays Pending, run the provisioner ${provisioner}, or create a matching PersistentVolume`,
 });
 
 /** Explains a claim whose data source needs a volume populator. */
@@ -47,6 +51,7 @@ export const explainPopulatorWait = (
   because: say`no populator has created a volume from ${kind} ${name}`,
   rule: "spec.dataSourceRef",
   unblocks: say`the controller for that kind creates the volume`,
+  fix: say`run the populator for ${kind}, or recreate the claim without dataSourceRef`,
 });
 
 /** Explains what a claim is waiting for. `waitingPods` names the unscheduled pods that use the claim. */
@@ -79,7 +84,7 @@ export function explainClaim(
         about,
         state: say`is Lost`,
         because: verbatim(action.event.message),
-        unblocks: say`it is deleted and created again`,
+        unblocks: say`its volume exists, and has no claimRef to another claim`,
       };
     case "fail":
       return {
@@ -108,6 +113,7 @@ function explainPendingClaim(
       rule: "spec.volumeName",
       waitsFor: [volumeRef(requestedVolume)],
       unblocks: say`that volume exists, is available, and matches`,
+      fix: say`provide an available PersistentVolume ${requestedVolume} that matches the claim, or recreate the claim without volumeName`,
     };
   }
 
@@ -121,6 +127,9 @@ function explainPendingClaim(
       unblocks: needsDefaultClass(claim, classes)
         ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
         : say`a matching volume is created`,
+      fix: needsDefaultClass(claim, classes)
+        ? say`set a default StorageClass: ${command(...defaultClassCommand(classes).split(" "))}`
+        : say`create a PersistentVolume that matches the claim, or recreate the claim with a StorageClass`,
     };
 
   const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
@@ -166,6 +175,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
         rule: "volumeMode",
         waitsFor: [claimRef(claimKey)],
         unblocks: say`claim and volume have the same volumeMode`,
+        fix: say`recreate the claim with the volumeMode of the volume`,
       };
     case "sync-claim":
     case "unbind":
@@ -188,6 +198,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
           because,
           rule,
           unblocks: say`you remove its spec.claimRef or delete it`,
+          fix: say`make it available, with its data, to the next matching claim: ${kubectlPatch(about, { spec: { claimRef: null } })}`,
         };
       return { about, state: say`is not reclaimed`, because, rule, unblocks: say`its driver has deleted its storage` };
     }
@@ -202,6 +213,7 @@ export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readon
   rule: PVC_PROTECTION_FINALIZER,
   waitsFor: pods.map(podRef),
   unblocks: say`no pod uses it any more`,
+  fix: say`delete the pods that use it; the claim is then deleted, which can lose its data`,
 });
 
 /** Explains that a deleted volume is still bound to a claim. */
@@ -214,20 +226,35 @@ export function explainProtectedVolume(volume: PersistentVolume): DecisionStatem
     rule: PV_PROTECTION_FINALIZER,
     waitsFor: [claimRef(`${namespace}/${name}`)],
     unblocks: say`the claim is deleted`,
+    fix: say`delete claim ${namespace}/${name}, which can lose its data`,
   };
 }
 
 /** Explains that a claim is waiting for expansion. A resizer error, if any, replaces `because`. */
 export function explainResizerWait(claim: PersistentVolumeClaim, because: string): DecisionStatement {
   const error = claim.status?.conditions?.find(({ type }) => type === "ControllerResizeError");
+  const state = say`has ${claim.status?.capacity?.storage} and not ${claim.spec.resources?.requests?.storage}`;
+  if (!error && claim.status?.conditions?.some(({ type }) => type === "FileSystemResizePending"))
+    return {
+      about: refOf(claim),
+      state,
+      because: say`volume ${claim.spec.volumeName} is expanded, but its file system grows only while a pod mounts it`,
+      rule: "FileSystemResizePending",
+      unblocks: say`a kubelet has resized the file system`,
+    };
   return {
     about: refOf(claim),
-    state: say`has ${claim.status?.capacity?.storage} and not ${claim.spec.resources?.requests?.storage}`,
+    state,
     because: verbatim(error?.message ?? because),
     rule: error?.type ?? "ExternalExpanding",
     unblocks: error
       ? say`the cause is fixed; it is retried with backoff`
       : say`the driver of its class has expanded the volume`,
+    ...(error
+      ? {
+          fix: say`stop the pods that use the claim if the driver expands only offline, or request a size that it supports`,
+        }
+      : {}),
   };
 }
 

@@ -1,9 +1,13 @@
+import { KOREAN_ADVICE } from "./korean-advice.js";
+
 /**
  * Korean translations, keyed by English template. An `unblocks` phrase is a conditional clause ("-면"), which `continues
  * when` completes. Terms are those of the Korean documentation of Kubernetes. After a value, write a particle as 은(는)
  * or (으)로: `resolveParticles` chooses its form.
  */
 export const KOREAN: Readonly<Record<string, string>> = {
+  ...KOREAN_ADVICE,
+
   // how reasons are put together
   "{0} {1}: {2}{3}{4}": "{0}은(는) {1}: {2}{3}{4}",
   "{0}'s {1}{2}": "{0}의 {1}{2}",
@@ -23,10 +27,14 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "the command": "명령",
   "{0} in container {1} of pod {2} was not really run: it is not simulated by mockube":
     "파드 {2}의 컨테이너 {1}에서 {0}은(는) 실제로 실행되지 않았습니다: mockube가 시뮬레이션하지 않습니다",
-  "{0} waits for nothing": "{0}은(는) 기다리는 것이 없습니다",
-  "{0} waits for nothing ({1}{2})": "{0}은(는) 기다리는 것이 없습니다 ({1}{2})",
-  "{0} waits for nothing ({1} of {2} pods ready)": "{0}은(는) 기다리는 것이 없습니다 (파드 {2}개 중 {1}개 준비됨)",
-  "{0} waits for nothing that is known here": "{0}이(가) 기다리는 것은 알려진 바 없습니다",
+  "{0} is ready": "{0}은(는) 준비되었습니다",
+  "{0} is ready ({1})": "{0}은(는) 준비되었습니다 ({1})",
+  "{0} is ready ({1} of {2} pods)": "{0}은(는) 준비되었습니다 (파드 {2}개 중 {1}개)",
+  "{0} has completed": "{0}은(는) 완료되었습니다",
+  "{0} has no known problems": "{0}에는 알려진 문제가 없습니다",
+  "{0} is not ready, and no controller reports a reason":
+    "{0}은(는) 준비되지 않았으며, 이유를 보고한 컨트롤러가 없습니다",
+  "effect: {0}": "영향: {0}",
   "{0} s": "{0}초",
   "{0} min {1} s": "{0}분 {1}초",
   "{0} min": "{0}분",
@@ -39,24 +47,13 @@ export const KOREAN: Readonly<Record<string, string>> = {
   note: "참고",
   "field: {0}": "필드: {0}",
   "fix: {0}": "해결: {0}",
-  "it continues when {0}": "{0} 계속됩니다",
-  "look at its Events, or wait longer": "이벤트를 확인하거나 더 기다리세요",
-  "add the key {0} to {1} {2}": "{1} {2}에 키 {0}을(를) 추가하세요",
   "use one of: {0}": "다음 중 하나를 사용하세요: {0}",
   "create {0} {1}, or correct the name": "{0} {1}을(를) 만들거나 이름을 고치세요",
   "Secret {0} does not exist, probably because a program with permission to create it was not really run: {1}":
     "시크릿 {0}이(가) 없습니다. 생성 권한이 있는 프로그램이 실제로 실행되지 않았기 때문일 수 있습니다: {1}",
-  "start mockube with --placeholder-secrets, or create the Secret yourself":
-    "--placeholder-secrets 옵션으로 mockube를 시작하거나 시크릿을 직접 만드세요",
-  "correct what ends the container with exit code {0} ({1})":
-    "컨테이너가 종료 코드 {0}(으)로 끝나는 원인을 고치세요 ({1})",
-  "correct what keeps the container from starting: {0}": "컨테이너가 시작되지 못하는 원인을 고치세요: {0}",
-  "correct the probe, or wait longer if the container starts slowly":
-    "프로브를 고치거나, 컨테이너의 시작이 느리다면 더 기다리세요",
   "correct the probe, or add a startupProbe if the container starts slowly":
     "프로브를 고치거나, 컨테이너의 시작이 느리다면 startupProbe를 추가하세요",
   "container {0} of pod {1} keeps restarting ({2} restarts)": "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회)",
-  "{0}, such as a failing livenessProbe": "{0}. livenessProbe 실패가 원인일 수 있습니다",
   "add it to the container's ports": "컨테이너의 ports에 추가하세요",
   "the {0} of container {1} uses port {2}, which the container does not declare":
     "컨테이너 {1}의 {0}이(가) 선언되지 않은 포트 {2}을(를) 사용합니다",
@@ -431,6 +428,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "claim {0}/{1} is bound to it": "클레임 {0}/{1}이(가) 바인딩되어 있습니다",
   "the claim is deleted": "클레임을 삭제하면",
   "is not attached to {0}": "{0}에 연결되지 않았습니다",
+  "its volume exists, and has no claimRef to another claim": "볼륨이 있고 그 claimRef가 다른 클레임을 가리키지 않으면",
+  "volume {0} is expanded, but its file system grows only while a pod mounts it":
+    "볼륨 {0}은(는) 확장되었지만, 파일 시스템은 파드가 마운트해야 커집니다",
+  "a kubelet has resized the file system": "kubelet이 파일 시스템을 확장하면",
   "has {0} and not {1}": "용량이 {1}이(가) 아니라 {0}입니다",
   "the driver of its class has expanded the volume": "클래스의 드라이버가 볼륨을 확장하면",
 

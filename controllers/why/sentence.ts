@@ -61,17 +61,15 @@ export const formatSentence = (chain: DecisionChain, now: number, translate: Phr
     .map((decision, i) => translate(formatClause(decision, now, i === 0, translate)))
     .join(". ");
 
-/**
- * Formats a chain as lines of text. The first line is the explanation. Each further line says what would end one wait,
- * which component reported it, and how long it has lasted. Duplicate lines are omitted.
- */
-export function formatParagraph(chain: DecisionChain, now: number, translate: PhraseTranslator): string[] {
-  const remedies = flattenChain(chain).flatMap(({ unblocks, by, since }) => {
-    if (!unblocks) return [];
-    if (since === undefined) return [say`continues when ${unblocks} (${by})`];
-    return [say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`];
-  });
-  return [formatSentence(chain, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
+/** Formats one decision, without those below it. */
+export const formatReason = (chain: DecisionChain, now: number, translate: PhraseTranslator): string =>
+  translate(formatClause(chain, now, true, translate));
+
+/** Says what would end a wait, which component reported it, and how long it has lasted. */
+export function describeWait({ unblocks, by, since }: ControllerDecision, now: number): Phrase | undefined {
+  if (!unblocks) return undefined;
+  if (since === undefined) return say`continues when ${unblocks} (${by})`;
+  return say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`;
 }
 
 /**

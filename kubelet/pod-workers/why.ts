@@ -1,5 +1,6 @@
 /** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import type { Node, Pod } from "../../client/api.js";
+import { command, kubectl } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
@@ -57,7 +58,7 @@ function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phra
   return container.role === "sidecar" ? say`sidecar ${container.spec.name}` : say`container ${container.spec.name}`;
 }
 
-type ContainerExplanation = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
+type ContainerExplanation = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next" | "cause">;
 
 /** Suggests a fix for a volume or configuration error, based on its message. */
 const suggestRemedy = (message: string): Phrase => {
@@ -67,12 +68,20 @@ const suggestRemedy = (message: string): Phrase => {
     : say`the pod spec is fixed`;
 };
 
-function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase {
-  if (message.includes("PodCertificateRequest was permanently")) return say`the pod is deleted and created again`;
-  if (!message.includes(NOT_ISSUED)) return suggestRemedy(message);
+function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Pick<DecisionStatement, "unblocks" | "fix"> {
+  if (message.includes("PodCertificateRequest was permanently"))
+    return {
+      unblocks: say`the pod is deleted and created again`,
+      fix: say`correct what the signer refused, and create the pod again`,
+    };
+  if (!message.includes(NOT_ISSUED)) return { unblocks: suggestRemedy(message) };
   const sources = spec.volumes?.find(({ name }) => name === volume)?.projected?.sources ?? [];
   const signers = new Set(sources.flatMap(({ podCertificate }) => podCertificate?.signerName ?? []));
-  return say`a controller for the signer ${[...signers].join(", ")} issues its PodCertificateRequest`;
+  const names = [...signers].join(", ");
+  return {
+    unblocks: say`a controller for the signer ${names} issues its PodCertificateRequest`,
+    fix: say`run a controller for the signer ${names}`,
+  };
 }
 
 const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try`, at });
@@ -92,7 +101,9 @@ function explainFailedPull(
     reason === "ErrImageNeverPull"
       ? say`the node has the image ${imageName} (mockube image load ${imageName})`
       : say`the image ${imageName} can be pulled (${pull.message})`;
-  if (pullSecrets.length === 0) return { because, unblocks: imageRemedy, next };
+  const cause =
+    reason === "ErrImageNeverPull" ? undefined : say`the image ${imageName} cannot be pulled: ${pull.message}`;
+  if (pullSecrets.length === 0) return { because, cause, unblocks: imageRemedy, next };
 
   const isSingular = pullSecrets.length === 1;
   const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
@@ -205,6 +216,7 @@ export function explainNode(node: Node): DecisionStatement[] {
       because: say`its kubelet is stopped`,
       rule: say`a node annotation`,
       unblocks,
+      fix: say`start node ${name}: ${command("mockube", "node", "start", name)}`,
     },
   ];
 }
@@ -221,7 +233,8 @@ function explainPendingResize(pod: Pod): DecisionStatement[] {
   if (!pending) return [];
   const unblocks = say`other pods leave its node, or it requests less`;
   const because = verbatim(pending.message ?? "");
-  return [podStatement(pod, say`is not resized`, { because, rule: pending.reason, unblocks })];
+  const fix = say`request less, or move other pods off its node`;
+  return [podStatement(pod, say`is not resized`, { because, rule: pending.reason, unblocks, fix })];
 }
 
 const notReady = (pod: Pod, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement =>
@@ -247,6 +260,7 @@ function explainMissingNode(pod: Pod): DecisionStatement {
     because: say`its node ${name} does not exist`,
     rule: say`a pod stays on its node`,
     unblocks: say`the pod is deleted and created again`,
+    fix: say`delete the pod, and create it again for a node that exists: ${kubectl("delete", podRef(pod), "--force")}`,
   });
 }
 
@@ -273,7 +287,8 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
     notReady(pod, {
       since: runtime.stageStartedAt,
       because: say`its volume ${volume} cannot be mounted: ${message}`,
-      unblocks: volumeRemedy(pod, { volume, message }),
+      volume,
+      ...volumeRemedy(pod, { volume, message }),
       ...(runtime.mountBackoff ? { next: nextTry(runtime.mountBackoff.retryAt) } : {}),
     }),
   );
@@ -285,6 +300,9 @@ function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): 
     because: runtime.sandboxFault
       ? say`its sandbox cannot be created: ${runtime.sandboxFault}`
       : say`its node has no free pod IP`,
+    fix: runtime.sandboxFault
+      ? say`correct what the message names in the pod's spec, and create the pod again`
+      : say`delete other pods on node ${pod.spec.nodeName}`,
     next: nextTry(retryAt),
   });
 }
@@ -299,7 +317,10 @@ function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): De
   const containersToExplain = blockingInit
     ? [blockingInit]
     : runtime.containers.filter((container) => container.role !== "init");
-  const causes = containersToExplain.flatMap((container) => explainContainer(container, runtime, diagnostics) ?? []);
+  const causes = containersToExplain.flatMap((container) => {
+    const details = explainContainer(container, runtime, diagnostics);
+    return details ? [{ ...details, container: container.spec.name }] : [];
+  });
   // `isAboutPart` marks a cause that describes a container rather than the whole pod.
   return causes.map((details) =>
     notReady(diagnostics.pod, { isAboutPart: true, since: runtime.stageStartedAt, ...details }),
@@ -312,7 +333,9 @@ function explainConditions(pod: Pod): DecisionStatement[] {
   if (gates.length > 0) {
     const because = say`its readiness gate ${gates.join(", ")} is not True`;
     const unblocks = say`a controller or a client sets the condition in its status`;
-    return [notReady(pod, { because, rule: "readinessGates", unblocks })];
+    const patch = JSON.stringify({ status: { conditions: gates.map((type) => ({ type, status: "True" })) } });
+    const fix = say`run the controller that sets the condition, or do it yourself: ${kubectl("patch", podRef(pod), "--subresource=status", "-p", patch)}`;
+    return [notReady(pod, { because, rule: "readinessGates", unblocks, fix })];
   }
   if (isPodReady(pod)) return explainPendingResize(pod);
   return [

@@ -48,7 +48,7 @@ beforeAll(async () => {
   });
   const pod = {
     metadata: { name: "forged" },
-    spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 waits for nothing" }] },
+    spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 is ready" }] },
   };
   await api.ask("POST", "/api/v1/namespaces/default/pods", { body: pod });
   api.close();
@@ -97,7 +97,7 @@ describe("mockube why", () => {
   });
   it("escapes control characters in an image name", async () => {
     const { stdout } = await why("pod/forged");
-    expect(stdout).toContain("\\x1b[2Jno\\nweb-0 waits for nothing");
+    expect(stdout).toContain("\\x1b[2Jno\\nweb-0 is ready");
     expect(stdout).not.toMatch(/[^\P{Cc}\n]|^web-0/mu);
   });
   it("escapes control characters in invalid arguments", async () => {
@@ -133,9 +133,7 @@ describe("mockube why", () => {
     expect(Date.parse(below[0].next?.at ?? "") - Date.parse(since ?? "")).toBe(10_000);
   });
   it("explains several objects, as a List in JSON", async () => {
-    expect((await why("node", "node-0", "node-1")).stdout).toBe(
-      "node node-0 waits for nothing\nnode node-1 waits for nothing\n",
-    );
+    expect((await why("node", "node-0", "node-1")).stdout).toBe("node node-0 is ready\nnode node-1 is ready\n");
     expect(JSON.parse((await why("node/node-0", "sts/web", "-o", "json")).stdout)).toMatchObject({
       kind: "List",
       items: [{ reasons: [] }, { object: { kind: "StatefulSet" } }],

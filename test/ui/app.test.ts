@@ -302,7 +302,7 @@ it("shows a pod's findings, and its commands that were not really run", async ()
     { code: "Restarting", message: "it keeps restarting", fix: "correct it" },
     { code: "NotRun", message: "pg_dump was not really run", fix: "run it" },
   ];
-  const explained = { reasons: [], findings, text: "web-0 waits for nothing", skipped: ["pg_dump was not really run"] };
+  const explained = { reasons: [], findings, text: "web-0 is ready", skipped: ["pg_dump was not really run"] };
   const server = {
     request: async (path: string) => (path.startsWith("/mockube/why") ? explained : { spec: { containers: [] } }),
     fetchText: async () => "",

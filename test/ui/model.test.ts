@@ -205,6 +205,6 @@ describe("the display of pending workloads", () => {
         en,
       ),
     ).toBe(`${cause}\ntime is paused: mockube clock advance 5s`);
-    expect(summarizeReasons({ reasons: [], text: "web waits for nothing" }, en)).toBe("");
+    expect(summarizeReasons({ reasons: [], text: "web is ready" }, en)).toBe("");
   });
 });

@@ -24,6 +24,7 @@ export interface ReasonSummary {
 /** The result of `mockube why` for one object. */
 export interface ObjectExplanation {
   readonly reasons: readonly ReasonSummary[];
+  readonly causes?: readonly { readonly message: string; readonly fix?: string }[];
   /** The commands that were skipped because they are not simulated. */
   readonly skipped?: readonly string[];
   readonly findings?: readonly { readonly code: string; readonly message: string; readonly fix: string }[];
@@ -45,14 +46,15 @@ function ownSentence({ sentence, because, rule }: ReasonSummary): string {
 
 /** Formats an explanation with the root cause first. Returns "" if the object is not waiting. */
 export function summarizeReasons(
-  { reasons, timeStandsStill, text }: ObjectExplanation,
-  { continues }: Pick<Texts, "continues">,
+  { reasons, causes = [], timeStandsStill, text }: ObjectExplanation,
+  texts: Pick<Texts, "continues" | "fix">,
 ): string {
-  const lines: string[] = [];
+  const lines = causes.flatMap(({ message, fix }) => (fix ? [message, texts.fix(fix)] : []));
+  const hasFix = lines.length > 0;
   for (const reason of reasons) {
-    for (const { sentence, unblocks } of rootCauses(reason)) {
+    for (const { sentence, unblocks } of hasFix ? [] : rootCauses(reason)) {
       lines.push(sentence);
-      if (unblocks) lines.push(continues(unblocks));
+      if (unblocks) lines.push(texts.continues(unblocks));
     }
     // Add the waiting object's own sentence only if it cites a Kubernetes rule. Otherwise it would just repeat what the
     // cluster map shows.
@@ -69,7 +71,13 @@ export function summarizeReasons(
  * The codes of findings that are hidden, because the wait reasons or the list of skipped commands already report the
  * same problem.
  */
-const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
+const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set([
+  "NotReady",
+  "Failed",
+  "SecretNotCreated",
+  "UnboundClaim",
+  "NotRun",
+]);
 
 /** Formats the `mockube check` findings that are not shown elsewhere, each with its fix on a second line. */
 export const summarizeFindings = ({ findings = [] }: ObjectExplanation): string[] =>
@@ -93,7 +101,7 @@ function podState(snapshot: ClusterSnapshot, key: string): string {
 
 export function waitReason(
   explained: ObjectExplanation,
-  { snapshot, texts }: { readonly snapshot: ClusterSnapshot; readonly texts: Pick<Texts, "continues"> },
+  { snapshot, texts }: { readonly snapshot: ClusterSnapshot; readonly texts: Pick<Texts, "continues" | "fix"> },
 ): WaitReason {
   const allCauses = explained.reasons.flatMap(rootCauses);
   const pods = allCauses.flatMap(({ about }) =>

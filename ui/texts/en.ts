@@ -145,6 +145,7 @@ export const en = {
   events: "Events",
   noEvents: "No events yet.",
   why: "What it is waiting for",
+  fix: (instruction: string) => `fix: ${instruction}`,
   continues: (when: string) => `continues when ${when}`,
   yaml: "YAML",
   now: "now",

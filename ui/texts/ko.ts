@@ -142,6 +142,7 @@ export const ko: PageTexts = {
   events: "이벤트",
   noEvents: "아직 이벤트가 없습니다.",
   why: "무엇을 기다리는지",
+  fix: (instruction) => `해결: ${instruction}`,
   continues: (when) => `${when} 계속됩니다`,
   yaml: "YAML",
   now: "지금",

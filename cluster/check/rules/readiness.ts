@@ -1,20 +1,14 @@
-/**
- * Reports unready workloads, failed Jobs and unbound claims. A finding draws on two sources. A "chain" lists what the
- * controllers are waiting for, as in `mockube why`: for example a StatefulSet, its pod, and that pod's claim. A "pod
- * cause" is a problem found in the pod's own spec and status (see pod-causes.ts).
- */
+/** Reports unready workloads, failed Jobs and unbound claims, each with its root cause (see ../causes). */
 
 import { isKind } from "../../../api/kinds/conventions.js";
-import type { Pod } from "../../../client/api.js";
+import { kubectl } from "../../../client/component/commands.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
-import { isPodReady, isTerminating } from "../../../client/helpers/pod-util.js";
 import { buildDecisionChains } from "../../../controllers/why/explain.js";
-import { type DecisionChain, flattenChain, formatSentence } from "../../../controllers/why/sentence.js";
+import type { DecisionChain, PhraseTranslator } from "../../../controllers/why/sentence.js";
 import { createReadyCheck, type WaitVerdict } from "../../calls/conditions.js";
+import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { type CheckSubject, childrenOf, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
-import { findPodCause } from "./pod-causes.js";
+import { type CheckSubject, childrenOf, podSpecField, WORKLOADS } from "../workloads.js";
 
 const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
   buildDecisionChains(ref, (object) => journal.decisionsAbout(object));
@@ -58,70 +52,21 @@ export function readinessOf(context: CheckContext, subject: CheckSubject): WaitV
   return createReadyCheck(kind, context.informers)(workload.object);
 }
 
-/** Suggests a fix, using the deepest link of the chain that says what would unblock it. */
-function fixFromChain(chain: DecisionChain | undefined): Phrase {
-  const unblocks = chain && flattenChain(chain).findLast((link) => link.unblocks)?.unblocks;
-  return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;
-}
+/** Without a known fix, the object is usually still making progress. */
+const fixOf = ({ ref }: CheckSubject, cause: RootCause | undefined): Phrase =>
+  cause?.fix ?? say`wait longer, or read the Events: ${kubectl("describe", cause?.reason.reconciledObject ?? ref)}`;
 
-/** If the chain of reasons includes a claim, returns the workload's field that declares that claim. */
-function claimField({ ref, object }: CheckSubject, chain: DecisionChain | undefined): string | undefined {
-  const claimName =
-    chain && flattenChain(chain).find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
-  if (!claimName) return undefined;
+const messageOf = (cause: RootCause, now: number, translate: PhraseTranslator): Phrase =>
+  verbatim([formatCause(cause, now, translate), ...formatEffects(cause, now, translate)].join(". "));
+
+/** Returns the workload's field to look at. For a claim, that is the field that declares it. */
+function workloadField({ ref, object }: CheckSubject, cause: RootCause | undefined): string {
+  if (cause?.reason.rule === "spec.paused") return "spec.paused";
+  const claimName = cause?.path.find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
+  if (!claimName) return podSpecField(ref, cause?.field);
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const template = templates.find(({ metadata }) => claimName.startsWith(`${metadata.name}-${ref.name}-`));
   return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
-}
-
-/** The fields of a pod spec that the scheduler's filter plugins read. */
-const SCHEDULING_FIELDS: Readonly<Partial<Record<string, string>>> = {
-  InterPodAffinity: "affinity",
-  NodeAffinity: "affinity.nodeAffinity",
-  NodePorts: "containers[*].ports[*].hostPort",
-  NodeResourcesFit: "containers[*].resources.requests",
-  PodTopologySpread: "topologySpreadConstraints",
-  TaintToleration: "tolerations",
-  VolumeBinding: "volumes",
-};
-
-/**
- * Returns the pod spec field that prevents scheduling. In the scheduler's reasons, `rule` lists the filter plugins that
- * failed.
- */
-function schedulingField(chain: DecisionChain | undefined, pod: Pod | undefined): string | undefined {
-  const plugins = (chain ? flattenChain(chain) : []).flatMap(({ rule }) =>
-    typeof rule === "string" ? rule.split(", ") : [],
-  );
-  if (plugins.includes("NodeAffinity") && !pod?.spec.affinity?.nodeAffinity) return "nodeSelector";
-  return plugins.map((plugin) => SCHEDULING_FIELDS[plugin]).find(Boolean);
-}
-
-const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod) && pod.status?.phase !== "Succeeded";
-
-/** Finds the unready pod that the chain leads to, or else the workload's first unready pod. */
-function findBlockingPod(
-  context: CheckContext,
-  workload: CheckSubject,
-  chain: DecisionChain | undefined,
-): Pod | undefined {
-  const unreadyPods = podsOf(context.informers, workload).filter(isUnready);
-  const blockingPodName = chain && flattenChain(chain).findLast(({ about }) => about.kind === "Pod")?.about.name;
-  return unreadyPods.find(({ metadata }) => metadata.name === blockingPodName) ?? unreadyPods.at(0);
-}
-
-/**
- * Converts a field of the pod spec to a field of the workload. If `podField` is unknown or only says "volumes", the
- * field that declares a blocked claim is preferred, because it is more precise.
- */
-function workloadField(
-  subject: CheckSubject,
-  chain: DecisionChain | undefined,
-  podField: string | undefined,
-): RawFinding["field"] {
-  const mayBeClaimProblem = !podField || podField === "volumes";
-  const blockedClaimField = mayBeClaimProblem ? claimField(subject, chain) : undefined;
-  return blockedClaimField ?? podSpecField(subject.ref, podField);
 }
 
 export const checkReadiness: CheckRule = (context, subject, translate) => {
@@ -130,52 +75,37 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
   if (verdict === true || !workload) return [];
 
   const { ref } = subject;
-  // Use the longest chain, because it gets closest to the root cause.
-  const chain = findWaitChains(context, workload)
-    .sort((a, b) => flattenChain(b).length - flattenChain(a).length)
-    .at(0);
-  const pod = findBlockingPod(context, workload, chain);
-  const podCause = pod && findPodCause(context, pod);
-  const podField = podCause?.field ?? schedulingField(chain, pod);
-
+  const cause = findRootCauses(context, findWaitChains(context, workload)).at(0);
   // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
   // trying and may still become ready.
   const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
-  // The pod cause takes precedence over these defaults.
-  const defaultCode = hasFailedPermanently ? "Failed" : "NotReady";
-  const defaultMessage = (): Phrase =>
-    verbatim(chain ? formatSentence(chain, context.now(), translate) : verdict.because);
-
-  // `mockube why` prints an object's chains as its "reasons", and omits findings that only repeat them. Two messages
-  // add information: that of a pod cause, and that of a CronJob's failed Job, which describes another object.
-  const isCronJobWithFailedJob = ref.kind === "CronJob" && verdict.isUnreachable;
-  const repeatsReasons = !podCause?.message && !isCronJobWithFailedJob;
   return [
     {
       severity: "error",
-      code: podCause?.code ?? defaultCode,
+      code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),
       object: ref,
-      field: workloadField(subject, chain, podField),
-      message: podCause?.message ?? defaultMessage(),
-      fix: podCause?.fix ?? fixFromChain(chain),
-      repeatsReasons,
-      failedContainer: podCause?.failedContainer,
+      field: workloadField(subject, cause),
+      message: cause ? messageOf(cause, context.now(), translate) : verbatim(verdict.because),
+      fix: fixOf(workload, cause),
+      // A CronJob does not wait for its failed Job, so its reasons do not mention it.
+      repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
+      failedContainer: cause?.failedContainer,
     },
   ];
 };
 
 export const checkClaim: CheckRule = (context, subject, translate) => {
-  const chain = claimBlockers(context, subject).at(-1);
-  if (!chain) return [];
+  const cause = findRootCauses(context, claimBlockers(context, subject)).at(0);
+  if (!cause) return [];
+  const rule = subject.object.status?.phase === "Lost" ? "spec.volumeName" : cause.path[0].rule;
   return [
     {
       severity: "error",
       code: "UnboundClaim",
       object: subject.ref,
-      field: typeof chain.rule === "string" && chain.rule.startsWith("spec.") ? chain.rule : "spec.storageClassName",
-      message: verbatim(formatSentence(chain, context.now(), translate)),
-      fix: fixFromChain(chain),
-      // `mockube why` already prints this chain.
+      field: typeof rule === "string" && rule.startsWith("spec.") ? rule : "spec.storageClassName",
+      message: messageOf(cause, context.now(), translate),
+      fix: fixOf(subject, cause),
       repeatsReasons: true,
     },
   ];

@@ -6,6 +6,7 @@ import { isPodActive } from "../../../client/helpers/pod-util.js";
 import { parseTime } from "../../../client/helpers/time.js";
 import type { CheckRule } from "../context.js";
 import { containerFieldPath, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import { adviseOnExit, findContainer } from "./pod-causes.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
@@ -36,11 +37,8 @@ export const checkRestarts: CheckRule = ({ informers, now }, subject) => {
   for (const pod of podsOf(informers, subject)) {
     for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
       if (restartCount < MIN_REPORTED_RESTARTS) continue;
-      const { exitCode, reason } = lastState?.terminated ?? {};
-      const hasLivenessProbe = pod.spec.containers.some(
-        (container) => container.name === name && container.livenessProbe,
-      );
-      const fix = say`correct what ends the container with exit code ${exitCode} (${reason})`;
+      const target = findContainer(pod, name);
+      if (!target || !lastState?.terminated) continue;
       return [
         {
           severity: "error",
@@ -48,7 +46,7 @@ export const checkRestarts: CheckRule = ({ informers, now }, subject) => {
           object: subject.ref,
           field: podSpecField(subject.ref, containerFieldPath(pod.spec, name)),
           message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
-          fix: hasLivenessProbe ? say`${fix}, such as a failing livenessProbe` : fix,
+          fix: adviseOnExit(informers, target, lastState.terminated).fix,
           failedContainer: { pod: pod.metadata.name ?? "", container: name },
         },
       ];

@@ -58,12 +58,12 @@ describe("the rules of `mockube check`", () => {
       `error NotReady ${MAIN}.env[TOKEN].valueFrom.secretKeyRef`,
       "use one of: password",
     ],
-    ["an unpublished tag", [deployment({ image: "nginx:99.99" })], `error NotReady ${MAIN}.image`, "can be pulled"],
+    ["an unpublished tag", [deployment({ image: "nginx:99.99" })], `error NotReady ${MAIN}.image`, "set image"],
     [
       "an unschedulable pod",
       [pod("shop", {}, { nodeSelector: { disk: "ssd" } })],
       "error NotReady spec.nodeSelector",
-      "continues when",
+      "label a node",
     ],
     [
       "a failing readiness probe",
@@ -75,7 +75,7 @@ describe("the rules of `mockube check`", () => {
       "a command that cannot start",
       [job("shop", { image: "busybox", command: ["slep"] })],
       `error Failed ${MAIN}.command`,
-      "executable file not found",
+      "set the command",
     ],
     ["a failed Job", [job("shop", script("exit 3"))], `error Failed ${MAIN}`, "exit code 3"],
     [
@@ -164,7 +164,8 @@ describe("the rules of `mockube check`", () => {
     expect(finding.fix).toContain(fix);
     const { findings, text } = await cluster.why(`${finding.object.kind}/${finding.object.name}`);
     expect(findings).toContainEqual(finding);
-    expect(text).toContain(finding.message);
+    for (const sentence of finding.message.split(". ")) expect(text).toContain(sentence);
+    expect(text).toContain(finding.fix);
   });
 
   it.each<[string, Manifest[]]>([

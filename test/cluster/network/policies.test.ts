@@ -69,7 +69,7 @@ describe("NetworkPolicy enforcement", () => {
       policy("in", { podSelector: { matchLabels: { app: "web" } }, ingress: [{ ports: [{ port: 80 }] }] }),
     );
     expect(await ask(web)).toMatchObject({ code: 0 });
-    expect((await cluster.why("pod/web")).text).toBe("web waits for nothing (Running, Ready)");
+    expect((await cluster.why("pod/web")).text).toBe("web is ready (Running)");
 
     // DNS queries go to kube-system, which no policy allows yet
     expect(await ask("web")).toEqual(late);

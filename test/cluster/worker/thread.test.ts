@@ -86,7 +86,7 @@ describe("a cluster in a thread", () => {
       break;
     }
     expect((await cluster.events("pod/web")).map(({ reason }) => reason)).toContain("Started");
-    expect((await cluster.why("pod/web")).text).toContain("waits for nothing");
+    expect((await cluster.why("pod/web")).text).toContain("is ready");
     expect(cluster.user({ name: "jane" }).kubeconfig).toContain(cluster.url);
     expect(cluster.dnsPort).toBeGreaterThan(0);
     await cluster.stop();

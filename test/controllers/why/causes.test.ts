@@ -127,7 +127,7 @@ describe("mockube why: root causes", () => {
     );
     expect((await cluster.why("pod/slow", { namespace: stage.namespace })).timeStandsStill).toBe(true);
     await stage.pass(30);
-    expect(await told("pod/slow")).toEqual(["slow waits for nothing (Running, Ready)"]);
+    expect(await told("pod/slow")).toEqual(["slow is ready (Running)"]);
   });
 
   it("explains missing external addresses and Ingress backends", async () => {
@@ -151,7 +151,7 @@ describe("mockube why: root causes", () => {
     ]);
     const status = { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } };
     await stage.patch("Service", "web", status, "status");
-    expect(await told("svc/web")).toEqual(["service web waits for nothing"]);
+    expect(await told("svc/web")).toEqual(["service web is ready"]);
   });
 
   it("explains an HPA without metrics or without a target", async () => {

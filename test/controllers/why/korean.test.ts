@@ -5,7 +5,7 @@ import { type Phrase, say, verbatim } from "../../../client/component/phrase.js"
 import { buildDecisionChains } from "../../../controllers/why/explain.js";
 import { inKorean } from "../../../controllers/why/korean.js";
 import { KOREAN } from "../../../controllers/why/korean-phrases.js";
-import { formatParagraph } from "../../../controllers/why/sentence.js";
+import { describeWait, formatSentence } from "../../../controllers/why/sentence.js";
 import { projectFiles, read } from "../../repository/files.js";
 
 /** The end of an expression in a template, which may have templates of its own. */
@@ -92,9 +92,14 @@ describe("Korean translation of mockube why", () => {
       about.name === "web-0" ? [{ ...down, about, next: { what: say`next try`, at: 70_000 } }] : [],
     );
     const links = buildDecisionChains(pod("web-1"), (object) => journal.decisionsAbout(object));
-    expect(links.flatMap((link) => formatParagraph(link, 5_000, inKorean))).toEqual([
+    expect(
+      links.flatMap((link) => [
+        formatSentence(link, 5_000, inKorean),
+        inKorean(describeWait(link, 5_000) ?? verbatim("")),
+      ]),
+    ).toEqual([
       "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다, 다음 시도까지 1분 5초",
-      "  web-0이 준비되면 계속됩니다 (statefulset-controller, 5초째)",
+      "web-0이 준비되면 계속됩니다 (statefulset-controller, 5초째)",
     ]);
   });
 });

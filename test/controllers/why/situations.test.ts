@@ -93,7 +93,7 @@ const SETS: readonly Situation[] = [
         "statefulset web is only partly updated: web-0, web-1 are at an old revision (RollingUpdate with partition 2)",
       ],
       "pod/web-1": ["web-1 is not updated: it is at an old revision (RollingUpdate with partition 2)"],
-      "pod/web-2": ["web-2 waits for nothing (Running, Ready)"],
+      "pod/web-2": ["web-2 is ready (Running)"],
     },
   },
   {
@@ -161,8 +161,8 @@ const SETS: readonly Situation[] = [
     name: "a healthy StatefulSet",
     play: (stage) => stage.make(set("StatefulSet", "web")),
     says: {
-      "sts/web": ["statefulset web waits for nothing (3 of 3 pods ready)"],
-      "statefulsets.apps/web": ["statefulset web waits for nothing (3 of 3 pods ready)"],
+      "sts/web": ["statefulset web is ready (3 of 3 pods)"],
+      "statefulsets.apps/web": ["statefulset web is ready (3 of 3 pods)"],
     },
   },
 ];

@@ -68,9 +68,10 @@ export class Stage {
   async pass(seconds: number): Promise<void> {
     await this.cluster.time?.advance(seconds * 1000);
   }
-  /** The explanation of an object, or its state if it waits for nothing. */
+  /** An object's chains of reasons, or its state if it has none. */
   async why(object: string): Promise<string[]> {
-    const { text } = await this.cluster.why(object, { namespace: this.namespace });
+    const { text, reasons } = await this.cluster.why(object, { namespace: this.namespace });
+    if (reasons.length > 0) return reasons.map(({ sentence }) => sentence);
     return text.split("\n").filter((line) => !line.startsWith(" "));
   }
 }

@@ -139,7 +139,7 @@ describeSandboxed("a learner's terminal", () => {
     expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
     expect(await screen.run("mockube lab hint")).toContain('"힌트" 버튼');
     await own.request("/lab?language=en");
-    expect(await screen.run("mockube why namespace/default")).toContain("waits for nothing");
+    expect(await screen.run("mockube why namespace/default")).toContain("is ready");
     expect(await screen.run("mockube up")).toContain("supports only `mockube why TYPE/NAME`");
   });
   it("edits objects with the learner's editor", async () => {

@@ -1,0 +1,457 @@
+import { describe, expect, it } from "vitest";
+import {
+  deployment,
+  job,
+  jobSpec,
+  manifest,
+  pod,
+  script,
+  secretVariable,
+  service,
+  start,
+  statefulSet,
+} from "../support.js";
+import {
+  advance,
+  apply,
+  canFollowAdvice,
+  type Failure,
+  followAdvice,
+  patch,
+  remove,
+  run,
+  says,
+  shell,
+} from "./follow.js";
+
+const NGINX = { image: "nginx" };
+const BAD_TAG = { image: "nginx:99.99" };
+const HEADLESS = service({}, { clusterIP: "None" });
+const DEPLOYMENT = "deployment/shop";
+const SET = "statefulset/shop";
+
+function setWith(setSpec: object, container: object = NGINX, podSpec: object = {}) {
+  const set = statefulSet(container, podSpec);
+  return { ...set, spec: { ...Reflect.get(set, "spec"), ...setSpec } };
+}
+const waitingFor = (name: string) => ({
+  initContainers: [{ name: "peers", ...script(`until nslookup ${name}; do sleep 5; done`), image: "busybox:1.28" }],
+});
+const probed = (probe: string, path: string, rest: object = {}) => ({
+  ...NGINX,
+  [probe]: { httpGet: { port: 80, path }, ...rest },
+});
+const requesting = (cpu: string) => ({ resources: { requests: { cpu } } });
+const cronJob = (command: string) =>
+  manifest("batch/v1", "CronJob", "shop", {
+    spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec(script(command)) } },
+  });
+const mountingFileAt = (mountPath: string) =>
+  deployment(
+    {
+      ...NGINX,
+      volumeMounts: [
+        { name: "a", mountPath: "/init" },
+        { name: "b", mountPath, subPath: "b" },
+      ],
+    },
+    { volumes: ["a", "b"].map((name) => ({ name, configMap: { name } })) },
+  );
+
+const CONTAINERS: Failure[] = [
+  ...(
+    [
+      [DEPLOYMENT, deployment(BAD_TAG)],
+      ["pod/shop", pod("shop", BAD_TAG)],
+      [
+        "daemonset/shop",
+        manifest("apps/v1", "DaemonSet", "shop", {
+          spec: { ...Reflect.get(deployment(BAD_TAG), "spec"), replicas: undefined },
+        }),
+      ],
+    ] as const
+  ).map(([object, broken]) => ({
+    name: `a mistyped tag in ${object}`,
+    breakWith: [apply(broken)],
+    object,
+    cause: /^the image nginx:99.99 cannot be pulled/,
+    follow: [run("kubectl set image", "nginx")],
+  })),
+  {
+    name: "a mistyped tag in a StatefulSet",
+    breakWith: [apply(statefulSet(BAD_TAG))],
+    object: SET,
+    cause: /^the image nginx:99.99/,
+    follow: [run("kubectl set image", "nginx"), run("kubectl delete")],
+  },
+  {
+    name: "an image that is not loaded",
+    breakWith: [apply(deployment({ imagePullPolicy: "Never" }))],
+    object: DEPLOYMENT,
+    cause: /ErrImageNeverPull/,
+    follow: [run("mockube image load")],
+  },
+  {
+    name: "a missing Secret",
+    breakWith: [apply(deployment(secretVariable("db", "password")))],
+    object: DEPLOYMENT,
+    cause: /secret "db" not found/,
+    follow: [run("kubectl create secret", "x")],
+  },
+  {
+    name: "a missing key",
+    breakWith: [apply(manifest("v1", "Secret", "db"), deployment(secretVariable("db", "password")))],
+    object: DEPLOYMENT,
+    cause: /couldn't find key password/,
+    follow: [run("kubectl patch", "x")],
+  },
+  {
+    name: "a missing ConfigMap volume",
+    breakWith: [
+      apply(
+        deployment(
+          { volumeMounts: [{ name: "v", mountPath: "/v" }] },
+          { volumes: [{ name: "v", configMap: { name: "settings" } }] },
+        ),
+      ),
+    ],
+    object: DEPLOYMENT,
+    cause: /configmap "settings" not found/,
+    follow: [run("kubectl create configmap")],
+  },
+  {
+    name: "a Secret that a skipped program would create",
+    breakWith: [
+      apply(
+        manifest("rbac.authorization.k8s.io/v1", "RoleBinding", "edit", {
+          roleRef: { kind: "ClusterRole", name: "cluster-admin" },
+          subjects: [{ kind: "ServiceAccount", name: "default" }],
+        }),
+      ),
+      apply(job("generate"), deployment(secretVariable("db", "password"))),
+    ],
+    object: DEPLOYMENT,
+    code: "SecretNotCreated",
+    cause: /^Secret db does not exist.*job\/generate/,
+    follow: [run("kubectl create secret", "x")],
+  },
+  {
+    name: "a crash loop",
+    breakWith: [apply(deployment(script("exit 3")))],
+    object: DEPLOYMENT,
+    cause: /^container main of shop-\S+ exited with code 3/,
+    follow: [run("kubectl logs"), says("correct the error"), apply(deployment(NGINX))],
+  },
+  {
+    name: "a command that finishes",
+    breakWith: [apply(pod("shop", script("true")))],
+    object: "pod/shop",
+    cause: /exited with code 0/,
+    follow: [
+      says("keeps running"),
+      says("delete pod shop and create it again"),
+      remove("pod/shop"),
+      apply(pod("shop", script("sleep 9999"))),
+    ],
+  },
+  {
+    name: "repeated restarts",
+    breakWith: [apply(deployment(script("sleep 25; exit 1")))],
+    object: DEPLOYMENT,
+    code: "Restarting",
+    cause: /keeps restarting/,
+    follow: [run("kubectl logs"), says("correct the error"), apply(deployment(NGINX))],
+  },
+  {
+    name: "a memory limit that is too low",
+    breakWith: [
+      apply(
+        deployment({
+          ...script("x=$(head -c 2000000 /dev/zero | tr '\\0' x); sleep 9999"),
+          resources: { limits: { memory: "1Mi" } },
+        }),
+      ),
+    ],
+    object: DEPLOYMENT,
+    cause: /OOMKilled/,
+    follow: [run("kubectl set resources", "256Mi")],
+  },
+  {
+    name: "a file mounted inside a ConfigMap",
+    breakWith: [
+      apply(
+        ...["a", "b"].map((name) => manifest("v1", "ConfigMap", name, { data: { [name]: "" } })),
+        mountingFileAt("/init/b"),
+      ),
+    ],
+    object: DEPLOYMENT,
+    cause: /cannot start: .*error mounting/,
+    follow: [says("change the mount at /init/b"), apply(mountingFileAt("/b"))],
+  },
+  {
+    name: "a root image under runAsNonRoot",
+    breakWith: [apply(deployment({ ...script("sleep 9999"), securityContext: { runAsNonRoot: true } }))],
+    object: DEPLOYMENT,
+    cause: /runAsNonRoot/,
+    follow: [
+      says("set securityContext.runAsUser"),
+      patch(DEPLOYMENT, { spec: { template: { spec: { securityContext: { runAsUser: 1 } } } } }),
+    ],
+  },
+  {
+    name: "a failing readiness probe",
+    breakWith: [apply(statefulSet(probed("readinessProbe", "/missing")))],
+    object: SET,
+    cause: /readiness probe/,
+    follow: [
+      run("kubectl describe"),
+      says("correct the probe"),
+      apply(statefulSet(probed("readinessProbe", "/"))),
+      run("kubectl delete"),
+    ],
+  },
+  {
+    name: "a failing liveness probe",
+    breakWith: [apply(deployment(probed("livenessProbe", "/missing", { failureThreshold: 5 })))],
+    object: DEPLOYMENT,
+    code: "LivenessProbeFails",
+    cause: /Liveness probe failed/,
+    follow: [says("correct the probe"), apply(deployment(probed("livenessProbe", "/")))],
+  },
+  {
+    name: "a readiness gate",
+    breakWith: [apply(deployment({}, { readinessGates: [{ conditionType: "example.com/ok" }] }))],
+    object: DEPLOYMENT,
+    cause: /readiness gate/,
+    follow: [run("kubectl patch")],
+  },
+  {
+    name: "a failed Job",
+    breakWith: [apply(job("shop", script("exit 3")))],
+    object: "job/shop",
+    code: "Failed",
+    cause: /exited with code 3/,
+    follow: [
+      run("kubectl logs"),
+      says("delete job shop and create it again"),
+      shell("kubectl delete job shop -n store"),
+      apply(job("shop", script("true"))),
+    ],
+  },
+  {
+    name: "a CronJob whose Job has failed",
+    breakWith: [apply(cronJob("false"))],
+    object: "cronjob/shop",
+    code: "Failed",
+    cause: /exited with code 1/,
+    follow: [says("correct the error"), apply(cronJob("true")), says("wait for the next job")],
+  },
+  {
+    name: "an unknown targetPort",
+    breakWith: [apply(deployment({ ports: [{ name: "http", containerPort: 80 }] }), service({ targetPort: "web" }))],
+    object: "service/shop",
+    code: "UnknownTargetPort",
+    cause: /port named web/,
+    follow: [says("use one of: 80 (http)"), apply(service({ targetPort: "http" }))],
+  },
+];
+
+const claimTemplates = (...names: string[]) => ({
+  replicas: 2,
+  volumeClaimTemplates: names.map((name) => ({
+    metadata: { name },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+  })),
+});
+
+const ROLLOUTS: Failure[] = [
+  {
+    name: "a Deployment's broken revisions",
+    breakWith: [NGINX, { image: "nginx:99.98" }, BAD_TAG].map((container) => apply(deployment(container))),
+    object: DEPLOYMENT,
+    cause: /nginx:99.99/,
+    follow: [run("kubectl rollout undo")],
+  },
+  {
+    name: "a StatefulSet's broken revision",
+    breakWith: [NGINX, BAD_TAG].map((container) => apply(setWith({ replicas: 2 }, container))),
+    object: SET,
+    cause: /nginx:99.99/,
+    follow: [run("kubectl rollout undo"), run("kubectl delete")],
+  },
+  ...Object.entries({ image: BAD_TAG, request: requesting("999"), Secret: secretVariable("db", "password") }).map(
+    ([mistake, broken]) => ({
+      name: `a pod that keeps a wrong ${mistake} after a rollback`,
+      breakWith: [NGINX, broken, NGINX].map((container) => apply(setWith({ replicas: 2 }, container))),
+      object: SET,
+      cause: /^shop-1 is stuck at the old revision/,
+      follow: [run("kubectl delete")],
+    }),
+  ),
+  {
+    name: "a paused Deployment with old pods",
+    breakWith: [apply(deployment()), patch(DEPLOYMENT, { spec: { paused: true } }), apply(deployment(NGINX))],
+    object: DEPLOYMENT,
+    code: null,
+    cause: /it is paused/,
+    follow: [run("kubectl rollout resume")],
+  },
+  {
+    name: "adopted pods that lack a claim",
+    breakWith: [
+      apply(setWith(claimTemplates("data"))),
+      shell("kubectl delete sts shop -n store --cascade=orphan"),
+      apply(setWith(claimTemplates("data", "wal"), { image: "nginx:1.27" })),
+    ],
+    object: SET,
+    code: null,
+    cause: /^statefulset shop adopted shop-0/,
+    follow: [run("kubectl delete")],
+  },
+  {
+    name: "a partition",
+    breakWith: [{}, NGINX].map((container) =>
+      apply(setWith({ updateStrategy: { rollingUpdate: { partition: 1 } } }, container)),
+    ),
+    object: SET,
+    code: null,
+    cause: /only partly updated/,
+    follow: [run("kubectl patch")],
+  },
+  {
+    name: "a pod that has a replica's name",
+    breakWith: [apply(pod("shop-0")), apply(statefulSet())],
+    object: SET,
+    cause: /already exists/,
+    follow: [run("kubectl delete")],
+  },
+  {
+    name: "a full quota",
+    breakWith: [apply(manifest("v1", "ResourceQuota", "few", { spec: { hard: { pods: "0" } } })), apply(statefulSet())],
+    object: SET,
+    cause: /exceeded quota: few/,
+    follow: [
+      says("raise the quota: `kubectl edit resourcequota/few"),
+      patch("quota/few", { spec: { hard: { pods: "1" } } }),
+    ],
+  },
+  {
+    name: "a missing ServiceAccount",
+    breakWith: [apply(statefulSet({}, { serviceAccountName: "shop" }))],
+    object: SET,
+    cause: /serviceaccount "shop" not found/,
+    follow: [run("kubectl create")],
+  },
+  ...["shop-0.shop", "$(hostname).shop", "shop"].map((name) => ({
+    name: `a wait for the unready name ${name}`,
+    options: { dnsPort: 0 },
+    breakWith: [apply(HEADLESS, statefulSet(NGINX, waitingFor(name)))],
+    object: SET,
+    cause: /service shop publishes only pods that are Ready/,
+    follow: [run("kubectl patch service")],
+  })),
+  {
+    name: "a wait for a peer that is created later",
+    options: { dnsPort: 0 },
+    breakWith: [apply(HEADLESS, setWith({ replicas: 2 }, NGINX, waitingFor("shop-1.shop")))],
+    object: SET,
+    cause: /shop-1.shop, but statefulset shop creates no further pod/,
+    follow: [
+      run("kubectl patch service"),
+      run("kubectl delete"),
+      says("podManagementPolicy: Parallel"),
+      apply(setWith({ replicas: 2, podManagementPolicy: "Parallel" }, NGINX, waitingFor("shop-1.shop"))),
+    ],
+  },
+];
+
+const SCHEDULING: Failure[] = [
+  {
+    name: "a request larger than any node, with a new node",
+    breakWith: [apply(deployment({ resources: { requests: { cpu: "200", memory: "900Gi" } } }))],
+    object: DEPLOYMENT,
+    cause: /requests cpu=200,memory=900Gi, but no node has more than cpu=\d/,
+    follow: [run("mockube node add")],
+  },
+  {
+    name: "a request larger than any node, with a lower request",
+    breakWith: [apply(statefulSet(requesting("200")))],
+    object: SET,
+    cause: /^shop-0 requests cpu=200/,
+    follow: [says("lower the resource requests"), apply(statefulSet(requesting("1"))), run("kubectl delete")],
+  },
+  {
+    name: "a hostPort in use",
+    breakWith: [apply(deployment({ ports: [{ containerPort: 80, hostPort: 80 }] }, {}, 2))],
+    object: DEPLOYMENT,
+    cause: /free ports/,
+    follow: [run("mockube node add")],
+  },
+  {
+    name: "a nodeSelector",
+    breakWith: [apply(deployment({}, { nodeSelector: { disk: "ssd" } }))],
+    object: DEPLOYMENT,
+    cause: /node affinity\/selector/,
+    follow: [run("kubectl label", "node-0")],
+  },
+  {
+    name: "a cordoned node",
+    breakWith: [patch("node/node-0", { spec: { unschedulable: true } }), apply(deployment())],
+    object: DEPLOYMENT,
+    cause: /unschedulable/,
+    follow: [run("kubectl uncordon")],
+  },
+  {
+    name: "a stopped node",
+    breakWith: [apply(deployment()), (cluster) => cluster.fault({ node: "node-0" }), advance(30)],
+    object: DEPLOYMENT,
+    cause: /^node node-0 is not Ready/,
+    follow: [run("mockube node start")],
+  },
+  {
+    name: "a scheduling gate",
+    breakWith: [apply(deployment({}, { schedulingGates: [{ name: "example.com/hold" }] }))],
+    object: DEPLOYMENT,
+    cause: /scheduling gates/,
+    follow: [run("kubectl patch")],
+  },
+];
+
+describe.skipIf(!canFollowAdvice)("following the advice for workloads", () => {
+  it.each([...CONTAINERS, ...ROLLOUTS, ...SCHEDULING])("recovers from $name", followAdvice);
+});
+
+describe("root causes", () => {
+  it.each(["other", "other-0.other", "shop-0.shop.elsewhere", "shop-7.shop"])(
+    "do not blame the StatefulSet's Service for a wait for %s",
+    async (name) => {
+      const cluster = await start();
+      await cluster.apply([HEADLESS, statefulSet(NGINX, waitingFor(name))]);
+      await cluster.time?.advance(10_000);
+      expect((await cluster.why(SET)).causes).toEqual([
+        { message: expect.stringContaining("peers is still running"), fix: expect.not.stringContaining("publish") },
+      ]);
+    },
+  );
+
+  it("are listed once for all replicas, and separately for each container", async () => {
+    const cluster = await start();
+    await cluster.apply(
+      deployment(
+        {},
+        {
+          containers: [
+            { name: "a", ...BAD_TAG },
+            { name: "b", ...script("exit 3") },
+          ],
+        },
+        3,
+      ),
+    );
+    await cluster.time?.advance(5000);
+    expect((await cluster.why(DEPLOYMENT)).causes).toMatchObject([
+      { fix: expect.stringContaining("a=IMAGE") },
+      { fix: expect.stringContaining("-c b") },
+    ]);
+  });
+});
