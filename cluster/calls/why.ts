@@ -22,7 +22,7 @@ import { isNotFound } from "../../server/errors.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "../check/causes/index.js";
 import type { CheckContext } from "../check/context.js";
 import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "../check/finding.js";
-import { hasRules, runCheckRules } from "../check/inspect.js";
+import { hasRules, isSilenced, runCheckRules } from "../check/inspect.js";
 import { findFailingLivenessProbes } from "../check/liveness.js";
 import type { CheckSubject } from "../check/workloads.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
@@ -249,7 +249,9 @@ export function createWhy({ context, client, hasManualClock = false, probeEndpoi
     translate: PhraseTranslator,
   ): Promise<RawFinding[]> => [
     ...runCheckRules(context, checkSubject, translate),
-    ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)),
+    ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)).filter(
+      (finding) => !isSilenced(context.informers, finding),
+    ),
   ];
 
   return async (reference, options = {}) => {

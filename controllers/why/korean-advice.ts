@@ -1,7 +1,7 @@
 /** Korean translations of root causes and fixes, in the format of korean-phrases.ts. A fix is a request ("-세요"). */
 export const KOREAN_ADVICE: Readonly<Record<string, string>> = {
   // causes
-  "the image {0} cannot be pulled: {1}": "이미지 {0}을(를) 가져올 수 없습니다: {1}",
+  "{0} cannot pull the image {1}: {2}": "{0}의 이미지 {1}을(를) 가져올 수 없습니다: {2}",
   "container {0} of {1} cannot start: {2}": "{1}의 컨테이너 {0}을(를) 시작할 수 없습니다: {2}",
   "container {0} of {1} exited with code {2} ({3})": "{1}의 컨테이너 {0}이(가) 코드 {2}(으)로 종료되었습니다 ({3})",
   "{0} has failed: {1}": "{0}이(가) 실패했습니다: {1}",

@@ -90,6 +90,7 @@ const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try
  * `because` states the container's waiting reason. `missingPullSecrets` lists the image pull secrets that do not exist.
  */
 function explainFailedPull(
+  pod: Pod,
   pull: NonNullable<ContainerRuntime["pullBackoff"]>,
   reason: string,
   because: Phrase,
@@ -102,7 +103,9 @@ function explainFailedPull(
       ? say`the node has the image ${imageName} (mockube image load ${imageName})`
       : say`the image ${imageName} can be pulled (${pull.message})`;
   const cause =
-    reason === "ErrImageNeverPull" ? undefined : say`the image ${imageName} cannot be pulled: ${pull.message}`;
+    reason === "ErrImageNeverPull"
+      ? undefined
+      : say`${pod.metadata.name} cannot pull the image ${imageName}: ${pull.message}`;
   if (pullSecrets.length === 0) return { because, cause, unblocks: imageRemedy, next };
 
   const isSingular = pullSecrets.length === 1;
@@ -126,7 +129,7 @@ function explainWaiting(
 ): ContainerExplanation {
   const reason = state.reason ?? "ContainerCreating";
   const because = say`${name} is in ${reason}`;
-  if (container.pullBackoff) return explainFailedPull(container.pullBackoff, reason, because, missingPullSecrets);
+  if (container.pullBackoff) return explainFailedPull(pod, container.pullBackoff, reason, because, missingPullSecrets);
   if (container.configRetryAt !== undefined && state.message)
     return {
       because: say`${because}: ${state.message}`,

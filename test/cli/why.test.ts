@@ -77,9 +77,10 @@ describe("mockube why", () => {
     const { code, stdout, stderr } = await why(...args);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout.split("\n")).toEqual([
-      SENTENCE,
-      "  continues when web-0 is Ready (statefulset-controller, for 5 s)",
-      "  continues when the container stays up (it exited with code 1 (Error)) (kubelet, for 5 s)",
+      "container nginx of web-0 exited with code 1 (Error)",
+      expect.stringMatching(/^ {2}fix: correct the error .*`kubectl logs pod\/web-0 -n default -c nginx`/),
+      "  effect: web-1 is not created: web-0 is not Ready (OrderedReady)",
+      "  effect: web-0 is not Ready: its container is in CrashLoopBackOff, next try in 5 s (restartPolicy Always)",
       "  time is paused in this cluster (--clock manual): mockube clock advance 5s",
       "",
     ]);
@@ -87,9 +88,7 @@ describe("mockube why", () => {
   it("follows a Korean locale for text, but needs --language for JSON", async () => {
     const env = { HOME: home, LC_ALL: "ko_KR.UTF-8" };
     const ask = (...args: string[]) => run(["why", "pod/web-1", ...args, "--state", path.join(home, "state")], { env });
-    expect((await ask()).stdout).toContain(
-      "web-1은 생성되지 않았습니다: web-0이 준비되지 않았습니다 (OrderedReady). web-0의 컨테이너가 CrashLoopBackOff 상태입니다",
-    );
+    expect((await ask()).stdout).toContain("web-0의 컨테이너 nginx가 코드 1로 종료되었습니다 (Error)\n  해결: ");
     expect(JSON.parse((await ask("-o", "json")).stdout)).toMatchObject({ reasons: [{ state: "is not created" }] });
     expect(JSON.parse((await ask("-o", "json", "--language", "ko")).stdout)).toMatchObject({
       reasons: [{ state: "생성되지 않았습니다" }],

@@ -205,6 +205,10 @@ describe("the display of pending workloads", () => {
         en,
       ),
     ).toBe(`${cause}\ntime is paused: mockube clock advance 5s`);
+    const causes = [{ message: "web-0 cannot pull the image", fix: "correct the tag" }];
+    expect(summarizeReasons({ reasons: [order], causes, text: "" }, en)).toBe(
+      "web-0 cannot pull the image\nfix: correct the tag\nweb-1 is not created: web-0 is not Ready (OrderedReady)",
+    );
     expect(summarizeReasons({ reasons: [], text: "web is ready" }, en)).toBe("");
   });
 });

@@ -38,6 +38,25 @@ describe("the decision journal", () => {
     expect([...journal.decisionsAbout(reconciledObject), ...journal.decisionsAbout(pod("web-1"))]).toEqual([]);
   });
 
+  it("answers a query without reading the statements about other objects", () => {
+    const journal = createJournal(manualClock(0));
+    const notes = journal.createNotes("a", "StatefulSet");
+    let reads = 0;
+    const about = {
+      kind: "Pod",
+      get name() {
+        reads++;
+        return "other-0";
+      },
+    };
+    notes.record("default/other", [{ ...held("other-0"), about }]);
+    expect(journal.decisionsAbout(pod("web-0"))).toEqual([]);
+    reads = 0;
+    notes.record("default/web", [held("web-0")]);
+    expect(journal.decisionsAbout(pod("web-0"))).toHaveLength(1);
+    expect(reads).toBe(0);
+  });
+
   it("evicts the oldest object when full, and limits the statements per object", () => {
     const journal = createJournal(manualClock(0), 2);
     const notes = journal.createNotes("a", "StatefulSet");

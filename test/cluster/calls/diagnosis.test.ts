@@ -61,9 +61,9 @@ describe("diagnose", () => {
   it("limits the number of entries, and omits those already in the failure message", async () => {
     await cluster.apply(["a", "b", "c", "d", "e"].map(brokenPod));
     await cluster.settle();
-    expect(await cluster.diagnose()).toMatch(/^ {2}a is not Ready.*\n {2}and 2 more$/ms);
+    expect(await cluster.diagnose()).toMatch(/^ {2}a cannot pull.*\n {2}and 2 more$/ms);
     const failure = await cluster.wait("pod/a", "ready", { timeoutMs: 1 }).catch((error) => error.message);
-    expect(await cluster.diagnose({ failure })).toMatch(/^Not ready in this test's cluster:\n {2}b is not Ready/);
+    expect(await cluster.diagnose({ failure })).toMatch(/^Not ready in this test's cluster:\n {2}b cannot pull/);
   });
 
   it("lists refused requests once, without routine errors and resolved conflicts", async () => {

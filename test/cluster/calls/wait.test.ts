@@ -65,7 +65,7 @@ describe("cluster.wait", () => {
     const error = await cluster.wait("pod/big", "ready", { timeoutMs: 1 }).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(WaitError);
     expect((error as Error).message).toMatch(
-      /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig is not scheduled: .*cpu/,
+      /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig requests cpu=4000/,
     );
   });
   it("includes the log tail of a crashing container in the error", async () => {

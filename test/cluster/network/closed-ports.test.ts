@@ -26,7 +26,7 @@ it("explains that a Service's pods do not listen on its targetPort", async () =>
   const { text, reasons } = await cluster.why("service/wrong");
   expect(text.split("\n")).toEqual([
     "service wrong targets port 8080, which is closed: nothing is listening on it in web (targetPort)",
-    "  continues when its targetPort is a port that its pods listen on (kube-proxy)",
+    "  fix: set targetPort to a port that its pods listen on",
   ]);
   expect(reasons).toMatchObject([{ by: "kube-proxy", rule: "targetPort" }]);
 });

@@ -57,27 +57,24 @@ describe("mockube why: root causes", () => {
       pod("never", { spec: { containers: [{ name: "c", image: "other:1.0", imagePullPolicy: "Never" }] } }),
     );
     await stage.pass(1);
-    const created = "  continues when the missing object is created";
     const [volume, ...after] = await told("pod/volume");
     expect(volume).toMatch(
       /^volume is not Ready: its volume v cannot be mounted: configmap "absent" not found, next try in \d+ s$/,
     );
-    expect(after[0]).toBe(created);
+    expect(after[0]).toContain("`kubectl create configmap absent -n NAMESPACE`");
     expect((await told("pod/several"))[0]).toContain('[configmap "one" not found, secret "two" not found]');
     expect((await told("pod/env")).slice(0, 2)).toEqual([
       expect.stringMatching(
         /^env is not Ready: its container is in CreateContainerConfigError: secret "absent" not found, next try in \d+ s$/,
       ),
-      created,
+      expect.stringContaining("`kubectl create secret generic absent -n NAMESPACE`"),
     ]);
     const [pull, way] = await told("pod/pull");
     expect(pull).toMatch(
       /^pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
     );
-    expect(way).toContain("continues when secret regcred exists, and the image nginx:does-not-exist can be pulled");
-    expect(await told("pod/never")).toContain(
-      "  continues when the node has the image other:1.0 (mockube image load other:1.0)",
-    );
+    expect(way).toContain("create the pull secret");
+    expect(await told("pod/never")).toContain("  fix: load the image: `mockube image load other:1.0`");
   });
 
   it("names the missing PV when a pod and its claim wait for each other", async () => {
@@ -88,15 +85,14 @@ describe("mockube why: root causes", () => {
     );
     const cause =
       "claim data is not bound: class by-hand does not provision volumes, and no available volume matches (provisioner kubernetes.io/no-provisioner)";
-    const way =
-      "  continues when an available volume of class by-hand with 1Gi or more is created on a node that the pod can use";
+    const way = "  fix: create a PersistentVolume of class by-hand with 1Gi or more, on a node that the pod can use";
     const pending = "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind";
-    expect((await told("pod/user"))[0]).toBe(`user is not scheduled: ${pending} (VolumeBinding). ${cause}`);
-    expect((await told("pvc/data"))[0]).toBe(
-      `claim data is not bound: waiting for pod user to be scheduled (WaitForFirstConsumer). ${cause}`,
-    );
-    expect(await told("pod/user")).toContain(way);
-    expect(await told("pvc/data")).toContain(way);
+    expect((await told("pod/user")).slice(0, 3)).toEqual([
+      cause,
+      way,
+      `  effect: user is not scheduled: ${pending} (VolumeBinding)`,
+    ]);
+    expect((await told("pvc/data")).slice(0, 2)).toEqual([cause, way]);
   });
 
   it("explains a WaitForFirstConsumer claim whose pod bypasses the scheduler", async () => {
@@ -108,7 +104,7 @@ describe("mockube why: root causes", () => {
     expect((await told("pvc/data"))[0]).toBe(
       "claim data is not bound: it gets a volume when the scheduler places a pod that uses it, but fixed bypasses the scheduler (spec.nodeName)",
     );
-    expect((await told("pod/fixed"))[0]).toContain(
+    expect((await stage.why("pod/fixed"))[0]).toContain(
       "fixed is not Ready: its claims are not bound: data (volumes are mounted first). claim data is not bound: it gets a volume",
     );
   });
@@ -198,7 +194,7 @@ describe("mockube why: root causes", () => {
       spec: { template: { spec: { nodeSelector: null, containers: [{ name: "c", image: "nginx:does-not-exist" }] } } },
     });
     await stage.pass(1);
-    expect((await told("ds/ds"))[0]).toMatch(
+    expect((await stage.why("ds/ds"))[0]).toMatch(
       /^daemonset ds has 0 of 3 pods available: .* are not Ready\. ds-\w+'s container is in ImagePullBackOff/,
     );
   });
@@ -208,20 +204,18 @@ describe("mockube why: root causes", () => {
     await stage.remove("Namespace", stage.namespace);
     await stage.pass(2);
     expect(await told(`ns/${stage.namespace}`)).toContain(
-      `  continues when its controller removes the finalizer, or you do: kubectl patch pod held -n NAMESPACE --type=merge -p '{"metadata":{"finalizers":null}}'`,
+      `  fix: run the controller of that finalizer, or skip its cleanup: \`kubectl patch pod/held -n NAMESPACE --type=merge -p '{"metadata":{"finalizers":null}}'\``,
     );
   });
 
   it("explains a pod creation rejected for a missing ServiceAccount or a quota", async () => {
     await open(set("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
-    expect((await told("deploy/web")).at(-2)).toBe(
-      "  continues when the missing object is created; it is retried with backoff",
-    );
+    expect((await told("deploy/web"))[1]).toContain("`kubectl create serviceaccount ghost -n NAMESPACE`");
     await open(
       { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "0" } } },
       set("StatefulSet", "web", {}, { replicas: 1 }),
     );
-    expect((await told("sts/web"))[1]).toBe("  continues when quota few has room for it; it is retried with backoff");
+    expect((await told("sts/web"))[1]).toContain("raise the quota: `kubectl edit resourcequota/few");
   });
 
   it("explains a deferred pod resize", async () => {
@@ -234,7 +228,7 @@ describe("mockube why: root causes", () => {
     await stage.pass(5);
     const [big, way] = await told("pod/big");
     expect(big).toMatch(/^big is not resized: .*cpu.* \(Deferred\)$/);
-    expect(way).toBe("  continues when other pods leave its node, or it requests less");
+    expect(way).toBe("  fix: request less, or move other pods off its node");
   });
 
   it.each([

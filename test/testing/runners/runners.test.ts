@@ -27,7 +27,7 @@ ${test}("fails", async () => {
   throw new Error("broken");
 });
 `;
-const TROUBLE = "web is not Ready: its container is in ImagePullBackOff";
+const TROUBLE = "web cannot pull the image";
 
 describe("clusterPerTest", () => {
   it.each([
