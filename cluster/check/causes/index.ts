@@ -6,10 +6,10 @@ import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS } from "../../../client/api.js";
 import { inEnglish } from "../../../client/component/phrase.js";
 import { type DecisionChain, formatReason, type PhraseTranslator } from "../../../controllers/why/sentence.js";
 import type { CheckContext } from "../context.js";
-import { adviseOnFailedPod, adviseOnPod } from "../rules/pod-causes.js";
 import { podsOf, subjectOf } from "../workloads.js";
 import type { Advice } from "./advice.js";
 import { adviseOnClaim } from "./claims.js";
+import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
 import { adviseOnScheduling } from "./scheduling.js";
 import { adviseOnMultiAttach } from "./volumes.js";
 

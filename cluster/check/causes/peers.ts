@@ -4,12 +4,13 @@
  */
 import { isKind } from "../../../api/kinds/conventions.js";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
-import { CONFIG_MAPS, PODS, type Pod, SERVICES, type StatefulSet } from "../../../client/api.js";
+import { PODS, type Pod, SERVICES, type StatefulSet } from "../../../client/api.js";
 import { kubectl, kubectlPatch } from "../../../client/component/commands.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { isPodReady } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
 import { isOrdinalInRange, replicasOf } from "../../../controllers/statefulset/identity.js";
+import { settingsOf, withoutComments } from "../settings.js";
 import { topWorkloadOf } from "../workloads.js";
 import { objectRef } from "./advice.js";
 
@@ -20,16 +21,15 @@ const LOOKUP_COMMANDS: ReadonlySet<string> = new Set(["nslookup", "dig", "host",
 const OWN_HOST = /^\$.*(host|pod)/i;
 
 function textOf(informers: Informers, { metadata, spec }: Pod, container: Container): string {
-  const { command = [], args = [], env = [], volumeMounts = [], startupProbe, readinessProbe } = container;
-  const mounted = new Set(volumeMounts.map(({ name }) => name));
-  const files = (spec.volumes ?? [])
-    .flatMap(({ name, configMap }) => (mounted.has(name) ? (configMap?.name ?? []) : []))
-    .flatMap((name) => Object.values(informers.informer(CONFIG_MAPS).get(metadata.namespace ?? "", name)?.data ?? {}));
-  const probes = [startupProbe, readinessProbe].flatMap((probe) => probe?.exec?.command ?? []);
-  let text = "";
-  for (const part of [...command, ...args, ...probes, ...env.map(({ value = "" }) => value), ...files])
-    if (text.length < MAX_TEXT_LENGTH) text += `${part.slice(0, MAX_TEXT_LENGTH)}\n`;
-  return text;
+  const probes = [container.startupProbe, container.readinessProbe].flatMap((probe) => probe?.exec?.command ?? []);
+  // A name that is found gets printed, so Secrets are left out.
+  const settings = settingsOf(informers, metadata.namespace ?? "", spec, container).filter(
+    ({ source }) => source?.kind !== "Secret",
+  );
+  let all = "";
+  for (const part of [...probes, ...settings.map(({ text }) => text)])
+    if (all.length < MAX_TEXT_LENGTH) all += `${part.slice(0, MAX_TEXT_LENGTH)}\n`;
+  return withoutComments(all);
 }
 
 /** Why a peer has no DNS name. */

@@ -4,9 +4,9 @@ import type { Pod } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import { parseTime } from "../../../client/helpers/time.js";
+import { adviseOnExit, findContainer } from "../causes/pods.js";
 import type { CheckRule } from "../context.js";
 import { containerFieldPath, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
-import { adviseOnExit, findContainer } from "./pod-causes.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
