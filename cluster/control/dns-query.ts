@@ -2,6 +2,7 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
+import { findIntendedName } from "../../dns/explain/intended-name.js";
 import { explainAnswer, type ServiceTarget } from "../../dns/explain/rule.js";
 import { expandSearchPath, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
@@ -101,11 +102,12 @@ function parseQuestion(query: URLSearchParams): { name: string; type: number } {
 
 /**
  * Looks up the names in order until one has records. `reported` is the answer for that name or, if none has records,
- * for the first name. It is absent if there are no names.
+ * for `intendedName`. It is absent if there are no names.
  */
 async function searchNames(
   dns: DnsResponder,
   names: readonly string[],
+  intendedName: string,
   type: number,
 ): Promise<{ tried: DnsQueryResult["tried"]; reported?: { name: string; answer: DnsAnswer } }> {
   const tried: DnsQueryResult["tried"][number][] = [];
@@ -115,7 +117,7 @@ async function searchNames(
     if (answer.answers.length > 0) return { tried, reported: { name, answer } };
   }
   if (names.length === 0) return { tried };
-  return { tried, reported: { name: names[0], answer: await lookUp(dns, names[0], type) } };
+  return { tried, reported: { name: intendedName, answer: await lookUp(dns, intendedName, type) } };
 }
 
 /**
@@ -135,7 +137,8 @@ export async function runDnsQuery(
   const from = { namespace, pod, ...resolverConfig };
 
   const names = resolverConfig.cluster ? expandSearchPath(name, resolverConfig) : [];
-  const { tried, reported } = await searchNames(dns, names, type);
+  const intended = findIntendedName(name, namespace, domain, dns.zone);
+  const { tried, reported } = await searchNames(dns, names, intended.name, type);
   if (!reported) {
     const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
     return {
@@ -153,6 +156,7 @@ export async function runDnsQuery(
   }
 
   const { rule, target: serviceTarget } = explainAnswer(reported.name, type, reported.answer, dns.zone, domain);
+  const whyExternal = reported.answer.answers.length === 0 ? intended.whyExternal : undefined;
   return {
     from,
     tried,
@@ -162,7 +166,7 @@ export async function runDnsQuery(
     answers: reported.answer.answers.map(formatRecord),
     additionals: reported.answer.additionals.map(formatRecord),
     plugin: reported.answer.answeredBy,
-    rule,
+    rule: whyExternal ? `${whyExternal}; as an external name, ${rule}` : rule,
     objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
   };
 }

@@ -84,6 +84,25 @@ describe("DNS: mockube dns query", () => {
     );
   });
 
+  it.each([
+    ["orders.default.svc.cluster.local", "there is no service default/orders"],
+    ["Orders.Default.SVC.Cluster.Local", "there is no service default/orders"],
+    ["orders.default.svc", "there is no service default/orders"],
+    ["orders.shop.svc", "there is no namespace shop"],
+    ["orders.kube-system", "there is no service kube-system/orders"],
+    ["db-0.orders.kube-system", "there is no service kube-system/orders"],
+    ["_web._tcp.orders", "there is no service default/orders"],
+    ["kube-system", "there is no service default/kube-system"],
+    ["web-7.nginx", "is named web-7"],
+    ["web-7.nginx.default", "is named web-7"],
+    ["orders.shop", "there is no service default/shop and no namespace shop; as an external name, "],
+    ["www.example.test", "there is no namespace test; as an external name, "],
+    ["nginx.default.svc.corp.test", "the cluster domain is cluster.local, not corp.test; "],
+    ["nginx.default.svc.corp.test.", "the cluster domain is cluster.local, not corp.test; "],
+  ])("explains the name that %s stands for", async (name, reason) => {
+    expect((await ask({ name })).rule).toContain(reason);
+  });
+
   it("does not query cluster DNS for a pod with dnsPolicy Default", async () => {
     const found = await ask({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
