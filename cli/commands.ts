@@ -5,6 +5,7 @@
 import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
 import { HELP_LAYOUT } from "./help.js";
+import { addJsonAlias } from "./json-flags.js";
 import { warn } from "./print.js";
 
 type LoadCommand = () => Promise<Command>;
@@ -122,6 +123,7 @@ export async function commandsFor(commandName = ""): Promise<readonly Command[]>
     selected.map(async ({ group, load }) => {
       const command = await load();
       warnOfIgnoredFiles(command);
+      flattenCommands(command).forEach(addJsonAlias);
       return command.helpGroup(group).hook("preAction", refuseEmptyArguments);
     }),
   );

@@ -27,8 +27,11 @@ export const integerParser = (max: number): ((text: string) => number) =>
 /** Parses an IP address or hostname. */
 export const parseHost = argumentParser(parseHostName);
 
-/** Adds `--state` and `--name`. Before the action runs, `--name` is converted to that cluster's `--state` folder. */
-export const addStateFlags = (command: Command): Command =>
+/**
+ * Adds `--state`, `--name` and `--config`. Before the action runs, the last two are converted to the cluster's `--state`
+ * folder. `selectsByKubeconfig` says whether the command's `--kubeconfig` also selects a cluster.
+ */
+export const addStateFlags = (command: Command, { selectsByKubeconfig = true } = {}): Command =>
   command
     .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE_FOLDER)
     .addOption(
@@ -36,9 +39,15 @@ export const addStateFlags = (command: Command): Command =>
         .argParser(argumentParser(clusterName.parse))
         .conflicts("state"),
     )
-    .hook("preAction", () => {
-      const { name } = command.opts<{ name?: string }>();
+    .option("--config <file>", "config file of the cluster, for its name or state folder")
+    .hook("preAction", async () => {
+      const { name, config, kubeconfig } = command.opts<{ name?: string; config?: string; kubeconfig?: string }>();
       if (name !== undefined) command.setOptionValueWithSource("state", namedClusterFolder(name), "cli");
+      const isSelected =
+        command.getOptionValueSource("state") === "cli" || (selectsByKubeconfig && kubeconfig !== undefined);
+      if (config === undefined || isSelected) return;
+      const { selectFromConfig } = await import("./config-selection.js");
+      await selectFromConfig(command, config, selectsByKubeconfig);
     });
 
 /**

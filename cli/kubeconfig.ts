@@ -7,7 +7,9 @@ import { renderKubeconfig } from "../client/kubeconfig/render.js";
 import { UserError } from "../client/user-error.js";
 import { readUpOptions } from "../cluster/state/up-options.js";
 import { addStateFlags, formatStateFlag } from "./flags.js";
-import { print, printFile } from "./print.js";
+import { withKnownClusters } from "./lifecycle/known-clusters.js";
+import { describeForeignServer } from "./lifecycle/ownership.js";
+import { print, printFile, warn } from "./print.js";
 import { kubeconfigFiles } from "./target.js";
 
 interface KubeconfigFlags {
@@ -19,7 +21,7 @@ interface KubeconfigFlags {
 }
 
 export function kubeconfigCommand(): Command {
-  return addStateFlags(new Command("kubeconfig"))
+  return addStateFlags(new Command("kubeconfig"), { selectsByKubeconfig: false })
     .description("print a cluster's kubeconfig, or remove the cluster from yours")
     .addOption(
       new Option("--internal", "use the cluster's first --san as the server's host, for other containers").conflicts([
@@ -30,7 +32,7 @@ export function kubeconfigCommand(): Command {
     .option("--path", "print the file's path instead of its contents")
     .option(
       "--remove",
-      "remove mockube's clusters from your kubeconfig and restore the previous context; with --state or --name, remove only that cluster",
+      "remove mockube's clusters from your kubeconfig and restore the previous context; with --state, --name or --config, remove only that cluster",
     )
     .option("--kubeconfig <file>", "file for --remove to edit (default: $KUBECONFIG, or ~/.kube/config)")
     .addHelpText(
@@ -51,9 +53,14 @@ async function show({ state, internal, path: pathOnly, kubeconfig }: KubeconfigF
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
     throw new UserError(
-      `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up ${formatStateFlag(state)}\``,
+      withKnownClusters(
+        `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up ${formatStateFlag(state)}\``,
+      ),
     );
   });
+  // Only warn: without output, `KUBECONFIG=$(mockube kubeconfig --path)` would select the user's default cluster.
+  const foreignServer = await describeForeignServer(path.resolve(state));
+  if (foreignServer) warn(foreignServer);
   if (pathOnly) print(file);
   else printFile(internal ? await renderInternal(state) : text);
 }

@@ -8,6 +8,7 @@ import { decodeText } from "../api/kinds/text.js";
 import { clusterNameOf, namedClusterFolder } from "../client/named-clusters.js";
 import { UserError } from "../client/user-error.js";
 import { addStateFlags, DEFAULT_STATE_FOLDER } from "./flags.js";
+import { withKnownClusters } from "./lifecycle/known-clusters.js";
 
 /** Flags that select a running cluster. */
 export interface TargetFlags {
@@ -26,7 +27,19 @@ export const addTargetFlags = (command: Command): Command =>
       "--kubeconfig <file>",
       "kubeconfig of the cluster (default: kubectl's if it points to mockube, otherwise the one in the state folder)",
     ),
-  );
+  ).hook("preAction", verifyStateFolder);
+
+/** The refusals that `resolveKubeconfig` throws. The hook does not, because some flags make a command need no cluster. */
+const refusals = new WeakMap<Command, string>();
+
+/** If a state folder selects the cluster, checks that the server in its kubeconfig owns it. */
+async function verifyStateFolder(command: Command): Promise<void> {
+  const { kubeconfig, state = DEFAULT_STATE_FOLDER } = command.opts<TargetFlags>();
+  if (candidateKubeconfigs(command, kubeconfig).length > 0) return;
+  const { describeForeignServer } = await import("./lifecycle/ownership.js");
+  const refusal = await describeForeignServer(path.resolve(state));
+  if (refusal) refusals.set(command, refusal);
+}
 
 /**
  * Splits a `KUBECONFIG` value into distinct, non-empty paths. Source: client-go tools/clientcmd/loader.go
@@ -62,12 +75,15 @@ function candidateKubeconfigs(command: Command, kubeconfig: string | undefined):
 
 /**
  * Finds a command's kubeconfig files: flags first, then kubectl's files, then the default state folder. Some of
- * kubectl's files may not exist.
+ * kubectl's files may not exist. Throws if there is none, or if the folder's kubeconfig leads to another cluster.
  */
 export function resolveKubeconfig(
   command: Command,
   { kubeconfig, state = DEFAULT_STATE_FOLDER }: TargetFlags,
 ): readonly string[] {
+  const refusal = refusals.get(command);
+  if (refusal) throw new UserError(refusal);
+
   const candidates = candidateKubeconfigs(command, kubeconfig);
   const usesStateFolder = candidates.length === 0;
   const paths = usesStateFolder ? [path.join(state, "kubeconfig")] : candidates;
@@ -75,9 +91,11 @@ export function resolveKubeconfig(
   if (files.some((file) => existsSync(file))) return files;
 
   const name = usesStateFolder ? clusterNameOf(state) : undefined;
-  if (name) throw new UserError(`there is no cluster named ${name}: see \`mockube list\``);
+  if (name) throw new UserError(withKnownClusters(`there is no cluster named ${name}`));
   const location = usesStateFolder ? `in ${path.dirname(files[0])}` : `at ${files.join(" or ")}`;
   throw new UserError(
-    `no kubeconfig ${location}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+    withKnownClusters(
+      `no kubeconfig ${location}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+    ),
   );
 }

@@ -5,17 +5,13 @@ import { isProcessRunning, isSameFolder } from "../../client/local-machine.js";
 import { UserError } from "../../client/user-error.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { confirm, isInteractive } from "../confirm.js";
-import { print } from "../print.js";
+import { print, printStderr } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
-import {
-  controlRequest,
-  type FoundCluster,
-  findCluster,
-  findClusterAtServer,
-  findInMemory,
-  isFolderInUse,
-} from "./find.js";
+import { controlRequest } from "./control-request.js";
+import { type FoundCluster, findCluster, findClusterAtServer, findInMemory } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
+import { describeKnownClusters } from "./known-clusters.js";
+import { isFolderInUse } from "./ownership.js";
 import { unregisterCluster } from "./registry.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "./wait.js";
 
@@ -77,7 +73,10 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
     return cluster.status.status !== "starting";
   }, LIFECYCLE_TIMEOUT_MS);
 
-  if (cluster.status.status === "absent") return print(`there is no cluster in ${state}`);
+  if (cluster.status.status === "absent") {
+    print(`there is no cluster in ${state}`);
+    return printStderr(...describeKnownClusters());
+  }
   if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
   if (cluster.status.status !== "stopped") await stop(cluster);
   else if (!flags.delete) print("mockube is not running");

@@ -5,18 +5,17 @@
 
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { json } from "node:stream/consumers";
 import type { Command } from "commander";
 import { readKubeconfig, type ServerAccess } from "../../client/kubeconfig/server-access.js";
-import { isProcessRunning, isSameFolder } from "../../client/local-machine.js";
+import { isProcessRunning } from "../../client/local-machine.js";
 import { clusterNameOf } from "../../client/named-clusters.js";
-import { createTransport } from "../../client/remote/transport.js";
 import { prefixError, UserError } from "../../client/user-error.js";
 import { readAdminCredentials } from "../../cluster/state/credentials.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
-import { isStoreLocked } from "../../storage/index.js";
 import { resolveKubeconfig } from "../target.js";
+import { type ControlResponse, controlRequest } from "./control-request.js";
 import type { LifecycleFlags } from "./flags.js";
+import { isFolderInUse, reportsFolder } from "./ownership.js";
 import type { ClusterStatus } from "./types.js";
 
 const STATUS_TIMEOUT_MS = 10_000;
@@ -25,27 +24,6 @@ export interface FoundCluster {
   readonly status: ClusterStatus;
   /** Set only if the cluster supports stop requests. Clusters started by labs, the library or older releases do not. */
   readonly access?: ServerAccess;
-}
-
-interface ControlResponse {
-  readonly code?: number;
-  readonly body: { readonly message?: string };
-}
-
-/** Sends a request to the control API. Rejects if there is no response. */
-export async function controlRequest(
-  access: ServerAccess,
-  method: string,
-  route: string,
-  timeoutMs?: number,
-): Promise<ControlResponse> {
-  const transport = createTransport(access);
-  try {
-    const response = await transport.request(method, `/mockube/${route}`, { timeoutMs });
-    return { code: response.statusCode, body: (await json(response).catch(() => ({}))) as ControlResponse["body"] };
-  } finally {
-    transport.close();
-  }
 }
 
 const requestStatus = (access: ServerAccess): Promise<ControlResponse> =>
@@ -103,9 +81,7 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   const access = await loadAccess(state, record?.url);
   const response = access && (await requestStatus(access).catch(() => undefined));
   const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
-  // Check that the server is using this folder. A copied state folder has the original cluster's URL and credentials,
-  // so the original may have responded.
-  if (reported?.state !== undefined && isSameFolder(reported.state, state)) return { status: reported, access };
+  if (reported && reportsFolder(reported, state)) return { status: reported, access };
 
   // Test the store's lock only if there is a process record or a response, because the test could interfere with a
   // cluster that is starting.
@@ -117,8 +93,6 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   if (response?.code === 404) return { status: { status: "running", state, pid, url: access?.url } };
   return { status: { status: url === undefined ? "starting" : "unresponsive", state, pid, url } };
 }
-
-export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
 
 /**
  * Builds the settings for connecting to a state folder's cluster. Older releases record no `url`, so it is then read

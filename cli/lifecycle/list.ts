@@ -1,13 +1,9 @@
-import path from "node:path";
 import { Command } from "commander";
-import { isSameFolder } from "../../client/local-machine.js";
-import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
-import { hasCluster } from "../../cluster/state/up-options.js";
+import { clusterNameOf } from "../../client/named-clusters.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
-import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import { print, printJson, printStderr, warn } from "../print.js";
 import { findInFolder, findInMemory } from "./find.js";
-import { listFolder, pruneRegistry } from "./registry.js";
+import { findKnownClusters } from "./known-clusters.js";
 import type { ClusterStatus } from "./types.js";
 
 export function listCommand(): Command {
@@ -23,22 +19,12 @@ export function listCommand(): Command {
 }
 
 async function findAllClusters(): Promise<ClusterStatus[]> {
-  const registered = pruneRegistry();
-  const candidates = [
-    ...listFolder(namedClustersFolder()),
-    path.resolve(DEFAULT_STATE_FOLDER),
-    mockubeHome(),
-    ...registered.flatMap(({ state }) => state ?? []).sort(),
-  ].filter(hasCluster);
-  // Different paths can lead to the same folder. Keep the first of each.
-  const folders = candidates.filter((folder, i) => candidates.findIndex((other) => isSameFolder(folder, other)) === i);
-
-  const inMemory = registered.map(async ({ kubeconfig, pid }) => {
-    if (kubeconfig === undefined) return [];
+  const known = findKnownClusters();
+  const inMemory = known.inMemory.map(async ({ kubeconfig, pid }) => {
     const clusters = await findInMemory(kubeconfig, (owner) => owner === pid);
     return clusters.map(({ status }) => status);
   });
-  return (await Promise.all([...folders.map(inspectFolder), ...inMemory])).flat();
+  return (await Promise.all([...known.folders.map(inspectFolder), ...inMemory])).flat();
 }
 
 /** Reads a cluster's status. Errors become warnings, so that a damaged cluster does not abort the listing. */

@@ -1,7 +1,8 @@
 import { Command } from "commander";
-import { dim, print, printJson } from "../print.js";
+import { dim, print, printJson, printStderr } from "../print.js";
 import { findCluster } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
+import { describeKnownClusters } from "./known-clusters.js";
 import type { ClusterStatus } from "./types.js";
 
 /** The exit code for a stopped cluster, as in `systemctl status` and `pg_ctl status`. */
@@ -23,6 +24,7 @@ export function statusCommand(): Command {
       const { status } = await findCluster(self, flags);
       if (flags.json) printJson(JSON.stringify(status));
       else print(...describeStatus(status));
+      if (status.status === "absent" && !flags.json) printStderr(...describeKnownClusters());
       if (status.status !== "running") process.exitCode = NOT_RUNNING;
     });
 }

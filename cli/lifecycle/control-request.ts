@@ -1,0 +1,24 @@
+import { json } from "node:stream/consumers";
+import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
+import { createTransport } from "../../client/remote/transport.js";
+
+export interface ControlResponse {
+  readonly code?: number;
+  readonly body: { readonly message?: string };
+}
+
+/** Sends a request to the control API. Rejects if there is no response. */
+export async function controlRequest(
+  access: ServerAccess,
+  method: string,
+  route: string,
+  timeoutMs?: number,
+): Promise<ControlResponse> {
+  const transport = createTransport(access);
+  try {
+    const response = await transport.request(method, `/mockube/${route}`, { timeoutMs });
+    return { code: response.statusCode, body: (await json(response).catch(() => ({}))) as ControlResponse["body"] };
+  } finally {
+    transport.close();
+  }
+}

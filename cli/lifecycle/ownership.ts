@@ -1,0 +1,59 @@
+/**
+ * Decides whether a server owns a state folder. Credentials prove nothing: a copied folder has those of the original
+ * cluster, and its address too.
+ */
+import path from "node:path";
+import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
+import { isSameFolder } from "../../client/local-machine.js";
+import { readProcessFile } from "../../cluster/state/process-file.js";
+import { hasCluster } from "../../cluster/state/up-options.js";
+import { isStoreLocked } from "../../storage/index.js";
+import { formatStateFlag } from "../flags.js";
+import { controlRequest } from "./control-request.js";
+import type { ClusterStatus } from "./types.js";
+
+/** A slower server is verified through the folder's lock instead. */
+const STATUS_TIMEOUT_MS = 2000;
+
+export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
+
+export const reportsFolder = (status: ClusterStatus | undefined, state: string): boolean =>
+  status?.state !== undefined && isSameFolder(status.state, state);
+
+/** Whether a process holds the folder's lock, and listens at `url`. */
+function isLockHolder(url: string, state: string): boolean {
+  if (!isFolderInUse(state)) return false;
+  const record = readProcessFile(state);
+  // Older releases write no record.
+  if (!record) return true;
+  if (record.url === undefined) return false;
+  const [actual, recorded] = [new URL(url), new URL(record.url)];
+  return actual.port === recorded.port && [recorded.hostname, "localhost"].includes(actual.hostname);
+}
+
+/**
+ * Returns a message if the kubeconfig in a state folder leads to a server that does not own the folder. An unreadable
+ * kubeconfig or a closed port leads nowhere, and is left for the command to report.
+ */
+export async function describeForeignServer(state: string): Promise<string | undefined> {
+  const file = path.join(state, "kubeconfig");
+  const access = await readKubeconfig(file).catch(() => undefined);
+  if (!access || !URL.canParse(access.url)) return undefined;
+  const { code, body } = await controlRequest(access, "GET", "status", STATUS_TIMEOUT_MS).catch(
+    (error: NodeJS.ErrnoException) => ({ code: error.code, body: {} }),
+  );
+  if (code === "ECONNREFUSED") return undefined;
+  const reported = code === 200 ? (body as ClusterStatus) : undefined;
+  if (reportsFolder(reported, state)) return undefined;
+
+  // Labs, the library and older releases report no folder, and a server in a container knows it by another path. A
+  // folder without a store may just hold the kubeconfig of a cluster in memory.
+  const isOwner = hasCluster(state) ? isLockHolder(access.url, state) : !hasCluster(reported?.state);
+  if (isOwner) return undefined;
+
+  const other = reported?.state === undefined ? "" : ` but the one in ${reported.state}`;
+  const advice = isFolderInUse(state)
+    ? `wait until the cluster is ready, or switch the current context of ${file}`
+    : `start the cluster with \`mockube up ${formatStateFlag(state)}\``;
+  return `the server in the folder's kubeconfig, ${access.url}, is not the cluster in ${state}${other}: ${advice}`;
+}
