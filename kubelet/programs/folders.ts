@@ -2,12 +2,13 @@
  * The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes
  * them.
  */
-import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
+import { moveToTrash } from "../../client/helpers/trash.js";
 import { normalizePath } from "./launch-config/folders.js";
 import { type FileKind, fileKindAt, type HostPathOf, isWithinFolder } from "./links.js";
 
@@ -144,11 +145,9 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     remove(owner, name) {
       const folder = path(owner, name);
       if (!existsSync(folder)) return;
-      // Rename the directory first, so that nothing can write to it during removal. Volumes are removed the same way
-      // (controllers/volume/provisioner/directory.ts).
       const trash = join(stateFolder, `${owner}s`, `.${name}.gone`);
       rmSync(trash, { recursive: true, force: true });
-      renameSync(folder, trash);
+      moveToTrash(folder, trash);
       removeInBackground(trash);
       // Also remove the record of file ownership (containers/files/disks.ts).
       rmSync(join(stateFolder, `${owner}s`, `.${name}.owners`), { force: true });

@@ -38,6 +38,16 @@ async function removePartialFolders(folder: string): Promise<void> {
   await Promise.all(partialNames.map((name) => rm(path.join(folder, name), { recursive: true })));
 }
 
+/**
+ * Removes a snapshot in a lower layer of overlayfs, which cannot be renamed. The store goes first and the summary last,
+ * so after a crash the snapshot cannot be restored, but can be removed again.
+ */
+async function removeInPlace(folder: string): Promise<void> {
+  const names = (await readdir(folder)).filter((name) => name !== "snapshot.json");
+  for (const name of ["store.db", ...names]) await rm(path.join(folder, name), { recursive: true, force: true });
+  await rm(folder, { recursive: true });
+}
+
 async function flushToDisk(file: string): Promise<void> {
   // Windows flushes only files that are open for writing.
   const handle = await open(file, "r+");
@@ -110,7 +120,12 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     },
     async remove(summary) {
       const partialFolder = createPartialFolder();
-      await rename(snapshotFolder(summary), path.join(partialFolder, summary.name));
+      await rename(snapshotFolder(summary), path.join(partialFolder, summary.name)).catch(
+        (error: NodeJS.ErrnoException) => {
+          if (error.code !== "EXDEV") throw error;
+          return removeInPlace(snapshotFolder(summary));
+        },
+      );
       await rm(partialFolder, { recursive: true });
     },
   };

@@ -30,6 +30,7 @@ import { clusterEntryPredicates } from "../../state/entries.js";
 import { removeTree } from "../../state/remove-tree.js";
 import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
+import { moveTree } from "./move-tree.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
@@ -84,7 +85,7 @@ function move([dataFolder, name]: PodDataEntry, from: Location, to: Location): v
   const source = path.join(from(dataFolder), name);
   mkdirSync(to(dataFolder), { recursive: true });
   try {
-    renameSync(source, path.join(to(dataFolder), name));
+    moveTree(source, path.join(to(dataFolder), name));
   } catch (error) {
     // Ignore a missing source, because another thread may be removing a deleted pod's files.
     if (lstatSync(source, { throwIfNoEntry: false })) throw error;

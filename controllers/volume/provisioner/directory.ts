@@ -1,7 +1,8 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
-import { mkdir, rename, rm } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
+import { moveToTrash } from "../../../client/helpers/trash.js";
 import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders } from "./snapshot-folders.js";
 
@@ -37,13 +38,9 @@ export function createDirectories(root: string): VolumeDirectories {
     return directory;
   };
   const remove = async (name: string): Promise<void> => {
-    // Rename before deleting. Otherwise a running container could replace a folder with a symlink, and `rm` would
-    // follow it out of the volume.
     const trash = join(root, `.${name}.gone`);
     await rm(trash, { recursive: true, force: true });
-    await rename(path(name), trash).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== "ENOENT") throw error;
-    });
+    moveToTrash(path(name), trash);
     await rm(trash, { recursive: true, force: true });
     // Also remove the record of file ownership (containers/files/disks.ts).
     await rm(join(root, `.${name}.owners`), { force: true });

@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { removeStaging, rollBackFiles, stageFiles } from "../../../cluster/copies/snapshots/staging.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 import { deleteCluster } from "../../../cluster/state/delete.js";
@@ -138,6 +139,73 @@ describe("a volumes folder that links to another mount", () => {
     rollBackFiles(state, store);
     await removeStaging(state, store);
     expect(hashFiles(disk)).toEqual(before);
+  });
+});
+
+describe("a state folder in a lower layer of overlayfs", () => {
+  /** Refuses to rename the folders that exist now, until they are removed. */
+  function makeLowerLayer(beforeRename = () => {}) {
+    const identify = (file: fs.PathLike) => {
+      const stats = fs.lstatSync(file, { bigint: true, throwIfNoEntry: false });
+      return stats?.isDirectory() ? `${stats.ino} ${stats.birthtimeNs} ${file}` : undefined;
+    };
+    const names = fs.readdirSync(state, { recursive: true, encoding: "utf8" });
+    const lower = new Set(names.flatMap((name) => identify(path.join(state, name)) ?? []));
+    const rename = fs.renameSync;
+    vi.spyOn(fs, "renameSync").mockImplementation((from, to) => {
+      beforeRename();
+      if (lower.has(identify(from) ?? "")) throw systemError("EXDEV");
+      rename(from, to);
+    });
+    vi.spyOn(fs.promises, "rename").mockImplementation(async (from, to) => fs.renameSync(from, to));
+    syncBuiltinESMExports();
+  }
+
+  it("restores and removes a snapshot", async () => {
+    const { cluster, pod } = await startWithPod();
+    const api = await connect(cluster.kubeconfigFile);
+    pod.files.makeFolder("/data/saved");
+    await requireSuccess(api.request("POST", "/mockube/snapshots?name=a"));
+    const before = hashFiles(path.join(state, "volumes"));
+    pod.files.makeFolder("/data/later");
+    makeLowerLayer();
+    await requireSuccess(api.request("POST", "/mockube/snapshots/restore?name=a"));
+    expect(hashFiles(path.join(state, "volumes"))).toEqual(before);
+    await requireSuccess(api.request("DELETE", "/mockube/snapshots?name=a"));
+    expect(fs.readdirSync(path.join(state, "snapshots"))).toEqual([]);
+  });
+
+  it("deletes a volume", async () => {
+    const { cluster, pod } = await startWithPod();
+    pod.files.makeFolder("/data/saved");
+    makeLowerLayer();
+    await cluster.delete("pod/app");
+    await cluster.delete("pvc/data");
+    await expect.poll(() => cluster.list("pv")).toEqual([]);
+    expect(fs.readdirSync(path.join(state, "volumes"))).toEqual([]);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6])("gets its files back if a restore stops at rename %i", async (step) => {
+    const volume = path.join(state, "volumes", `pvc-${"0".repeat(36)}`);
+    fs.mkdirSync(path.join(volume, "b"), { recursive: true, mode: 0o750 });
+    for (const name of ["a", "b/c", "d"]) fs.writeFileSync(path.join(volume, name), name);
+    const before = hashFiles(state);
+    const store = openStore({ file: ":memory:" });
+    const staged = stageFiles({ folder: state, store }, { folder: path.join(home, "empty"), store });
+    let remaining = step;
+    makeLowerLayer(() => {
+      if (--remaining === 0) throw systemError("EIO");
+    });
+    expect(() => staged.swap()).toThrow("EIO");
+    remaining = 3;
+    try {
+      rollBackFiles(state, store);
+    } catch {
+      rollBackFiles(state, store);
+    }
+    await removeStaging(state, store);
+    expect(hashFiles(state)).toEqual(before);
+    expect(fs.statSync(path.join(volume, "b")).mode & 0o777).toBe(0o750);
   });
 });
 

@@ -1,0 +1,33 @@
+import { chmodSync, lstatSync, mkdirSync, readdirSync, renameSync, rmdirSync, utimesSync } from "node:fs";
+import path from "node:path";
+
+/** Names are bytes, because they may not be valid UTF-8. */
+const childPath = (folder: string | Buffer, name: Buffer): Buffer =>
+  Buffer.concat([Buffer.from(folder), Buffer.from(path.sep), name]);
+
+/**
+ * Renames a file or folder. overlayfs refuses that with EXDEV for a folder of a lower layer, whose entries are then
+ * moved one by one. Each file is always in exactly one of the two trees, and existing folders are merged, so moving in
+ * the opposite direction undoes an interrupted move.
+ */
+export function moveTree(from: string | Buffer, to: string | Buffer): void {
+  try {
+    renameSync(from, to);
+    return;
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (!["EXDEV", "ENOTEMPTY", "EEXIST"].includes(code) || !lstatSync(from).isDirectory()) throw error;
+  }
+
+  const { mode, atime, mtime } = lstatSync(from);
+  // Only root can fill or empty a read-only folder.
+  const writableMode = mode | 0o700;
+  if (mode !== writableMode) chmodSync(from, writableMode);
+  if (!lstatSync(to, { throwIfNoEntry: false })?.isDirectory()) {
+    mkdirSync(to, writableMode);
+    chmodSync(to, writableMode);
+  }
+  for (const name of readdirSync(from, "buffer")) moveTree(childPath(from, name), childPath(to, name));
+  utimesSync(to, atime, mtime);
+  rmdirSync(from);
+}
