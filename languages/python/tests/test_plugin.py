@@ -31,6 +31,17 @@ def project(pytester, monkeypatch):
     return run
 
 
+@pytest.mark.parametrize("flag", ["--config mockube.yaml", "--config=mockube.yaml"])
+def test_finds_config_file_from_subfolder(pytester, monkeypatch, flag):
+    monkeypatch.setenv("PYTHONPATH", SOURCE)
+    pytester.makeini(f"[pytest]\naddopts = -p pytest_mockube.plugin\nmockube_args = {flag}")
+    pytester.makefile(".yaml", mockube="nodes: 1")
+    folder = pytester.mkdir("tests")
+    (folder / "test_nodes.py").write_text("def test_nodes(cluster):\n    assert len(cluster.list('nodes')) == 1\n")
+    monkeypatch.chdir(folder)
+    pytester.run(sys.executable, "-m", "pytest").assert_outcomes(passed=1)
+
+
 def test_options(project, pytester):
     folder = pytester.mkdir("manifests")
     (folder / "job.yaml").write_text(

@@ -88,7 +88,7 @@ def mockube_server(pytestconfig: pytest.Config) -> Iterator[Cluster]:
     Objects that a session-scoped fixture creates here are present in every test.
     """
     try:
-        server = start(pytestconfig.getini("mockube_args"), command=pytestconfig.getini("mockube_command"))
+        server = start(_server_args(pytestconfig), command=pytestconfig.getini("mockube_command"))
     except MockubeError as error:
         raise _failed(error) from None
     with server:
@@ -112,6 +112,24 @@ def cluster(mockube_server: Cluster, request: pytest.FixtureRequest) -> Iterator
         yield own
         del request.node.stash[_CLUSTER]
     _lead_clients(os.environ.get("KUBECONFIG", "~/.kube/config"))
+
+
+def _server_args(config: pytest.Config) -> list[str]:
+    """Return ``mockube_args``. A ``--config`` file that the working directory lacks is relative to pytest's own config file."""
+    folder = config.inipath.parent if config.inipath else config.rootpath
+
+    def locate(file: str) -> str:
+        return str(folder / file) if not os.path.exists(file) and (folder / file).is_file() else file
+
+    args: list[str] = []
+    for arg in config.getini("mockube_args"):
+        if args[-1:] == ["--config"]:
+            args.append(locate(arg))
+        elif arg.startswith("--config="):
+            args.append("--config=" + locate(arg.partition("=")[2]))
+        else:
+            args.append(arg)
+    return args
 
 
 def _failed(why: object) -> BaseException:
