@@ -12,6 +12,7 @@ import type { OpenedStore } from "./store.js";
 
 export { type Compaction, type CompactionClock, type CompactionOptions, startCompaction } from "./compact.js";
 export { hasStorageCode, StorageError, type StorageErrorCode } from "./errors.js";
+export { tryLockName } from "./sqlite/guard.js";
 export { isDiskFullError } from "./sqlite/reserve.js";
 export * from "./store.js";
 

@@ -3,7 +3,7 @@
 /** The classes of errors that the engine and Node's argument checks throw. */
 export const ENGINE_ERRORS = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError] as const;
 
-const isEngineError = (error: unknown): boolean => ENGINE_ERRORS.some((type) => error instanceof type);
+export const isEngineError = (error: unknown): boolean => ENGINE_ERRORS.some((type) => error instanceof type);
 
 /** Returns an error's message. Some of our errors do not extend `Error`, to avoid the cost of a stack trace. */
 const messageOf = (error: unknown): string => (error as Partial<Error> | undefined)?.message ?? String(error);

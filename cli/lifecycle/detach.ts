@@ -8,6 +8,8 @@ import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { UserError } from "../../client/user-error.js";
+import { createDeferred } from "../../cluster/deferred.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
@@ -18,26 +20,25 @@ import type { StartReport } from "./types.js";
 
 /** The environment variable that passes the log path to the background process. */
 const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
-/**
- * The environment variable that passes the config file's settings to the background process. That process cannot reread
- * the file, which may have been a pipe.
- */
-const CONFIG_VARIABLE = "MOCKUBE_DETACHED_CONFIG";
 const INTERRUPTED_EXIT_CODE = 130;
 
 /** The background process's link to the command that started it. */
 export interface Launcher {
   /** The path of the log file. */
   readonly logPath: string;
-  /** The settings that the command read from a config file. */
-  readonly config?: FlagValues;
+  /** The settings of the config file, which this process cannot reread, because it may have been a pipe. */
+  readonly config: Promise<FlagValues | undefined>;
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
   readonly whenAbandoned: Promise<void>;
+  isAbandoned(): boolean;
   /** Tells the command that the cluster is ready. */
   reportReady(report: StartReport): void;
   /** Sends a fatal error to the launcher and rethrows it. The log alone is not enough, because the disk may be full. */
   fail(error: unknown): Promise<never>;
 }
+
+/** What the command sends to the background process. A config can be too large for an environment variable. */
+type LauncherMessage = { readonly config?: FlagValues } | "cancel";
 
 interface StartFailure {
   readonly errorLines: readonly string[];
@@ -48,25 +49,31 @@ export function findLauncher(): Launcher | undefined {
   const logPath = process.env[LOG_VARIABLE];
   if (logPath === undefined || !process.send) return undefined;
   delete process.env[LOG_VARIABLE];
-  const config = process.env[CONFIG_VARIABLE];
-  delete process.env[CONFIG_VARIABLE];
 
   let isReported = false;
-  const whenAbandoned = new Promise<void>((resolve) => {
-    if (!process.connected) resolve();
+  let isAbandoned = false;
+  const abandoned = createDeferred();
+  const config = new Promise<FlagValues | undefined>((resolve, reject) => {
+    const abandon = (): void => {
+      isAbandoned = true;
+      abandoned.fulfill();
+      reject(new UserError("the start was interrupted"));
+    };
+    if (!process.connected) abandon();
     process.once("disconnect", () => {
-      if (!isReported) resolve();
+      if (!isReported) abandon();
     });
-    // The only message that the launching command sends is "cancel".
-    process.once("message", () => {
-      resolve();
+    process.on("message", (message: LauncherMessage) => {
+      if (message !== "cancel") return resolve(message.config);
+      abandon();
       process.disconnect();
     });
   });
   return {
     logPath,
-    config: config === undefined ? undefined : JSON.parse(config),
-    whenAbandoned,
+    config,
+    whenAbandoned: abandoned.promise,
+    isAbandoned: () => isAbandoned,
     reportReady(report) {
       isReported = true;
       // The empty callback ignores a failed send. Without it, sending on a closed channel would crash the process.
@@ -97,8 +104,7 @@ export async function startDetached(
   const logFd = openSync(startLog, "ax", 0o600);
 
   const errors: string[] = [];
-  const variables = { [LOG_VARIABLE]: log, [CONFIG_VARIABLE]: JSON.stringify(config) };
-  const result = await runUntilReady(logFd, variables, errors).catch((error: Error) => {
+  const result = await runUntilReady(logFd, log, config, errors).catch((error: Error) => {
     errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
@@ -132,15 +138,17 @@ export async function startDetached(
  */
 async function runUntilReady(
   logFd: number,
-  variables: NodeJS.ProcessEnv,
+  logPath: string,
+  config: FlagValues | undefined,
   errors: string[],
 ): Promise<StartReport | number> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
     windowsHide: true,
     stdio: ["ignore", logFd, logFd, "ipc"],
-    env: { ...process.env, ...variables, NO_COLOR: "1", FORCE_COLOR: undefined },
+    env: { ...process.env, [LOG_VARIABLE]: logPath, NO_COLOR: "1", FORCE_COLOR: undefined },
   });
+  child.once("spawn", () => child.send({ config } satisfies LauncherMessage, () => {}));
   let isInterrupted = false;
   void untilSignal().then(() => {
     isInterrupted = true;

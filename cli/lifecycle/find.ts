@@ -16,7 +16,7 @@ import { resolveKubeconfig } from "../target.js";
 import { type ControlResponse, controlRequest } from "./control-request.js";
 import type { LifecycleFlags } from "./flags.js";
 import { isFolderInUse, reportsFolder } from "./ownership.js";
-import type { ClusterStatus } from "./types.js";
+import type { ClusterStatus, StatusResponse } from "./types.js";
 
 const STATUS_TIMEOUT_MS = 10_000;
 
@@ -24,7 +24,14 @@ export interface FoundCluster {
   readonly status: ClusterStatus;
   /** Set only if the cluster supports stop requests. Clusters started by labs, the library or older releases do not. */
   readonly access?: ServerAccess;
+  readonly settings?: StatusResponse["settings"];
 }
+
+const toFoundCluster = ({ settings, ...status }: StatusResponse, access?: ServerAccess): FoundCluster => ({
+  status,
+  access,
+  settings,
+});
 
 const requestStatus = (access: ServerAccess): Promise<ControlResponse> =>
   controlRequest(access, "GET", "status", STATUS_TIMEOUT_MS);
@@ -43,7 +50,7 @@ export async function findClusterAtServer(access: ServerAccess): Promise<FoundCl
   const response = await requestStatus(access).catch((error: NodeJS.ErrnoException) => error);
   if (response instanceof Error)
     return { status: { status: response.code === "ECONNREFUSED" ? "stopped" : "unresponsive", url } };
-  if (response.code === 200) return { status: response.body as ClusterStatus, access };
+  if (response.code === 200) return toFoundCluster(response.body as StatusResponse, access);
   if (response.code === 404) throw new UserError(`${url} was not started by this version of \`mockube up\``);
   throw new UserError(`${url}: ${response.body.message ?? `the server responded with ${response.code}`}`);
 }
@@ -70,8 +77,8 @@ export async function findInMemory(
 }
 
 export async function findInFolder(state: string): Promise<FoundCluster> {
-  const { status, access } = await probeFolder(state);
-  return { status: { ...status, name: clusterNameOf(state) }, access };
+  const cluster = await probeFolder(state);
+  return { ...cluster, status: { ...cluster.status, name: clusterNameOf(state) } };
 }
 
 /** Determines a state folder's status by asking its API server, and falls back to the lock on its store. */
@@ -80,8 +87,8 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   const record = readProcessFile(state);
   const access = await loadAccess(state, record?.url);
   const response = access && (await requestStatus(access).catch(() => undefined));
-  const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
-  if (reported && reportsFolder(reported, state)) return { status: reported, access };
+  const reported = response?.code === 200 ? (response.body as StatusResponse) : undefined;
+  if (reported && reportsFolder(reported, state)) return toFoundCluster(reported, access);
 
   // Test the store's lock only if there is a process record or a response, because the test could interfere with a
   // cluster that is starting.

@@ -1,3 +1,5 @@
+import type { StartSettings } from "../../cluster/state/up-options.js";
+
 /** The output of `mockube up --json` and `mockube status --json`. Paths are absolute. */
 export interface ClusterStatus {
   readonly status: "running" | "starting" | "unresponsive" | "stopped" | "absent";
@@ -20,6 +22,11 @@ export interface ClusterStatus {
   readonly log?: string;
   /** Options that the previous start used but this one does not, formatted as command-line flags. */
   readonly droppedOptions?: string;
+}
+
+/** The response of the control API's `status` route. Older releases send no `settings`. */
+export interface StatusResponse extends ClusterStatus {
+  readonly settings?: StartSettings;
 }
 
 /** The report that `mockube up` prints when the cluster is ready. */

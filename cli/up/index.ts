@@ -17,7 +17,7 @@ import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../cluster/state/process-file.js";
-import { writeUpOptions } from "../../cluster/state/up-options.js";
+import { type StartSettings, writeUpOptions } from "../../cluster/state/up-options.js";
 import { StorageError } from "../../storage/index.js";
 import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";
 import { probePipe } from "../broken-pipe.js";
@@ -33,8 +33,10 @@ import { print, printJson, printStderr, warn } from "../print.js";
 import { createSpinner, type Spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
-import { readUpRequest } from "./request.js";
+import { readUpInputs, readUpRequest } from "./request.js";
+import { readRequestedSettings, withCreationSettings } from "./settings.js";
 import { UpShutdown } from "./shutdown.js";
+import { acquireStartLock } from "./start-lock.js";
 import { buildStatus, downCommandLine, formatSummary } from "./summary.js";
 
 export function upCommand(): Command {
@@ -61,22 +63,33 @@ Examples:
 }
 
 async function up(command: Command, launcher: Launcher | undefined): Promise<void> {
-  const request = await readUpRequest(command, launcher);
-  const plan = planUp(request);
+  const inputs = await readUpInputs(command, launcher);
+  const releaseStartLock = await acquireStartLock(
+    inputs.flags.memory ? inputs.flags.kubeconfig : inputs.state,
+    launcher,
+  );
+  const plan = planUp(readUpRequest(inputs));
   const { flags } = plan;
   if (flags.internalKubeconfig && !flags.san?.length)
     throw new UserError("--internal-kubeconfig requires --san NAME, the name by which other containers reach this one");
-  if (!launcher && (await reuseRunning(plan))) return;
-  if (flags.detach && !launcher) return upDetached(flags, request.config);
+  if (await reuseRunning(plan, launcher)) return;
+  if (flags.detach && !launcher) {
+    // The background process takes the lock itself, because it can outlive this one.
+    releaseStartLock();
+    return upDetached(flags, inputs.config);
+  }
 
   try {
-    await runCluster(plan, launcher);
+    await runCluster(plan, launcher, releaseStartLock);
   } catch (error) {
     await reuseRunningOrThrow(error, plan, launcher);
   }
 }
 
-/** Handles a failed run. A concurrent command may have started the cluster first, which --if-not-running accepts. */
+/**
+ * Handles a failed run. A process that does not share the start lock, such as an older release, may have started the
+ * cluster first, which --if-not-running accepts.
+ */
 async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
   const { flags } = plan;
   const isLocked = error instanceof StorageError && error.code === "locked";
@@ -130,7 +143,7 @@ function printReport(
 }
 
 /** Starts the cluster in this process, reports it, waits until it should stop, and shuts it down. */
-async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
+async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseStartLock: () => void): Promise<void> {
   const { flags } = plan;
   const startedAt = performance.now();
   // Listen early, so that Ctrl-C during startup also stops the cluster cleanly.
@@ -138,6 +151,8 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
 
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
   if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
+  // Hash the files before the cluster reads them, so that an edit in between counts as a change.
+  const requested = await readRequestedSettings(plan);
   const options = await toClusterOptions(flags, warn);
   if (flags.memory) warn(...ignoredInMemory(plan));
   const createdFolders = await createRequiredFolders(flags);
@@ -174,8 +189,12 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
     throw error;
   }
 
+  const ignoredFlags = await ignoredByExistingCluster(plan, cluster, options.nodePools);
+  const settings = cluster.made
+    ? requested
+    : withCreationSettings(requested, plan.record.settings, ignoredFlags.length === 0);
   try {
-    if (!flags.memory) recordOptions(plan);
+    if (!flags.memory) recordOptions(plan, settings);
     if (flags.internalKubeconfig && flags.san) {
       const { writeInternalKubeconfig } = await import("../internal-kubeconfig.js");
       await writeInternalKubeconfig(flags.internalKubeconfig, cluster.kubeconfig, flags.san[0]);
@@ -189,13 +208,15 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
 
   const status = buildStatus(cluster, plan, page, launcher?.logPath);
   if (!flags.memory || launcher) registerCluster(status);
-  shutdown.markReady(cluster, status);
+  shutdown.markReady(cluster, { ...status, settings });
   const report = { status, summary: await formatSummary(cluster, plan, status) };
   if (!launcher) printReport(report, flags, progress, startedAt);
-  warn(...notices, ...anonymousAccessWarning(flags));
-  await warnAboutContents(plan, cluster, options);
+  warn(...notices, ...anonymousAccessWarning(flags), ...ignoredFlags);
+  await warnAboutStorageClasses(plan, cluster, options);
   if (launcher && flags.memory) await warnOfOtherClusters(flags, status);
   launcher?.reportReady(report);
+  // An abandoned cluster stops at once, so the next command must not find it running.
+  if (!launcher?.isAbandoned()) releaseStartLock();
 
   releaseMemoryWhenIdle();
   probePipe();
@@ -230,12 +251,8 @@ async function createRequiredFolders(flags: UpFlags): Promise<string[]> {
   return createdFolders;
 }
 
-/**
- * Warns about flags that an existing cluster ignores, and about missing storage classes, now or when a claim needs the
- * default class.
- */
-async function warnAboutContents(plan: UpPlan, cluster: Cluster, options: ClusterOptions): Promise<void> {
-  warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));
+/** Warns about missing storage classes, now or when a claim needs the default class. */
+async function warnAboutStorageClasses(plan: UpPlan, cluster: Cluster, options: ClusterOptions): Promise<void> {
   if (plan.flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
   const isControllerEnabled = createControllerFilter(options.controllers ?? true);
   if (isControllerEnabled("persistentvolume")) watchForMissingDefaultClass(cluster.informers, "up", warn);
@@ -245,9 +262,9 @@ async function warnAboutContents(plan: UpPlan, cluster: Cluster, options: Cluste
  * Saves the options in the state folder. A failure is not fatal: even on a full disk the cluster must start, so that
  * the user can delete objects.
  */
-function recordOptions({ flags, record }: UpPlan): void {
+function recordOptions({ flags, record }: UpPlan, settings: StartSettings): void {
   try {
-    writeUpOptions(flags.state, record);
+    writeUpOptions(flags.state, { ...record, settings });
   } catch (error) {
     if (flags.name) warn(`the options of ${flags.name} were not saved: ${(error as Error).message}`);
   }

@@ -36,8 +36,9 @@ export interface UpPlan {
   readonly resumedFlags: FlagValues;
   /** Options that the previous start had, but this start lacks. */
   readonly droppedFlags: FlagValues;
-  /** The specified options that differ from those of the last start. */
-  readonly changedFlags: FlagValues;
+  readonly defaults: DefaultedFlags;
+  /** Whether the request describes the whole cluster: it has a config file, or nothing is stored. */
+  readonly isComplete: boolean;
   /** Whether the options are known to be those of the last start. */
   readonly isUnchanged: boolean;
   /** What to record in the state folder for the next start. */
@@ -73,13 +74,15 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
     !isDeepStrictEqual(effectiveValue(last, key), effectiveValue(current, key));
 
   return {
-    flags: { ...defaults, ...options, state, name },
+    // The log is the only place where a background cluster can report an error.
+    flags: { ...defaults, ...(options.detach && { logLevel: "error" }), ...options, state, name },
     specifiedFlags,
     resumedFlags: filterFlags(current, (key) => !(key in specifiedFlags)),
     droppedFlags: filterFlags(last, (key) => !(key in specifiedFlags) && differsFromLastStart(key)),
-    changedFlags: filterFlags(current, (key) => key in specifiedFlags && differsFromLastStart(key)),
+    defaults,
+    isComplete: config !== undefined || Boolean(options.memory),
     isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differsFromLastStart),
-    record: { lastStart: current, saved: isNamed ? (saved ?? current) : undefined },
+    record: { lastStart: current, saved: isNamed ? (saved ?? current) : undefined, settings: previous?.settings },
   };
 }
 
@@ -95,6 +98,9 @@ function formatItems(key: FlagKey, value: FlagValues[FlagKey]): string[] {
 
 function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {
   if (typeof value === "boolean") return [`--${value ? "" : "no-"}${flagName(key)}`];
+  // Only a config file can list node pools.
+  if (key === "nodePools" && Array.isArray(value))
+    return [`the nodePools ${value.map(({ name, count = 1 }) => `${name} (${count})`).join(", ")}`];
   const items = formatItems(key, value);
   const args = COMMA_SEPARATED.includes(key) ? [items.join(",")] : items;
   return args.map((arg) => `--${flagName(key)} ${quoteForHostShell(arg)}`);

@@ -6,6 +6,7 @@ import { clusterNameOf, namedClusterFolder } from "../../client/named-clusters.j
 import { UserError } from "../../client/user-error.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { overrideFlags } from "../../cluster/options/flags/values.js";
+import { hasPendingSnapshot } from "../../cluster/state/pending-snapshot.js";
 import { hasCluster, readUpOptions, UP_OPTIONS_FILE } from "../../cluster/state/up-options.js";
 import { commandLineFlags } from "../cluster-flags.js";
 import { DEFAULT_STATE_FOLDER } from "../flags.js";
@@ -18,15 +19,25 @@ async function readConfig(file: string | undefined): Promise<FlagValues | undefi
     : (await import("../../cluster/options/config-file/read.js")).readConfigFile(file);
 }
 
-export async function readUpRequest(command: Command, launcher: Launcher | undefined): Promise<UpRequest> {
+interface UpInputs extends Pick<UpRequest, "commandLine" | "config" | "state"> {
+  /** The config file's options, overridden by the command line. */
+  readonly flags: FlagValues;
+}
+
+export async function readUpInputs(command: Command, launcher: Launcher | undefined): Promise<UpInputs> {
   const commandLine = commandLineFlags(command);
-  const config = launcher?.config ?? (await readConfig(command.opts().config));
+  const config = await (launcher ? launcher.config : readConfig(command.opts().config));
   const flags = overrideFlags(config ?? {}, commandLine);
   const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE_FOLDER) : namedClusterFolder(flags.name);
+  return { commandLine, config, state, flags };
+}
+
+/** Adds what the state folder has recorded. Hold the start lock, so that no other start changes that. */
+export function readUpRequest({ commandLine, config, state, flags }: UpInputs): UpRequest {
   if (flags.memory) return { commandLine, config, state, exists: false };
 
   const name = clusterNameOf(state);
-  const exists = hasCluster(state);
+  const exists = hasCluster(state) && !hasPendingSnapshot(state);
   const file = path.join(state, UP_OPTIONS_FILE);
   // Check that the file exists before reading it. In the other order, a file that a concurrent start creates in between
   // would be reported as unreadable.

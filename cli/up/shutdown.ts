@@ -4,14 +4,14 @@ import { whenOrphaned } from "../../testing/envtest/parent.js";
 import { untilBrokenPipe } from "../broken-pipe.js";
 import { exportOnExit } from "../data/export-on-exit.js";
 import type { Launcher } from "../lifecycle/detach.js";
-import type { ClusterStatus } from "../lifecycle/types.js";
+import type { StatusResponse } from "../lifecycle/types.js";
 import { printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
 import type { UpFlags } from "./plan.js";
 
 interface StartedUpCluster {
   readonly cluster: Cluster;
-  readonly status: ClusterStatus;
+  readonly status: StatusResponse;
 }
 
 /**
@@ -47,7 +47,7 @@ export class UpShutdown {
     this.brokenPipe = untilBrokenPipe();
   }
 
-  markReady(cluster: Cluster, status: ClusterStatus): void {
+  markReady(cluster: Cluster, status: StatusResponse): void {
     this.resolveReady({ cluster, status });
   }
 

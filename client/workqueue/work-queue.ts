@@ -1,3 +1,4 @@
+import { isEngineError } from "../../api/machinery/engine-errors.js";
 import { type ApiObject, splitKey } from "../api.js";
 import type { Informer } from "../client.js";
 import type {
@@ -143,7 +144,8 @@ export function createWorkQueue(
 
   const retryWithBackoff = (key: string, error: unknown): void => {
     const delay = backoff.nextDelayMs(key);
-    ctx.log.debug(
+    // Conflicts and refusals are routine, but an error of the engine is a bug.
+    ctx.log[isEngineError(error) ? "error" : "debug"](
       { queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) },
       "reconcile failed, will retry",
     );

@@ -1,4 +1,5 @@
 /** Opens a cluster's store, which also makes this process the owner of the state folder. */
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { event } from "../../api/kinds/core/event/index.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
@@ -11,7 +12,7 @@ import {
   type StoreOptions,
 } from "../../storage/index.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
-import { describeLockHolder, removeProcessFile, writeProcessFile } from "./process-file.js";
+import { describeLockHolder, readProcessFile, removeProcessFile, writeProcessFile } from "./process-file.js";
 
 /**
  * How often an idle cluster checks that its store's files have not been removed or replaced. Each write also checks
@@ -36,6 +37,8 @@ export function openClusterStore(
   }
   shutdown.add(() => store.close());
   if (folder) {
+    // A process file is left only by an owner that was killed, possibly while it held the lock on its own kubeconfig.
+    if (readProcessFile(folder)) rmSync(path.join(folder, "kubeconfig.lock"), { force: true });
     writeProcessFile(folder);
     const timer = setInterval(() => store.findLoss(), CHECK_INTERVAL_MS).unref();
     shutdown.add(() => {

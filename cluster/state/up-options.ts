@@ -1,10 +1,19 @@
 /** Records the options of `mockube up` in the state folder. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { FlagValues } from "../options/flags/types.js";
+import type { FlagKey, FlagValues } from "../options/flags/types.js";
 import { isObject } from "../options/rules.js";
 
 export const UP_OPTIONS_FILE = "up-options.json";
+
+/** What a cluster was started with, for `up --if-not-running` to compare with a later request. */
+export interface StartSettings {
+  readonly options: FlagValues;
+  /** The hashes of the files that options name. */
+  readonly digests: Readonly<Partial<Record<FlagKey, string>>>;
+  /** The options whose values were not recorded. */
+  readonly unknown?: readonly FlagKey[];
+}
 
 /** The saved options of `mockube up`. Defaults are omitted, and paths are absolute. */
 export interface UpOptionsRecord {
@@ -12,6 +21,8 @@ export interface UpOptionsRecord {
   readonly lastStart: FlagValues;
   /** The options that a named cluster resumes with. */
   readonly saved?: FlagValues;
+  /** The settings of the most recent start, including those that the cluster was created with. */
+  readonly settings?: StartSettings;
 }
 
 export const hasCluster = (folder: string | undefined): boolean =>

@@ -25,11 +25,14 @@ const O_EXLOCK = 0x20;
 export function acquireGuard(file: string): ReleaseGuard {
   const identity = fileIdentity(file);
   if (identity === undefined) return NO_GUARD;
-  const name = `mockube-store-${identity.replace(":", "-")}`;
-  const release = /darwin|bsd/.test(process.platform) ? lockFile(name) : lockSocket(name);
+  const release = tryLockName(`mockube-store-${identity.replace(":", "-")}`);
   if (!release) throw lockedError(file);
   return release;
 }
+
+/** Locks a name against the other processes of this machine. Returns undefined if one of them holds it. */
+export const tryLockName = (name: string): ReleaseGuard | undefined =>
+  /darwin|bsd/.test(process.platform) ? lockFile(name) : lockSocket(name);
 
 /** Locks by binding a socket name. Returns undefined if the name is taken. */
 function lockSocket(name: string): ReleaseGuard | undefined {

@@ -7,6 +7,7 @@ import type { ClusterStatus } from "../../cli/lifecycle/types.js";
 import { readContexts, useContext } from "../../client/kubeconfig/contexts.js";
 import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import { startCluster } from "../../cluster/index.js";
 import { buildOnce } from "../support/build.js";
 import { type Ended, run } from "./mockube.js";
 
@@ -117,7 +118,71 @@ describe("unnamed clusters", () => {
   });
 });
 
+describe("a copied state folder", () => {
+  const refusal = expect.stringContaining("is not the cluster in");
+
+  it("does not lead commands to the original", async () => {
+    await up(`--state live ${FREE_PORTS}`);
+    fs.symlinkSync("live", inHome("link"));
+    await succeed("snapshot save a --state link");
+    fs.cpSync(inHome("live"), inHome("copy"), { recursive: true });
+    expect(await cli("snapshot remove a --state copy")).toMatchObject({ code: 1, stderr: refusal });
+    expect(await cli("kubeconfig --state copy --path")).toMatchObject({ code: 0, stderr: refusal });
+
+    await up(`--state copy ${FREE_PORTS}`);
+    await succeed("snapshot remove a --state copy");
+    fs.copyFileSync(inHome("live/kubeconfig"), inHome("copy/kubeconfig"));
+    expect(await cli("snapshot remove a --state copy")).toMatchObject({ code: 1, stderr: refusal });
+    expect(JSON.parse(await succeed("snapshot list --state live -o json"))).toMatchObject([{ name: "a" }]);
+  });
+
+  it("is recognized even if the server does not report its folder", async () => {
+    const cluster = await startCluster({ state: inHome("live"), nodes: 0 });
+    try {
+      fs.cpSync(inHome("live"), inHome("copy"), { recursive: true });
+      await succeed("snapshot list --state live");
+      expect(await cli("snapshot list --state copy")).toMatchObject({ code: 1, stderr: refusal });
+    } finally {
+      await cluster.stop();
+    }
+  });
+});
+
+describe("--if-not-running with --memory", () => {
+  it("starts one cluster for concurrent commands, and reports differences", async () => {
+    const flags = `--if-not-running --memory --kubeconfig k ${FREE_PORTS}`;
+    const clusters = await Promise.all([1, 2, 3].map(() => up(`${flags} --strict`)));
+    expect(new Set(clusters.map(({ pid }) => pid)).size).toBe(1);
+    expect((await cli(`up ${flags}`)).stderr).toContain("started with --strict, which this command omits");
+  });
+});
+
 describe("a config file", () => {
+  it("selects its cluster, whatever kubectl's current context is", async () => {
+    const { kubeconfig } = await up("--name a --kubeconfig .kube/config --no-page");
+    expect(JSON.parse(await succeed("dns query kubernetes --json --config -", "name: a"))).toHaveProperty("answers");
+    expect(await succeed("kubeconfig --path --config -", "name: a")).toContain("clusters/a/kubeconfig");
+
+    const stderr = expect.stringContaining("Existing clusters: --name a\n");
+    expect(await cli("snapshot list --config -", "nodes: 1")).toMatchObject({ code: 1, stderr });
+    expect(await cli("status --config -", "name: b")).toMatchObject({ code: 3, stderr });
+    expect(await cli("down --config -", "name: b")).toMatchObject({ code: 0, stderr });
+    expect(await cli("down --config -", JSON.stringify({ memory: true, kubeconfig }))).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("mockube-a, points to another cluster"),
+    });
+  });
+
+  it("reaches a background cluster even if it is larger than an environment variable", async () => {
+    const labels = Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [`example.com/l${i}`, "v".repeat(60)]));
+    const config = JSON.stringify({ name: "a", page: false, nodePools: [{ name: "p", labels }] });
+    const api = await connect((await up("--config -", config)).kubeconfig);
+    expect(await requireSuccess(api.request("GET", "/api/v1/nodes"))).toMatchObject({
+      items: [{ metadata: { labels } }],
+    });
+    expect(await cli("up --if-not-running --config -", config)).toMatchObject({ code: 0, stderr: "" });
+  });
+
   it("applies to exec, but only if it is named", async () => {
     fs.writeFileSync(inHome("mockube.yaml"), "name: a\nexportOnExit: out");
     await succeed("exec -- true");

@@ -17,13 +17,16 @@ export interface ManifestObject {
  * with a dot are ignored.
  */
 export async function readManifestsAtPath(inputPath: string): Promise<ManifestObject[]> {
-  const files = await listManifestFiles(inputPath, new Set());
+  const files = await listManifestFiles(inputPath);
   const found: ManifestObject[][] = [];
   for (const file of files) found.push(await parseManifests(await readTextFile(file), file));
   return found.flat();
 }
 
-async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<string>): Promise<string[]> {
+export async function listManifestFiles(
+  inputPath: string,
+  ancestors: ReadonlySet<string> = new Set(),
+): Promise<string[]> {
   if (!(await stat(inputPath)).isDirectory()) return [inputPath];
   // Guard against symlink cycles.
   const real = await realpath(inputPath);

@@ -3,6 +3,7 @@
 import { openAuditLog } from "../../audit/flags.js";
 import { launcherSettings } from "../../launcher-settings.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
+import { hasPendingSnapshot } from "../../state/pending-snapshot.js";
 import { hasCluster } from "../../state/up-options.js";
 import { toClusterOptions } from "../flags/cluster-options.js";
 import { FLAG_DEFAULTS } from "../flags/definitions.js";
@@ -36,6 +37,7 @@ export async function applyConfigFile(
     key,
     { ...fileOptions[key], ...withoutUndefined(options[key]) },
   ]);
+  const state = options.state ?? fileOptions.state;
   return {
     ...fileOptions,
     // If the launcher writes the kubeconfig itself, the cluster must not write it too.
@@ -44,7 +46,7 @@ export async function applyConfigFile(
     // A node count in `options` overrides the file's node pools.
     nodePools: options.nodes === undefined ? fileOptions.nodePools : undefined,
     // The file's snapshot only initializes a new cluster.
-    fromSnapshot: hasCluster(options.state ?? fileOptions.state) ? undefined : fileOptions.fromSnapshot,
+    fromSnapshot: hasCluster(state) && !hasPendingSnapshot(state) ? undefined : fileOptions.fromSnapshot,
     ...withoutUndefined(options),
     ...Object.fromEntries(mergedEntries),
   };

@@ -14,6 +14,15 @@ describe("planUp", () => {
     expect(specified).toEqual({ state: "s", nodes: 1, san: ["b"], strict: false, featureGates: { A: true, B: false } });
   });
 
+  it("logs errors by default only in the background", () => {
+    const commandLines = [{}, { detach: true }, { detach: true, logLevel: "silent" }] as const;
+    expect(commandLines.map((commandLine) => plan({ commandLine }).flags.logLevel)).toEqual([
+      "silent",
+      "error",
+      "silent",
+    ]);
+  });
+
   it("gives free ports only to named clusters", () => {
     expect(plan({}).flags).toMatchObject({ port: 6443, dnsPort: 10053 });
     expect(plan({ name: "a" }).flags).toMatchObject({ port: 0, dnsPort: 0, pagePort: 0 });
@@ -25,7 +34,7 @@ describe("planUp", () => {
       commandLine: { pace: "real", corefile: "c", kubernetesVersion: "1.34", json: true },
     });
     const second = plan({ name: "a", previous: first.record, commandLine: { pace: "instant" } });
-    expect(second).toMatchObject({ flags: { pace: "instant" }, changedFlags: { pace: "instant" } });
+    expect(second).toMatchObject({ flags: { pace: "instant" } });
     const third = plan({ name: "a", previous: second.record });
     expect(third.resumedFlags).toEqual({ pace: "real", corefile: path.resolve("c") });
     expect(third.droppedFlags).toEqual({ pace: "instant" });
