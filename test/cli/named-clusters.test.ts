@@ -78,6 +78,13 @@ describe("named clusters", () => {
     await requireSuccess((await connect(inHome("k"))).request("GET", "/api/v1/nodes"));
   });
 
+  it("log internal errors in the background", async () => {
+    const { state, log } = await up("--name a --no-page");
+    fs.writeFileSync(path.join(state, "snapshots"), "");
+    expect((await cli("snapshot list --name a")).code).toBe(1);
+    await expect.poll(() => fs.readFileSync(log, "utf8")).toMatch(/ENOTDIR.*internal error/);
+  });
+
   it.each([
     ["up --name a --state s", "cannot be used with"],
     ["down --name a --state s", "cannot be used with"],

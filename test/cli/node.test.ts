@@ -114,7 +114,7 @@ describe("mockube node", () => {
     );
     expect(await annotation("node-0")).toBeUndefined();
     expect(await complains(["stop", "node-0", "--kubeconfig", "/none"])).toMatch(
-      /^mockube: no kubeconfig at \/none: start a cluster with `mockube up`, or specify one with --kubeconfig or --state\n$/,
+      /^mockube: no kubeconfig at \/none: start a cluster with `mockube up`, or specify one with --kubeconfig or --state\. Existing clusters: .*\n$/,
     );
     const broken = path.join(home, "broken");
     writeFileSync(broken, "clusters: []\n");

@@ -93,7 +93,8 @@ it.each<[string, () => unknown, RegExp]>([
 
 it("fails /readyz until a restart if a restore cannot be rolled back", async () => {
   // a staging folder with an old entry whose place is taken, so that it cannot be moved back
-  mkdirSync(at(".restore-1/old/volumes/taken"), { recursive: true });
+  mkdirSync(at(".restore-1/old/volumes"), { recursive: true });
+  writeFileSync(at(".restore-1/old/volumes/taken"), "");
   mkdirSync(at("volumes/taken/inner"), { recursive: true });
   expect((await post("snapshots/restore?name=a")).message).toMatch(/^the controllers are stopped/);
   expect((await wired.api.get("/readyz")).code).toBe(500);
