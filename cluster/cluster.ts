@@ -48,6 +48,8 @@ export interface Cluster extends ClusterMethods {
    * StorageClasses.
    */
   readonly made: boolean;
+  /** The DNS domain of Services and pods, such as `cluster.local`. */
+  readonly clusterDomain: string;
   /** The port of the DNS server, unless DNS is disabled. */
   readonly dnsPort: number | undefined;
   /** The ports of the DNS servers in the `dns.extra` option. */
@@ -306,6 +308,7 @@ export function createClusterHandle(
     app: createRequestHandler(connection),
     url: connection.server,
     port,
+    clusterDomain: plane.clusterDomain,
     get dnsPort() {
       return dnsPort ?? plane.dns?.port;
     },

@@ -233,6 +233,7 @@ function createClusterPods(
     folder,
     isFolderLost: () => store.findLoss?.() !== undefined,
     serviceCidr: serviceRanges.clusterIPs,
+    clusterDomain: config.clusterDomain,
     dns: () => getPlane().dns,
     dnsStarted: () => getPlane().dnsStarted,
     apiListener: () => getPlane().apiListener,
@@ -349,6 +350,7 @@ export function createControlPlane(
   const plane: ControlPlane = {
     ...planeOptions,
     config,
+    clusterDomain: config.clusterDomain,
     random,
     server,
     tokens,

@@ -14,7 +14,7 @@ import type { ProgramAddress } from "../server/webhooks/programs.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
 import { PortHistory } from "./copies/fork/ports.js";
 import { issueAdminCertificate } from "./identity/admin.js";
-import { normalizeHost, type ServerNames, serverNames } from "./identity/certificate-names.js";
+import { normalizeHost, type ServerNames, serverNames, withClusterDomain } from "./identity/certificate-names.js";
 import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
 import { loadTokenSettings } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
@@ -35,7 +35,7 @@ export interface ClusterSettings {
   readonly isKubeadm: boolean;
   /** The address at which the API server listens. */
   readonly host: string;
-  /** The subject alternative names of the server certificate. */
+  /** The subject alternative names of the server certificate, apart from the one in the cluster domain. */
   readonly names: ServerNames;
   /** The ranges from which Services get their cluster IPs and node ports. */
   readonly serviceRanges: ServiceRanges;
@@ -47,8 +47,9 @@ export interface ClusterSettings {
   readonly isComponentEnabled: ControllerFilter;
 }
 
-/** The settings together with the cluster's credentials. */
+/** The settings together with the cluster's domain and credentials, which can come from its state folder. */
 export interface SharedClusterConfig extends ClusterSettings {
+  readonly clusterDomain: string;
   readonly credentials: Credentials;
   /** The client certificate for the administrator's kubeconfig. Undefined if the kubeconfig uses a token. */
   readonly adminCertificate: KeyAndCert | undefined;
@@ -102,8 +103,10 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
 export async function withCredentials(
   settings: ClusterSettings,
   folder: string | undefined,
+  clusterDomain: string,
 ): Promise<{ readonly config: SharedClusterConfig; readonly whenSaved: Promise<void> }> {
-  const { options, log, names, isComponentEnabled } = settings;
+  const { options, log, isComponentEnabled } = settings;
+  const names = withClusterDomain(settings.names, clusterDomain);
   const credentialsWithoutCa = canRunWithoutCa(options, isComponentEnabled)
     ? credentialsFromCertificate(options.certificate)
     : undefined;
@@ -114,7 +117,7 @@ export async function withCredentials(
   const clientCas = createClientCaProvider(hasOwnCa ? ca.cert : "", options.clientCaFile, ({ message }) =>
     log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
   );
-  const tokenSettings = await loadTokenSettings(options, credentials.serviceAccountKey);
+  const tokenSettings = await loadTokenSettings(options, credentials.serviceAccountKey, clusterDomain);
   const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clientCas };
 
   // These two are created on first use.
@@ -137,7 +140,7 @@ export async function withCredentials(
     tlsTerminator: () => (tlsTerminator ??= createTlsTerminator(tls)),
     portHistory: new PortHistory(),
   };
-  return { config: { ...settings, ...security }, whenSaved };
+  return { config: { ...settings, ...security, clusterDomain }, whenSaved };
 }
 
 /**

@@ -12,7 +12,8 @@ import {
   writeKubeconfig,
 } from "../client/kubeconfig/index.js";
 import { UserError } from "../client/user-error.js";
-import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
+import { defaultCorefile } from "../dns/corefile/default.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
 import { type OpenedStore, type Store, startCompaction } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
@@ -35,6 +36,7 @@ import { type ClusterSettings, resolveSettings, withCredentials } from "./shared
 import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
+import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
@@ -84,6 +86,7 @@ interface OpenedClusterState {
   readonly store: OpenedStore;
   readonly clock: Clock;
   readonly savedClock: ClockFile | undefined;
+  readonly clusterDomain: string;
   readonly isFirstStart: boolean;
 }
 
@@ -156,6 +159,7 @@ class ClusterStartup {
     );
     // Only a new cluster is removed after a failed start.
     if (isStoreEmpty(store)) this.removeNewFiles = removeNewFiles;
+    const clusterDomain = this.applyClusterDomain(folder, store);
     if (folder) {
       await cleanUpInterruptedRestore(folder, store, this.onNotice);
       await this.applyRelease(folder, store);
@@ -171,7 +175,7 @@ class ClusterStartup {
     });
     shutdown.add(() => compaction.stop());
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
-    return { folder, dataFolder, store, clock, savedClock, isFirstStart };
+    return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart };
   }
 
   private onFolderLost(): void {
@@ -179,6 +183,14 @@ class ClusterStartup {
     this.removeNewFiles = undefined;
     this.upgrade = undefined;
     this.folderLost.fulfill();
+  }
+
+  /** Returns the domain of an existing cluster, or records that of a new one. */
+  private applyClusterDomain(folder: string | undefined, store: OpenedStore): string {
+    if (folder && !isStoreEmpty(store)) return readClusterDomain(folder, this.options.clusterDomain);
+    const { clusterDomain = DEFAULT_CLUSTER_DOMAIN } = this.options;
+    if (folder) writeClusterDomain(folder, clusterDomain);
+    return clusterDomain;
   }
 
   /** Saves the requested Kubernetes version and feature gates. If the cluster had others, begins an upgrade. */
@@ -199,7 +211,7 @@ class ClusterStartup {
     const { options, settings, shutdown } = this;
     const { folder, dataFolder, store, clock, savedClock, isFirstStart } = state;
     this.onProgress("Starting the API server");
-    const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder);
+    const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder, state.clusterDomain);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
     // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
@@ -268,7 +280,7 @@ class ClusterStartup {
       clientCa: config.clientCas().pem,
       ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
       isFirstStart,
-      corefile: defaultCorefile(DEFAULT_COREFILE),
+      corefile: defaultCorefile(config.clusterDomain),
       now: clock.now(),
     });
   }

@@ -58,6 +58,8 @@ export interface ControlPlaneOptions {
 /** A running cluster or fork, as the code in this folder sees it. Users of the library get a `Cluster`. */
 export interface ControlPlane extends ControlPlaneOptions {
   readonly config: SharedClusterConfig;
+  /** The DNS domain of Services and pods, such as `cluster.local`. */
+  readonly clusterDomain: string;
   readonly random: Random;
   readonly server: ApiServer;
   readonly tokens: ServiceAccountTokens;

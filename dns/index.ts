@@ -4,9 +4,10 @@ import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
 import type { Informers } from "../client/client.js";
 import type { Clock, Logger } from "../client/component/types.js";
-import { DEFAULT_COREFILE, defaultCorefile, forwardBlock } from "./corefile/default.js";
+import { defaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "./domain.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { type NameFaults, withFaults } from "./faults.js";
 import { createMetrics } from "./metrics.js";
@@ -40,6 +41,8 @@ interface DnsOptions {
   readonly informers: Informers;
   /** The clock for the SOA serial, which is the time of the last change. */
   readonly clock: Clock;
+  /** The cluster domain of the default Corefile. */
+  readonly domain?: string;
   readonly host: string;
   /**
    * 0 picks a port that is free for both UDP and TCP. False opens no sockets, so only pods in this process can query.
@@ -307,17 +310,17 @@ async function applyAndWatchCorefile(
   options: DnsOptions,
   applyBlocks: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
 ): Promise<() => void> {
-  const { informers, log, print, corefile, upstream } = options;
+  const { informers, log, print, corefile, upstream, domain = DEFAULT_CLUSTER_DOMAIN } = options;
   const env = isSandboxed(options) ? {} : process.env;
   const forwardBlocks = upstream === undefined ? [] : await upstreamBlocks(upstream);
-  const defaultText = defaultCorefile(DEFAULT_COREFILE);
+  const defaultText = defaultCorefile(domain);
   /**
    * Parses a Corefile. If it has no block for the root zone, adds one that forwards to the `upstream` option. The
    * default Corefile is first regenerated with `upstream`, so that it also forwards lookups of IP addresses outside the
    * cluster.
    */
   const parseBlocks = (text: string, file?: string): readonly ServerBlock[] => {
-    const effectiveText = text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text;
+    const effectiveText = text === defaultText ? defaultCorefile(domain, upstream) : text;
     const blocks = parseCorefile(effectiveText, { file, env });
     const hasRootZone = blocks.some(({ zones }) => zones.includes(""));
     return hasRootZone ? blocks : [...blocks, ...forwardBlocks];

@@ -2,7 +2,8 @@ import path from "node:path";
 import { Command, Option } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
-import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
+import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";
 import { print, printFile, printStderr } from "../print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
@@ -12,6 +13,7 @@ import {
   createResolverMachine,
   findInstalled,
   installResolverSetup,
+  type ResolverMachine,
   removeResolverSetup,
 } from "./install.js";
 import {
@@ -32,6 +34,7 @@ interface SetupFlags extends TargetFlags {
 }
 interface InstallFlags extends SetupFlags {
   readonly dnsPort?: number;
+  readonly clusterDomain?: string;
 }
 
 const addSetupFlags = (command: Command): Command =>
@@ -46,13 +49,16 @@ const addSetupFlags = (command: Command): Command =>
 
 /** Defines `mockube dns install`, which points the machine's resolver at the cluster's DNS. */
 export function installCommand(): Command {
+  const domainOption = flagOption("clusterDomain");
+  domainOption.description = "the cluster's domain (default: the running cluster's, or cluster.local with --dns-port)";
   const command = new Command("install")
-    .description("make this machine resolve cluster.local names; prints the commands, or runs them with --yes")
+    .description("make this machine resolve the cluster's names; prints the commands, or runs them with --yes")
     .addOption(
       new Option("--dns-port <port>", "port of the cluster's DNS server (default: the running cluster's)").argParser(
         integerParser(65535),
       ),
-    );
+    )
+    .addOption(domainOption);
   return addTargetFlags(addSetupFlags(command))
     .addHelpText(
       "after",
@@ -88,7 +94,8 @@ const formatRootFlag = (root: string): string => (root === "/" ? "" : ` --root $
 
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);
-  const responder = await resolveDnsAddress(command, flags);
+  const server = await resolveDnsAddress(command, flags);
+  const responder = { ...server, domain: flags.clusterDomain ?? server.domain };
   const machine = createResolverMachine(root);
   const resolver = flags.for ?? detectResolver(process.platform, machine);
   if (!resolver) {
@@ -112,7 +119,8 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
     return;
   }
 
-  const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${formatRootFlag(root)}`;
+  const domainFlag = responder.domain === DEFAULT_CLUSTER_DOMAIN ? "" : ` --cluster-domain ${responder.domain}`;
+  const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${domainFlag}${formatRootFlag(root)}`;
   const removalMessages = obsolete.flatMap((location) => removeResolverSetup(machine, location, retryCommand));
   const installMessages = installResolverSetup(machine, setup, retryCommand);
   print(...removalMessages, ...installMessages);
@@ -120,7 +128,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
 
 /** Returns the address of the cluster's DNS: from the flags, else from the running cluster. */
 async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise<DnsServerTarget> {
-  if (flags.dnsPort) return { address: "127.0.0.1", port: flags.dnsPort, domain: DEFAULT_COREFILE.domain };
+  if (flags.dnsPort) return { address: "127.0.0.1", port: flags.dnsPort, domain: DEFAULT_CLUSTER_DOMAIN };
   try {
     const api = await connect(resolveKubeconfig(command, flags));
     return (await requireSuccess(api.request("GET", "/mockube/dns"))) as DnsServerTarget;
@@ -129,12 +137,27 @@ async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise
   }
 }
 
+function isOwnFile(machine: ResolverMachine, file: string): boolean {
+  try {
+    return isWrittenByMockube(machine.read(file) ?? "");
+  } catch {
+    // mockube's files are readable by everyone.
+    return false;
+  }
+}
+
 function doRemove(flags: SetupFlags): void {
   const root = rootOf(flags);
   const machine = createResolverMachine(root);
-  const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
-    ({ resolver }) => !flags.for || resolver === flags.for,
-  );
+  // macOS has one file for each domain. The other resolvers' file names do not depend on the domain.
+  const otherDomainLocations = machine
+    .list("/etc/resolver")
+    .filter((name) => name !== DEFAULT_CLUSTER_DOMAIN && isOwnFile(machine, `/etc/resolver/${name}`))
+    .flatMap((domain) => installLocations(domain).filter(({ resolver }) => resolver === "macos"));
+  const locations = [
+    ...installLocations(DEFAULT_CLUSTER_DOMAIN, dnsmasqFolder(machine)),
+    ...otherDomainLocations,
+  ].filter(({ resolver }) => !flags.for || resolver === flags.for);
   for (const file of locations.flatMap(({ files }) => files)) {
     const text = machine.read(file);
     if (text !== undefined && !isWrittenByMockube(text))

@@ -21,7 +21,7 @@ import { confirmRealNodes, connectTo, removeNodes } from "./target.js";
 /** Node counts are printed once they have been stable for this long. */
 const POLL_INTERVAL_MS = 3000;
 
-interface NodesFlags extends Pick<FlagValues, "image" | "containers"> {
+interface NodesFlags extends Pick<FlagValues, "image" | "containers" | "clusterDomain"> {
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly count?: number;
@@ -70,6 +70,7 @@ export const nodesCommand = (): Command =>
       "--address <address>",
       "address at which the API server can reach this machine, for logs and exec (default: auto-detected)",
     )
+    .addOption(flagOption("clusterDomain"))
     .option("--storage-class <name>", "StorageClass for volumes on the nodes, or '' for none", "mockube")
     .option(
       "--state <dir>",
@@ -145,6 +146,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
     taints: flags.taint,
     folder: path.join(path.resolve(flags.state), target.id),
     address: flags.address,
+    clusterDomain: flags.clusterDomain,
     storageClass: flags.storageClass,
     pace: flags.pace,
     images: flags.images,

@@ -8,7 +8,6 @@ import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import type { Containers, Datagrams } from "../../containers/container.js";
 import type { Programs } from "../../containers/own/types.js";
 import { createContainers } from "../../containers/runtime.js";
-import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { RCODE } from "../../dns/wire/records.js";
 import { resolveImage } from "../../kubelet/identity.js";
@@ -38,6 +37,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly isFolderLost?: () => boolean;
   /** The Service CIDR. */
   readonly serviceCidr: string;
+  readonly clusterDomain: string;
   /** The cluster DNS address for pods. Default: the tenth address of the Service CIDR. */
   readonly nameServer?: string;
   /** Returns the informers. They are resolved lazily because they are created after the pods. */
@@ -175,6 +175,7 @@ export function createSimulatedPods({
   journal,
   folder,
   serviceCidr,
+  clusterDomain,
   nameServer = dnsAddress(serviceCidr),
   informers,
   random,
@@ -229,7 +230,7 @@ export function createSimulatedPods({
     isPrepared: hasTokens && createTokenCheck(containers, hasTokens),
     renewsTokens: hasTokens !== undefined,
     folders: protectSharedFolders(createFolders(folder, containers.hostPath), isRunByOtherProcess),
-    dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
+    dns: { address: nameServer, domain: clusterDomain },
     issueToken,
   };
   const terminations = new TerminationCounts();

@@ -109,6 +109,7 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
   const { informers, clock } = plane;
   const dns = await startDns({
     ...settings,
+    domain: plane.clusterDomain,
     allowsHostAccess: options.outside,
     grpc: grpcOptions,
     informers,

@@ -1,4 +1,3 @@
-import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
@@ -7,7 +6,9 @@ import { toLocalHost } from "./address.js";
 import { runDnsQuery } from "./dns-query.js";
 
 /** The routes that report the DNS settings and run DNS queries. */
-export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
+export function dnsRoutes(
+  plane: Pick<ControlPlane, "client" | "clusterDomain" | "config" | "dns" | "ensureStarted">,
+): ControlRoutes {
   const requireDns = async (): Promise<DnsResponder> => {
     // A fork starts its components lazily, so make sure that its DNS server is running.
     await plane.ensureStarted?.();
@@ -15,10 +16,10 @@ export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" 
     return plane.dns;
   };
   return {
-    "GET dns/query": async (query) => runDnsQuery(query, await requireDns(), plane.client, DEFAULT_COREFILE.domain),
+    "GET dns/query": async (query) => runDnsQuery(query, await requireDns(), plane.client, plane.clusterDomain),
     async "GET dns"() {
       const { port, grpcPort } = await requireDns();
-      return { address: toLocalHost(plane.config.host), port, grpcPort, domain: DEFAULT_COREFILE.domain };
+      return { address: toLocalHost(plane.config.host), port, grpcPort, domain: plane.clusterDomain };
     },
   };
 }

@@ -7,13 +7,7 @@ export interface ServerNames {
   readonly addresses: readonly string[];
 }
 
-const NAMES = [
-  "localhost",
-  "kubernetes",
-  "kubernetes.default",
-  "kubernetes.default.svc",
-  "kubernetes.default.svc.cluster.local",
-];
+const NAMES = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"];
 const ADDRESSES = ["127.0.0.1", "::1"];
 /** The names by which containers of Docker and Podman reach the machine that they run on. */
 const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"];
@@ -71,6 +65,12 @@ export function serverNames(
     addresses: [...new Set([...ADDRESSES, ...addresses])],
   };
 }
+
+/** Adds the fully qualified name of the `kubernetes` Service, after its shorter names. */
+export const withClusterDomain = ({ dnsNames, addresses }: ServerNames, clusterDomain: string): ServerNames => ({
+  dnsNames: [...new Set([...NAMES, `kubernetes.default.svc.${clusterDomain}`, ...dnsNames])],
+  addresses,
+});
 
 /**
  * Returns the machine's name and addresses. Link-local addresses are left out: they come and go with containers, and

@@ -7,7 +7,7 @@ import { SECRETS } from "../../api/kinds/resources.js";
 import { decodeText } from "../../api/kinds/text.js";
 import { quote } from "../../api/machinery/field.js";
 import type { Client } from "../../client/index.js";
-import { DEFAULT_AUDIENCES } from "../../server/auth/authenticator.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
 import type { TokenOptions } from "../../server/auth/serviceaccounts/index.js";
 import { type PublicKey, parsePublicKeys, parseSigningKey } from "../../server/auth/serviceaccounts/keys.js";
 import type { TokenTracker } from "../../server/auth/serviceaccounts/secret-tokens.js";
@@ -73,14 +73,19 @@ function lazyTokenKeys(
 }
 
 /** Builds the settings for issuing and verifying tokens. `clusterKey` is in PEM and is parsed lazily. */
-export async function loadTokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
+export async function loadTokenSettings(
+  options: ServiceAccountOptions,
+  clusterKey: string,
+  clusterDomain = DEFAULT_CLUSTER_DOMAIN,
+): Promise<TokenSettings> {
   const {
     serviceAccountIssuer = [],
     serviceAccountKeyFile: verificationKeyFiles = [],
     serviceAccountSigningKeyFile: signingKeyFile,
     serviceAccountJwksUri: jwksUri,
   } = options;
-  const [first = DEFAULT_AUDIENCES[0], ...otherIssuers] = serviceAccountIssuer;
+  // The default issuer is kubeadm's.
+  const [first = `https://kubernetes.default.svc.${clusterDomain}`, ...otherIssuers] = serviceAccountIssuer;
   const issuers: TokenSettings["issuers"] = [first, ...otherIssuers];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);

@@ -162,6 +162,11 @@ export interface ClusterOptions extends ServiceAccountOptions {
   readonly controllers?: boolean | readonly string[];
   /** Extra users, keyed by bearer token. */
   readonly tokens?: ReadonlyMap<string, UserInfo>;
+  /**
+   * The DNS domain of Services and pods. A state folder keeps the domain that it was created with. Default:
+   * `cluster.local`.
+   */
+  readonly clusterDomain?: string;
   /** The IPv4 CIDR for the cluster IPs of Services. Default: `10.96.0.0/16`. */
   readonly serviceClusterIPRange?: string;
   /**

@@ -7,6 +7,7 @@ import { didYouMean } from "../../api/kinds/nearest.js";
 import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.js";
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
+import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../dns/domain.js";
 import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
 import { CONTAINER_MODES } from "../../kubelet/programs/types.js";
 import { FORMATS } from "../../server/audit/event.js";
@@ -193,6 +194,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) =>
       isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
   },
+  clusterDomain: { expected: EXPECTED_CLUSTER_DOMAIN, isValid: isClusterDomain },
   serviceClusterIPRange: { expected: "an IPv4 network such as 10.96.0.0/16", isValid: isNonEmptyString },
   admission: nestedOptions({ enable: plugins, disable: plugins, podSecurity: nestedOptions(POD_SECURITY) }),
   certificate: nestedOptions({

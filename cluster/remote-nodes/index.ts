@@ -22,6 +22,7 @@ import { createTransport, type RestTransport } from "../../client/remote/transpo
 import type { Programs } from "../../containers/own/types.js";
 import { driversOf } from "../../controllers/volume/index.js";
 import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
 import { startDns } from "../../dns/index.js";
 import type { KubeletOptions, NodePool } from "../../kubelet/index.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
@@ -54,6 +55,8 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "c
   readonly folder: string;
   /** The local address that the API server connects to. Default: detected automatically. */
   readonly address?: string;
+  /** The remote cluster's DNS domain, as in the kubelet's `--cluster-domain`. */
+  readonly clusterDomain?: string;
   /** The StorageClass for volumes on these nodes, or "" for none. */
   readonly storageClass: string;
   readonly programs?: Programs;
@@ -201,7 +204,7 @@ async function startKubelets(
   serviceCidr: string,
   shutdown: ShutdownStack,
 ): Promise<JoinedKubelets> {
-  const { access, folder, pace = "brisk", images = "known" } = options;
+  const { access, folder, pace = "brisk", images = "known", clusterDomain = DEFAULT_CLUSTER_DOMAIN } = options;
   const { client, clusterInformers, clock, log } = link;
   const ownNodes = createOwnNodes(clusterInformers);
   const { informers } = ownNodes;
@@ -228,6 +231,7 @@ async function startKubelets(
   const dns = await startDns({
     informers: clusterInformers,
     clock,
+    domain: clusterDomain,
     host: address,
     port: false,
     log,
@@ -242,6 +246,7 @@ async function startKubelets(
     journal,
     folder,
     serviceCidr,
+    clusterDomain,
     usage,
     pace,
     images,

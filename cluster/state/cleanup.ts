@@ -2,6 +2,7 @@ import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { lockStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
+import { DOMAIN_FILE } from "./domain-file.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { UP_OPTIONS_FILE } from "./up-options.js";
@@ -24,6 +25,7 @@ const STATE_ENTRIES = [
   "pods",
   "snapshots",
   "volumes",
+  DOMAIN_FILE,
   KUBECONFIG_LIST,
   PROCESS_FILE,
   UP_OPTIONS_FILE,

@@ -24,7 +24,17 @@ import { openTunnel } from "./tunnel.js";
 export interface ClusterDescription
   extends Pick<
     Cluster,
-    "url" | "port" | "made" | "controlPort" | "ingress" | "token" | "ca" | "kubeconfig" | "context" | "volumesDir"
+    | "url"
+    | "port"
+    | "made"
+    | "clusterDomain"
+    | "controlPort"
+    | "ingress"
+    | "token"
+    | "ca"
+    | "kubeconfig"
+    | "context"
+    | "volumesDir"
   > {
   readonly id: number;
   /** Whether the cluster has `time`, which means that its clock can be advanced. */
@@ -80,6 +90,7 @@ class HostedClusterRegistry {
       url,
       port,
       made,
+      clusterDomain: cluster.clusterDomain,
       controlPort,
       ingress,
       token,

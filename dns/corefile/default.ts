@@ -1,16 +1,3 @@
-/** The settings from which the default Corefile is generated. */
-interface DefaultCorefile {
-  /** The cluster's domain, lower case, without the trailing dot. */
-  readonly domain: string;
-  /** The record TTL in seconds. */
-  readonly ttl: number;
-  readonly pods: "insecure" | "verified" | "disabled";
-  /** The DNS servers for addresses outside the cluster, in the format of `forward`. */
-  readonly upstream?: string;
-}
-
-export const DEFAULT_COREFILE: DefaultCorefile = { domain: "cluster.local", ttl: 5, pods: "insecure" };
-
 const block = (zones: readonly string[], lines: readonly string[]): string =>
   `${zones.map((zone) => `${zone}:53`).join(" ")} {\n${lines.map((line) => `    ${line}\n`).join("")}}\n`;
 
@@ -18,12 +5,12 @@ const block = (zones: readonly string[], lines: readonly string[]): string =>
  * The default Corefile, which is also the one in the `coredns` ConfigMap. Unlike kubeadm's
  * (cmd/kubeadm/app/phases/addons/dns/manifests.go) it forwards no queries, and opens no ports for health and metrics.
  */
-export function defaultCorefile({ domain, ttl, pods, upstream }: DefaultCorefile): string {
+export function defaultCorefile(domain: string, upstream?: string): string {
   const reverse = ["in-addr.arpa", "ip6.arpa"];
   const zones = [domain, ...reverse];
   const kubernetes = [
-    `pods ${pods}`,
-    `ttl ${ttl}`,
+    "pods insecure",
+    "ttl 5",
     ...(upstream === undefined ? [] : [`fallthrough ${reverse.join(" ")}`]),
   ];
   const forwardLines = upstream === undefined ? [] : [`forward . ${upstream}`];
@@ -36,6 +23,10 @@ export function defaultCorefile({ domain, ttl, pods, upstream }: DefaultCorefile
     "loadbalance",
   ]);
 }
+
+/** Whether the text is the unedited default Corefile, for whichever domain. */
+export const isDefaultCorefile = (text: string): boolean =>
+  text === defaultCorefile(/kubernetes (\S+)/.exec(text)?.[1] ?? "");
 
 /** Builds a catch-all server block that forwards queries to `upstream` and caches the answers. */
 export const forwardBlock = (upstream: string): string =>

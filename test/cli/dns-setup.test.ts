@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -373,6 +373,27 @@ systemctl restart systemd-resolved
       stdout: "",
       stderr: `mockube: found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query 127.0.0.1 port ${port} for cluster.local\n`,
     });
+  });
+  it("removes the macOS file of another cluster domain, but not those of the user", async () => {
+    const root = fresh();
+    const folder = path.join(root, "etc/resolver");
+    await dns(
+      "install",
+      "--yes",
+      "--root",
+      root,
+      "--for",
+      "macos",
+      "--dns-port",
+      "53",
+      "--cluster-domain",
+      "corp.test",
+    );
+    expect(readdirSync(folder)).toEqual(["corp.test"]);
+    writeFileSync(path.join(folder, "office.test"), "nameserver 192.0.2.1\n");
+    mkdirSync(path.join(folder, "backup"));
+    expect(await dns("remove", "--yes", "--root", root)).toMatchObject({ code: 0, stderr: "" });
+    expect(readdirSync(folder).sort()).toEqual(["backup", "office.test"]);
   });
   it("neither overwrites nor removes a user's file", async () => {
     const root = fresh();

@@ -1,6 +1,7 @@
 /** Computes the command line and environment of the process that `mockube run` starts in place of a container. */
 import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
 
 /**
  * Returns the container's arguments without its program, which the user's command replaces. If there is no `command`,
@@ -40,14 +41,27 @@ export interface ProcessEnvOptions {
   readonly server?: URL | undefined;
 }
 
+/** Reads the name server and the search domains from the pod's /etc/resolv.conf. */
+export function readResolvConf(mounts: RunContainer["mounts"]) {
+  const resolvConf = mounts
+    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
+    .join("");
+  const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
+  const searchDomains = /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? [];
+  return { nameServer, searchDomains };
+}
+
 /** If the host uses an HTTP proxy, returns the variables that exempt the cluster's addresses from it. */
 function noProxyEnv(hostEnv: NodeJS.ProcessEnv, container: RunContainer): NodeJS.ProcessEnv {
   const hasProxy = ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => hostEnv[name]);
   if (!hasProxy) return {};
+  // The kubelet's search list starts with `<namespace>.svc.<domain>`, unless the pod does not use the cluster's DNS.
+  const [firstSearchDomain = ""] = readResolvConf(container.mounts).searchDomains;
+  const clusterDomain = /^[^.]+\.svc\.(.+)/.exec(firstSearchDomain)?.[1] ?? DEFAULT_CLUSTER_DOMAIN;
   const noProxy = [
     hostEnv.NO_PROXY ?? hostEnv.no_proxy,
     ".svc",
-    ".cluster.local",
+    `.${clusterDomain}`,
     ".internal",
     container.env.KUBERNETES_SERVICE_HOST,
   ]

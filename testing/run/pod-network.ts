@@ -11,6 +11,7 @@ import { type NamespaceHolder, startNamespaceHolder } from "../namespaces/holder
 import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
+import { readResolvConf } from "./plan.js";
 
 /** Connects to a port on the host, trying both 127.0.0.1 and ::1. */
 export const connectToMachine = (port: number): Socket =>
@@ -89,16 +90,6 @@ function startGateway(tools: NamespaceTools, holderPid: number, address: string)
     "--net",
   ];
   return startNamespaceHolder([...newNetworkNamespace, "sh", "-euc", SETUP, "sh", String(holderPid), address]);
-}
-
-/** Reads the name server and the search domains from the pod's /etc/resolv.conf. */
-function readResolvConf(mounts: RunContainer["mounts"]) {
-  const resolvConf = mounts
-    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
-    .join("");
-  const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
-  const searchDomains = /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? [];
-  return { nameServer, searchDomains };
 }
 
 /** Forwards a connection of the process to this machine, to an external host, or into the cluster. */

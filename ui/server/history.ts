@@ -15,7 +15,10 @@ export interface HistoryStream {
 }
 
 /** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
-export function recordHistory({ informers }: Pick<Cluster, "informers">): HistoryStream {
+export function recordHistory({
+  informers,
+  clusterDomain,
+}: Pick<Cluster, "informers" | "clusterDomain">): HistoryStream {
   // Undefined until the initial snapshot has been taken.
   let history: ClusterHistory | undefined;
   const summaryJsonByKey = new Map<string, string>();
@@ -43,7 +46,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
 
   const unsubscribers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
     const onObject = (object: Parameters<typeof summarize>[0]): void => {
-      const summary = summarize(object);
+      const summary = summarize(object, clusterDomain);
       const key = summaryKey(summary);
       const text = JSON.stringify(summary);
       if (summaryJsonByKey.get(key) === text) return;
@@ -54,7 +57,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
       add: onObject,
       update: onObject,
       delete(object) {
-        const key = summaryKey(summarize(object));
+        const key = summaryKey(summarize(object, clusterDomain));
         summaryJsonByKey.delete(key);
         record({ at: Date.now(), key });
       },

@@ -39,7 +39,6 @@ import {
   STORAGE_CLASSES,
 } from "../../client/api.js";
 import { REVISION_ANNOTATION } from "../../controllers/deployment/annotations.js";
-import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { isStopped } from "../../kubelet/node/status.js";
 import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../history/summary.js";
 
@@ -181,7 +180,7 @@ function summarizeEvent(event: Event): ObjectSummary {
 const formatServicePort = ({ port, protocol }: { port: number; protocol?: string }): string =>
   `${port}/${protocol ?? "TCP"}`;
 
-function summarizeService(service: Service): ObjectSummary {
+function summarizeService(service: Service, clusterDomain: string): ObjectSummary {
   const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
   const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
   return {
@@ -190,7 +189,7 @@ function summarizeService(service: Service): ObjectSummary {
     ip,
     type,
     ports: ports.map(formatServicePort),
-    dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${DEFAULT_COREFILE.domain}`,
+    dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${clusterDomain}`,
     ...(selector ? { selector } : {}),
   };
 }
@@ -213,7 +212,7 @@ function summarizeVolume(volume: PersistentVolume): ObjectSummary {
 /** The resources that the web UI watches, each with a function that reduces an object to the displayed fields. */
 export const WATCHED_RESOURCES: readonly {
   readonly resource: ResourceRef;
-  summarize(object: ApiObject): ObjectSummary;
+  summarize(object: ApiObject, clusterDomain: string): ObjectSummary;
 }[] = [
   {
     resource: NODES,

@@ -3,7 +3,7 @@ import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { createEtcd } from "../../../storage/etcd/index.js";
-import { serverNames, urlHost } from "../../identity/certificate-names.js";
+import { serverNames, urlHost, withClusterDomain } from "../../identity/certificate-names.js";
 import { issueClientCertificate } from "../../identity/users.js";
 import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
@@ -32,7 +32,7 @@ function etcdctlEnvFile(url: string, folder: string): string {
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { config, store } = plane;
-  const { dnsNames, addresses } = serverNames(config.host, config.options.san);
+  const { dnsNames, addresses } = withClusterDomain(serverNames(config.host, config.options.san), config.clusterDomain);
   const { ca, server } = generateCertificates(dnsNames, addresses, Date.now());
   const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
 

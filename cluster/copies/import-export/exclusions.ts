@@ -7,7 +7,7 @@ import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
 import { isAddon } from "../../../client/helpers/addons.js";
 import { isServingTrustBundle } from "../../../controllers/certificates/trust-bundle-publisher.js";
-import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
+import { isDefaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
 /** Lookups of related objects, used to decide what to export. */
@@ -39,7 +39,7 @@ function isSystemConfigMap({ metadata: { name = "", namespace }, data }: ConfigM
   if (name === "kube-root-ca.crt") return true;
   if (namespace !== "kube-system") return false;
   // A Corefile that the user has changed is exported.
-  if (name === "coredns") return data?.Corefile === defaultCorefile(DEFAULT_COREFILE);
+  if (name === "coredns") return isDefaultCorefile(data?.Corefile ?? "");
   return ["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(name);
 }
 

@@ -83,7 +83,7 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
     dial: (host, port, namespace) =>
       open(async () => {
         if (!pods) throw new Error("no kubelet runs in this cluster");
-        const address = await resolveHost(plane.dns, host, namespace);
+        const address = await resolveHost(plane, host, namespace);
         return pods.streamingRuntime.connect(address, port).catch((error: NodeJS.ErrnoException) => {
           const { code = "" } = error;
           throw code in CAUSES ? networkError(code, `connect ${code} ${host}:${port}: ${CAUSES[code]}`) : error;

@@ -1,10 +1,9 @@
 import { isIP } from "node:net";
-import { DEFAULT_COREFILE } from "../../../dns/corefile/default.js";
 import { expandSearchPath, podResolverConfig } from "../../../dns/explain/search.js";
-import type { DnsResponder } from "../../../dns/index.js";
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../../dns/wire/records.js";
 import { encodeMessage } from "../../../dns/wire/write.js";
+import type { ControlPlane } from "../../types.js";
 
 const RECURSION_DESIRED = 0x0100;
 const RCODE_MASK = 15;
@@ -25,12 +24,16 @@ function firstIPv4Address({ answers }: DnsReply): string | undefined {
  * Resolves a host name as a pod in `namespace` would. The queries are real messages, so that DNS faults apply. Rejects
  * with Node's codes ENOTFOUND and EAI_AGAIN.
  */
-export async function resolveHost(dns: DnsResponder | undefined, host: string, namespace: string): Promise<string> {
+export async function resolveHost(
+  { dns, clusterDomain }: Pick<ControlPlane, "dns" | "clusterDomain">,
+  host: string,
+  namespace: string,
+): Promise<string> {
   if (isIP(host)) return host;
   if (!dns) throw networkError("ENOTFOUND", `cannot resolve ${host}: this cluster has no DNS`);
 
   let hasFailed = false;
-  for (const name of expandSearchPath(host, podResolverConfig(namespace, DEFAULT_COREFILE.domain))) {
+  for (const name of expandSearchPath(host, podResolverConfig(namespace, clusterDomain))) {
     const labels = splitLabels(name);
     const hasInvalidLabel = labels.some(({ length }) => length === 0 || length > MAX_LABEL_LENGTH);
     if (name.length > MAX_NAME_LENGTH || hasInvalidLabel) continue;

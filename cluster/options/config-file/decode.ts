@@ -22,6 +22,7 @@ const KEY_SUGGESTIONS = new Map<string, FlagKey>([
   ["audit", "auditLogPath"],
   ["control", "controlPort"],
   ["dns", "dnsPort"],
+  ["dnsDomain", "clusterDomain"],
   ["env", "environment"],
   ["etcd", "etcdPort"],
   ["programs", "image"],

@@ -221,6 +221,12 @@ const DNS = {
     description: "port of the DNS server (UDP and TCP); 0 picks a free port",
     ...IGNORED_BY_EXEC,
   },
+  clusterDomain: {
+    type: types.clusterDomain,
+    argument: "domain",
+    description: "DNS domain of the cluster's Services and pods (default: cluster.local)",
+    isTransient: true,
+  },
   corefile: {
     type: types.filePath,
     argument: "file",

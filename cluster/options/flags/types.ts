@@ -9,6 +9,7 @@ export const DIRECT_FLAGS = [
   "authorization",
   "clientCaFile",
   "clock",
+  "clusterDomain",
   "containers",
   "dnsPort",
   "environment",

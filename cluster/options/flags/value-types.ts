@@ -8,6 +8,7 @@ import { type GateSettings, parseGateSettings } from "../../../api/kinds/release
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
 import { CLUSTER_NAME_PATTERN } from "../../../client/named-clusters.js";
+import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../../dns/domain.js";
 import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
 import { ADMISSION_PLUGIN_NAMES } from "../../../server/pipeline/admission/plugin-flags.js";
 import { normalizeHost } from "../../identity/certificate-names.js";
@@ -82,6 +83,14 @@ export const clusterName = {
     );
   },
 } satisfies FlagValueType;
+
+export const clusterDomain: FlagValueType = {
+  schema: STRING,
+  parse(text) {
+    if (!isClusterDomain(text)) throw new Error(`must be ${EXPECTED_CLUSTER_DOMAIN}.`);
+    return text;
+  },
+};
 
 export const kubernetesVersion: FlagValueType = {
   schema: STRING,

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { isNotFound } from "../../../client/index.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
-import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
+import { defaultCorefile } from "../../../dns/corefile/default.js";
 
 const ref = (resource: string, group = "") => ({ group, version: "v1", resource });
 const start = (options: ClusterOptions = {}): Promise<Cluster> =>
@@ -61,11 +61,8 @@ describe("kube-dns and its configuration", () => {
   it("creates the coredns ConfigMap with the default Corefile", async () => {
     expect((await read(cluster, "configmaps", "coredns"))?.data).toEqual({ Corefile: COREFILE });
   });
-  it("builds the default Corefile from the options", () => {
-    expect(defaultCorefile(DEFAULT_COREFILE)).toBe(COREFILE);
-    expect(defaultCorefile({ domain: "corp.test", ttl: 30, pods: "verified" })).toBe(
-      COREFILE.replaceAll("cluster.local", "corp.test").replace("insecure", "verified").replace("ttl 5", "ttl 30"),
-    );
+  it("builds the default Corefile for another domain", () => {
+    expect(defaultCorefile("corp.test")).toBe(COREFILE.replaceAll("cluster.local", "corp.test"));
   });
   it("creates neither with environment none, and leaves the cluster IP free", async () => {
     const bare = await start({ environment: "none" });

@@ -11,13 +11,7 @@ import * as credentials from "../../../cluster/state/credentials.js";
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const DAY = 24 * 3600_000;
 const YEAR = 365 * DAY;
-const OWN = [
-  "localhost",
-  "kubernetes",
-  "kubernetes.default",
-  "kubernetes.default.svc",
-  "kubernetes.default.svc.cluster.local",
-];
+const OWN = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc"];
 const machine = () => ["box", "192.0.2.7", "2001:db8::7"];
 const loopback = serverNames("127.0.0.1");
 

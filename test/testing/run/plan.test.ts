@@ -46,6 +46,14 @@ describe("the environment for mockube run", () => {
     });
   });
 
+  it("adds another cluster domain to NO_PROXY", () => {
+    const content = "search shop.svc.corp.test svc.corp.test corp.test\n";
+    const mounts = [{ kind: "file", path: "/etc/resolv.conf", content }] as const;
+    expect(processEnv(own, { ...container, mounts }, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
+      ".svc,.corp.test,.internal,10.96.0.1",
+    );
+  });
+
   it("adds cluster names to NO_PROXY in the pod's network", () => {
     expect(processEnv(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
       ".svc,.cluster.local,.internal,10.96.0.1",

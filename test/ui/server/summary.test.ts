@@ -3,11 +3,14 @@ import { WATCHED_RESOURCES } from "../../../ui/server/summary.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const summarize = (resource: string, spec: object, more: object = {}) =>
-  WATCHED_RESOURCES.find((entry) => entry.resource.resource === resource)?.summarize({
-    metadata: { name: "one", namespace: "default" },
-    spec,
-    ...more,
-  } as Fixture);
+  WATCHED_RESOURCES.find((entry) => entry.resource.resource === resource)?.summarize(
+    {
+      metadata: { name: "one", namespace: "default" },
+      spec,
+      ...more,
+    } as Fixture,
+    "cluster.local",
+  );
 
 describe("an object summary for the web UI", () => {
   it("includes the backends of an Ingress's hosts and paths", () => {
