@@ -1,4 +1,4 @@
-import type { DnsHandler, DnsPlugin, DnsRequest } from "./plugin.js";
+import { type DnsHandler, type DnsPlugin, type DnsRequest, mapAnswer } from "./plugin.js";
 import { PLUGIN_ORDER } from "./plugins/registry.js";
 import { emptyAnswer, RCODE, TYPE } from "./wire/records.js";
 
@@ -7,6 +7,8 @@ export interface RunningBlock {
   /** The block's zones, in lower case without the trailing dot. The root zone is "". */
   readonly zones: readonly string[];
   readonly plugins: readonly DnsPlugin[];
+  /** See `ServerBlock.passesOn`. */
+  readonly passesOn?: boolean;
 }
 
 export interface DnsRoute {
@@ -30,12 +32,21 @@ export const followsMetricsPlugin = (name: string): boolean =>
   PLUGIN_ORDER.indexOf(name) > PLUGIN_ORDER.indexOf("prometheus");
 
 /** Combines plugins into one handler, in which each plugin can pass a request on to the next. */
-function chain(plugins: readonly DnsPlugin[]): DnsHandler {
+function chain(plugins: readonly DnsPlugin[], fallback?: DnsHandler): DnsHandler {
   // This handler runs if even the last plugin passes the request on. Source: CoreDNS plugin.NextOrFailure.
   const noNextPlugin: DnsHandler = () =>
     emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, isCacheable: true });
-  return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), noNextPlugin);
+  return plugins.reduceRight<DnsHandler>(
+    (next, plugin) => (request) => plugin.serve(request, next),
+    fallback ?? noNextPlugin,
+  );
 }
+
+/** Hands a request over to another block, which then decides alone whether an error is logged. */
+const passOnTo =
+  ({ handle }: DnsRoute): DnsHandler =>
+  (request) =>
+    mapAnswer(handle(request), (answer) => (answer.error === undefined ? answer : { ...answer, isErrorHandled: true }));
 
 /**
  * Routes each query to the server block with the longest matching zone. A query for DS records goes to the parent
@@ -53,8 +64,11 @@ export class ServerBlockRouter {
 
   constructor(blocks: readonly RunningBlock[]) {
     this.acceptsAnyClass = blocks.some(({ plugins }) => plugins.some(({ name }) => name === "forward"));
-    for (const { zones, plugins } of blocks) {
-      const handle = plugins.length ? chain(plugins) : () => refused;
+    // A block that passes queries on is added last, because it wraps the route of the root zone.
+    const sortedBlocks = [...blocks.filter(({ passesOn }) => !passesOn), ...blocks.filter(({ passesOn }) => passesOn)];
+    for (const { zones, plugins, passesOn } of sortedBlocks) {
+      const fallback = passesOn ? passOnTo(this.#routes.get("") ?? this.#noRoute) : undefined;
+      const handle = plugins.length || fallback ? chain(plugins, fallback) : () => refused;
       const reportedPlugin = plugins.find(({ name }) => followsMetricsPlugin(name))?.name ?? "";
       for (const zone of zones) this.#routes.set(zone, { zone: `${zone}.`, handle, reportedPlugin });
     }

@@ -4,7 +4,7 @@ import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
 import type { Informers } from "../client/client.js";
 import type { Clock, Logger } from "../client/component/types.js";
-import { defaultCorefile, forwardBlock } from "./corefile/default.js";
+import { clusterZonesBlock, defaultCorefile, domainOfDefaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "./domain.js";
@@ -313,16 +313,16 @@ async function applyAndWatchCorefile(
   const { informers, log, print, corefile, upstream, domain = DEFAULT_CLUSTER_DOMAIN } = options;
   const env = isSandboxed(options) ? {} : process.env;
   const forwardBlocks = upstream === undefined ? [] : await upstreamBlocks(upstream);
-  const defaultText = defaultCorefile(domain);
   /**
-   * Parses a Corefile. If it has no block for the root zone, adds one that forwards to the `upstream` option. The
-   * default Corefile is first regenerated with `upstream`, so that it also forwards lookups of IP addresses outside the
-   * cluster.
+   * Parses a Corefile. If no block finally answers for the root zone, adds one that forwards to the `upstream` option.
+   * The unedited default runs as a block for the cluster's zones, which also forwards lookups of external addresses, and
+   * gives each zone its own metrics.
    */
   const parseBlocks = (text: string, file?: string): readonly ServerBlock[] => {
-    const effectiveText = text === defaultText ? defaultCorefile(domain, upstream) : text;
+    const servedDomain = domainOfDefaultCorefile(text);
+    const effectiveText = servedDomain ? clusterZonesBlock(servedDomain, upstream) : text;
     const blocks = parseCorefile(effectiveText, { file, env });
-    const hasRootZone = blocks.some(({ zones }) => zones.includes(""));
+    const hasRootZone = blocks.some(({ zones, passesOn }) => zones.includes("") && !passesOn);
     return hasRootZone ? blocks : [...blocks, ...forwardBlocks];
   };
 
@@ -348,6 +348,6 @@ async function applyAndWatchCorefile(
     pendingChange = pendingChange.then(() => tryApplyCorefile(text));
   });
   const isConfigMapApplied = configMapWatch.text !== undefined && (await tryApplyCorefile(configMapWatch.text));
-  if (!isConfigMapApplied) await applyBlocks(parseBlocks(defaultText));
+  if (!isConfigMapApplied) await applyBlocks(parseBlocks(defaultCorefile(domain)));
   return () => configMapWatch.stop();
 }

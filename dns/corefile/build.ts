@@ -2,8 +2,7 @@ import type { DnsPlugin, PluginSetup, SetupContext } from "../plugin.js";
 import { PLUGIN_ORDER, PLUGINS } from "../plugins/registry.js";
 import { CorefileError, type ServerBlock } from "./directive.js";
 
-export interface BuiltBlock {
-  readonly zones: readonly string[];
+export interface BuiltBlock extends Pick<ServerBlock, "zones" | "passesOn"> {
   /** The block's plugins, in execution order. */
   readonly plugins: readonly DnsPlugin[];
 }
@@ -56,5 +55,5 @@ export async function buildBlocks(
       }
     }
   }
-  return built.map(({ block, plugins }) => ({ zones: block.zones, plugins }));
+  return built.map(({ block, plugins }) => ({ zones: block.zones, passesOn: block.passesOn, plugins }));
 }

@@ -15,6 +15,11 @@ export interface ServerBlock {
   readonly zones: readonly string[];
   readonly line: number;
   readonly directives: readonly CorefileDirective[];
+  /**
+   * Set for the root block of the default Corefile. A query that none of its plugins answers goes to a second root
+   * block, or is refused if there is none. CoreDNS would answer SERVFAIL, and reject the second block.
+   */
+  readonly passesOn?: boolean;
 }
 
 /** A Corefile error with its location: `Corefile:3: unknown property 'podz'`. */

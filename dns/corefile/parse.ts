@@ -1,3 +1,4 @@
+import { PASS_ON_COMMENT } from "./default.js";
 import { type CorefileDirective, CorefileError, type ServerBlock } from "./directive.js";
 import { type CorefileToken, lex } from "./lexer.js";
 import { normalizeZone, splitHostPort, splitTransport } from "./zones.js";
@@ -25,6 +26,8 @@ const isOnLaterLine = (previous: CorefileToken | undefined, token: CorefileToken
 class CorefileParser {
   readonly #tokens: CorefileToken[];
   readonly #snippets = new Map<string, readonly CorefileToken[]>();
+  /** The line of the first `PASS_ON_COMMENT`, or 0. */
+  readonly #passOnLine: number;
   #position = 0;
   #importCount = 0;
 
@@ -33,6 +36,7 @@ class CorefileParser {
     private readonly options: Required<ParseOptions>,
   ) {
     this.#tokens = lex(text);
+    this.#passOnLine = text.split("\n").findIndex((line) => line.trim() === PASS_ON_COMMENT) + 1;
   }
 
   error(line: number, reason: string): CorefileError {
@@ -211,12 +215,18 @@ class CorefileParser {
       // Ignore snippet definitions, and braces without a zone name before them.
       if (!block || block.keys.length === 0) continue;
       const zones = block.keys.flatMap((key) => this.#parseZones(key));
+      const { line } = block.keys[0];
+      const hasPassOnComment = line < this.#passOnLine && this.#passOnLine < this.#tokens[this.#position - 1].line;
+      if (hasPassOnComment && zones.length === 1 && zones[0] === "") {
+        blocks.push({ zones, line, directives: block.directives, passesOn: true });
+        continue;
+      }
       for (const zone of zones) {
         if (definedZones.has(zone))
-          throw this.error(block.keys[0].line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
+          throw this.error(line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
         definedZones.add(zone);
       }
-      blocks.push({ zones, line: block.keys[0].line, directives: block.directives });
+      blocks.push({ zones, line, directives: block.directives });
     }
     return blocks;
   }

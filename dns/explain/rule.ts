@@ -120,7 +120,7 @@ export function explainAnswer(
   if (answer.answeredBy === undefined)
     return withoutTarget(
       answer.rcode === RCODE.REFUSED
-        ? "no server block in the Corefile matches this name"
+        ? "nothing in the Corefile answers or forwards it"
         : (answer.error ?? "no plugin had an answer"),
     );
   if (answer.answeredBy !== "kubernetes")
@@ -128,6 +128,8 @@ export function explainAnswer(
 
   const labels = relativeLabels(name, domain);
   if (labels) return explainClusterName(labels, answer, zone);
+  if (!relativeLabels(name, "arpa"))
+    return withoutTarget("the Corefile maps this name into the cluster, with a rewrite rule or an additional zone");
   if (type !== TYPE.PTR) return withoutTarget("a reverse zone");
   return explainReverseLookup(answer, domain);
 }

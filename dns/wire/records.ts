@@ -135,6 +135,8 @@ export interface DnsAnswer {
   readonly ednsOptions?: Uint8Array;
   /** Set if the answer came from another server. If it has an error code, that server chose the code. */
   readonly isFromUpstream?: boolean;
+  /** Set if `error` comes from another server block, so that it is not logged twice. */
+  readonly isErrorHandled?: boolean;
   /**
    * Allows the response cache to reuse the answer until a zone or hosts file changes. A plugin that must see every
    * query leaves it unset.

@@ -49,7 +49,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
     serve: (request, next) =>
       mapAnswer(next(request), (answer) => {
         const { error, rcode } = answer;
-        if (error === undefined) return answer;
+        if (error === undefined || answer.isErrorHandled) return answer;
 
         const line = `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`;
         const ruleIndex = consolidations.findIndex(({ pattern }) => pattern.test(error));

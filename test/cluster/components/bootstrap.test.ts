@@ -19,12 +19,13 @@ const read = (cluster: Cluster, resource: string, name: string, group?: string) 
       throw error;
     });
 
-const COREFILE = `cluster.local:53 in-addr.arpa:53 ip6.arpa:53 {
+const COREFILE = `.:53 {
     errors
     kubernetes cluster.local in-addr.arpa ip6.arpa {
         pods insecure
         ttl 5
     }
+    # mockube: pass on unanswered queries
     loadbalance
 }
 `;

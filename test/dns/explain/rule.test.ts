@@ -79,7 +79,7 @@ describe("DNS answer explanations", () => {
 
   it("explains answers from other plugins and unanswered queries", () => {
     const asked = (found: DnsAnswer): string => explainAnswer("example.org", 1, found, zone, "cluster.local").rule;
-    expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("no server block in the Corefile matches this name");
+    expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("nothing in the Corefile answers or forwards it");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");
     expect(asked(answerOf({ rcode: RCODE.SERVFAIL, answeredBy: "forward", error: "i/o timeout" }))).toBe(
       "the plugin forward answered: i/o timeout",
