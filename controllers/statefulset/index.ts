@@ -15,6 +15,7 @@ import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { explainPod } from "./explanations.js";
 import { parentAndOrdinal } from "./identity.js";
 import { createReconcile } from "./reconcile.js";
+import { explainPodAwaitingRecreate } from "./recreate-explanations.js";
 
 const NAME = "statefulset-controller";
 
@@ -48,13 +49,10 @@ export const statefulSetController: Controller = {
         const { parent, ordinal } = parentAndOrdinal(name);
         const set = kind === "Pod" && ordinal >= 0 ? sets.get(namespace, parent) : undefined;
         if (!set) return [];
-        return explainPod(
-          set,
-          name,
-          ordinal,
-          pods.get(namespace, name),
-          ctx.journal.decisionsAbout({ kind: "StatefulSet", namespace, name: parent }),
-        );
+        const pod = pods.get(namespace, name);
+        const statements = ctx.journal.decisionsAbout({ kind: "StatefulSet", namespace, name: parent });
+        const awaitingRecreate = !pod && explainPodAwaitingRecreate(set, ordinal, statements);
+        return awaitingRecreate ? [awaitingRecreate] : explainPod(set, name, ordinal, pod, statements);
       }),
       sets.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
       pods.handle(

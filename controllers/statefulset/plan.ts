@@ -2,7 +2,8 @@
  * Computes the next steps for a StatefulSet, without side effects. A "condemned" pod has an ordinal outside the desired
  * range. A plan has up to four phases: create or repair replicas, set the claim owners of condemned pods, delete
  * condemned pods, and delete outdated pods for a rolling update. An OrderedReady set stops at the first pod that it
- * must wait for. Source: updateStatefulSet in pkg/controller/statefulset.
+ * must wait for. With the Recreate strategy, none of this happens until all outdated pods are gone. Source:
+ * updateStatefulSet in pkg/controller/statefulset.
  */
 
 import type { Features } from "../../api/kinds/releases/types.js";
@@ -33,6 +34,7 @@ import {
 } from "./identity.js";
 import type { RollingUpdateStep } from "./max-unavailable.js";
 import { planUpdateWithinBudget } from "./max-unavailable.js";
+import { type RecreateStage, usesRecreate } from "./recreate.js";
 import { deletesWhenScaled, isClaimStale, isOwnerUpToDate } from "./retention.js";
 import { countPods, type ReplicaCounts } from "./status.js";
 
@@ -55,7 +57,7 @@ interface PlanInput {
 export type StatefulSetStep =
   /** Creates the claims first, then the pod. */
   | { readonly do: "create"; readonly ordinal: number; readonly revision: Revision }
-  | { readonly do: "delete"; readonly pod: Pod; readonly reason: "finished" | "scale-in" | "update" }
+  | { readonly do: "delete"; readonly pod: Pod; readonly reason: "finished" | "scale-in" | "update" | "recreate" }
   /** Creates missing claims of a pending pod, and sets their owners. */
   | { readonly do: "claims"; readonly pod: Pod }
   /** Corrects the pod's identity labels and volumes, and the owner references of its claims. */
@@ -84,6 +86,8 @@ export interface StatefulSetPlan {
    * The status to write afterwards. The caller decrements `currentReplicas` for each pod that it deletes for an update.
    */
   readonly status: ReplicaCounts;
+  /** Set during an update with the Recreate strategy. */
+  readonly recreate?: { readonly stage: RecreateStage; readonly outdatedPods: readonly Pod[] };
 }
 
 /**
@@ -153,6 +157,23 @@ function splitByOrdinalRange({ set, pods }: PlanInput): { podsByOrdinal: Map<num
   return { podsByOrdinal, condemned };
 }
 
+/** Deletes all outdated pods, whatever the pod management policy. Returns undefined once they are gone. */
+function planRecreateDeletions(
+  { update }: PlanInput,
+  replicas: readonly StatefulSetReplica[],
+  status: ReplicaCounts,
+): StatefulSetPlan | undefined {
+  const isOutdated = (replica: StatefulSetReplica): replica is Pod =>
+    !isMissing(replica) && revisionOf(replica) !== update.name;
+  const outdatedPods = replicas.filter(isOutdated);
+  if (outdatedPods.length === 0) return undefined;
+  const stepsPerPod = replicas.map((pod): StatefulSetStep[] =>
+    isOutdated(pod) && !isTerminating(pod) ? [{ do: "delete", pod, reason: "recreate" }] : [],
+  );
+  const phases = outdatedPods.every(isTerminating) ? [] : [{ ordered: false, stepsPerPod }];
+  return { phases, blockers: NO_BLOCKERS, status, recreate: { stage: "deleting", outdatedPods } };
+}
+
 export function plan(input: PlanInput): StatefulSetPlan {
   const { set, pods, now } = input;
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
@@ -168,6 +189,9 @@ export function plan(input: PlanInput): StatefulSetPlan {
 
   const { podsByOrdinal, condemned } = splitByOrdinalRange(input);
   const replicas = listReplicas(input, podsByOrdinal);
+  const deletionPlan = usesRecreate(set) && planRecreateDeletions(input, [...replicas, ...condemned], status);
+  if (deletionPlan) return deletionPlan;
+  const isRecreating = usesRecreate(set) && input.current.name !== input.update.name;
 
   const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, minReadySeconds, now);
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
@@ -178,6 +202,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
     phases: phases.filter((phase) => phase.stepsPerPod.some((steps) => steps.length > 0)),
     blockers,
     status,
+    ...(isRecreating && { recreate: { stage: "creating", outdatedPods: [] } }),
   });
 
   const { work, waitsFor, staleClaimOrdinal } = planReplicas(input, replicas, ordered, isAvailable);

@@ -9,6 +9,7 @@ import {
   STATEFUL_SETS,
   type StatefulSet,
   splitKey,
+  withGvk,
 } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { aggregateErrors, isNotFound } from "../../client/errors.js";
@@ -23,8 +24,10 @@ import { StatefulSetStepRunner } from "./effects.js";
 import { explainStatefulSet, type StepFailure } from "./explanations.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
 import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from "./plan.js";
+import { type RecreateStage, recreateConditions, usesRecreate } from "./recreate.js";
+import { explainDisabledRecreate, explainRecreate } from "./recreate-explanations.js";
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
-import { completeRollingUpdate, isStatusStale, type ReplicaCounts, statusFields } from "./status.js";
+import { completeRollingUpdate, isStatusStale, isUpdateComplete, type ReplicaCounts, statusFields } from "./status.js";
 
 /** Creates the reconciler, which claims a StatefulSet's pods and revisions, runs the plan, and updates the status. */
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
@@ -73,11 +76,15 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     });
   };
 
-  const writeStatus = async (set: StatefulSet, counts: ReplicaCounts): Promise<void> => {
-    if (!isStatusStale(set, counts)) return;
+  const writeStatus = async (set: StatefulSet, counts: ReplicaCounts, stage?: RecreateStage): Promise<void> => {
+    const conditionsOf = ({ status }: StatefulSet) =>
+      usesRecreate(set)
+        ? recreateConditions(status?.conditions, stage, isUpdateComplete(set, counts), deps.clock.now())
+        : status?.conditions;
+    if (!isStatusStale(set, counts) && conditionsOf(set) === set.status?.conditions) return;
     const status = statusFields(counts);
     const withStatus = (current: StatefulSet): StatefulSet => {
-      const conditions = features.StatefulSetKeepsConditions ? current.status?.conditions : undefined;
+      const conditions = features.StatefulSetKeepsConditions ? conditionsOf(current) : undefined;
       return { ...current, status: conditions ? { ...status, conditions } : status };
     };
     await modifyIfSameUid(setClient, set, withStatus, "status");
@@ -94,7 +101,15 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const members = await claimPods(set, selector);
     const now = deps.clock.now();
     const revisions = await syncRevisions(history, set, history.list(set, selector));
-    const { phases, blockers, status } = plan({
+    if (usesRecreate(set) && !features.StatefulSetRecreateStrategy) {
+      // The set was stored before the gate was turned off.
+      const message = `statefulset ${key} uses Recreate strategy but feature gate StatefulSetRecreateStrategy is disabled`;
+      deps.recorder.event(withGvk(set, STATEFUL_SET), "Warning", "UnknownStrategy", message);
+      deps.notes.record(key, [explainDisabledRecreate(set)]);
+      await truncateHistory(history, set, members, revisions);
+      throw new Error(message);
+    }
+    const { phases, blockers, status, recreate } = plan({
       set,
       features,
       pods: members,
@@ -104,7 +119,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     });
 
     const { errors, failures, deletedForUpdate } = await runPhases(effects, set, phases);
-    deps.notes.record(key, explainStatefulSet(set, blockers, failures, status));
+    deps.notes.record(key, [
+      ...explainStatefulSet(set, blockers, failures, status),
+      ...explainRecreate(set, recreate?.outdatedPods ?? []),
+    ]);
+    // As upstream, a failed deletion leaves the Progressing condition unchanged.
+    const stage = recreate?.stage === "deleting" && errors.length > 0 ? undefined : recreate?.stage;
 
     const currentReplicas = status.currentReplicas - deletedForUpdate;
     const counts = completeRollingUpdate(set, { ...status, currentReplicas }, features);
@@ -112,7 +132,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       if (!isNotFound(error)) errors.push(error);
     };
     // Write the status even after an error, because the counts are still right.
-    await writeStatus(set, counts).catch(collectError);
+    await writeStatus(set, counts, stage).catch(collectError);
     await truncateHistory(history, set, members, revisions).catch(collectError);
     const failure = aggregateErrors(errors);
     if (failure) throw failure;
@@ -165,6 +185,7 @@ async function runPhases(
       await effects.run(set, step);
       if (isDeletionForUpdate) deletedForUpdate++;
     } catch (error) {
+      if (step.do === "delete" && step.reason === "recreate" && isNotFound(error)) return;
       // A pod that was already gone counts as deleted, but the error is still reported and retried.
       if (isDeletionForUpdate && isNotFound(error)) deletedForUpdate++;
       failures.push({ step, error });

@@ -49,14 +49,16 @@ export function countPods(
   };
 }
 
+export function isUpdateComplete(set: StatefulSet, counts: ReplicaCounts): boolean {
+  const replicas = replicasOf(set);
+  return counts.updatedReplicas === replicas && counts.readyReplicas === replicas && counts.replicas === replicas;
+}
+
 /** When all pods are updated and ready, the update revision becomes the current one. */
 export function completeRollingUpdate(set: StatefulSet, counts: ReplicaCounts, features: Features): ReplicaCounts {
-  const replicas = replicasOf(set);
   const complete =
     (features.StatefulSetOnDeleteCompletion || set.spec.updateStrategy?.type === "RollingUpdate") &&
-    counts.updatedReplicas === replicas &&
-    counts.readyReplicas === replicas &&
-    counts.replicas === replicas;
+    isUpdateComplete(set, counts);
   return complete
     ? { ...counts, currentReplicas: counts.updatedReplicas, currentRevision: counts.updateRevision }
     : counts;

@@ -30,6 +30,7 @@ export const SWITCHABLE_GATES: readonly FeatureGate[] = [
   "PreferSameTrafficDistribution",
   "RelaxedServiceNameValidation",
   "RestartAllContainersOnContainerExits",
+  "StatefulSetRecreateStrategy",
   "StorageCapacityScoring",
   "StrictIPCIDRValidation",
   "WatchList",

@@ -33,8 +33,9 @@ import {
   validatePositiveIntOrPercent,
 } from "../../validation/numbers.js";
 
-/** Checks that updates skip, because the stored StatefulSet may have passed older rules. */
+/** Relaxed checks. Updates skip some, because the stored StatefulSet may have passed older rules. */
 interface StatefulSetOptions {
+  readonly allowRecreate: boolean;
   readonly allowInvalidServiceName?: boolean;
   readonly skipPodTemplate?: boolean;
   readonly skipClaimTemplates?: boolean;
@@ -50,27 +51,19 @@ function validateRollingUpdate(rolling: RollingUpdateStatefulSetStrategy, path: 
   return [...errors, ...validateAtMost100Percent(max, fieldPath)];
 }
 
-function validateUpdateStrategy(spec: StatefulSetSpec, path: string): FieldError[] {
+function validateUpdateStrategy(spec: StatefulSetSpec, path: string, allowRecreate: boolean): FieldError[] {
   const strategy = spec.updateStrategy ?? {};
-  switch (strategy.type ?? "") {
-    case "":
-      return [required(path)];
-    case "OnDelete":
-      if (!strategy.rollingUpdate) return [];
-      return [
-        invalid(
-          `${path}.rollingUpdate`,
-          showInternal("RollingUpdateStatefulSetStrategy", strategy.rollingUpdate),
-          "only allowed for updateStrategy 'RollingUpdate'",
-        ),
-      ];
-    case "RollingUpdate":
-      return strategy.rollingUpdate ? validateRollingUpdate(strategy.rollingUpdate, `${path}.rollingUpdate`) : [];
-    default:
-      return [
-        invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), "must be 'RollingUpdate' or 'OnDelete'"),
-      ];
+  const { type, rollingUpdate } = strategy;
+  if (!type) return [required(path)];
+  if (type === "RollingUpdate")
+    return rollingUpdate ? validateRollingUpdate(rollingUpdate, `${path}.rollingUpdate`) : [];
+  if (type === "OnDelete" || (type === "Recreate" && allowRecreate)) {
+    if (!rollingUpdate) return [];
+    const value = showInternal("RollingUpdateStatefulSetStrategy", rollingUpdate);
+    return [invalid(`${path}.rollingUpdate`, value, "only allowed for updateStrategy 'RollingUpdate'")];
   }
+  const types = allowRecreate ? "'RollingUpdate', 'OnDelete', or 'Recreate'" : "'RollingUpdate' or 'OnDelete'";
+  return [invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), `must be ${types}`)];
 }
 
 function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
@@ -150,7 +143,7 @@ function validateSpec(
   const { ordinals, serviceName } = spec;
   return [
     ...validatePodManagementPolicy(spec, `${path}.podManagementPolicy`),
-    ...validateUpdateStrategy(spec, `${path}.updateStrategy`),
+    ...validateUpdateStrategy(spec, `${path}.updateStrategy`, relaxations.allowRecreate),
     ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
     ...(skipClaimTemplates ? [] : validateClaimTemplates(spec, `${path}.volumeClaimTemplates`)),
     ...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`),
@@ -164,7 +157,9 @@ function validateSpec(
 }
 
 export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>
-  validateSpec(object.spec, "spec", templateValidationOptions(release), {});
+  validateSpec(object.spec, "spec", templateValidationOptions(release), {
+    allowRecreate: release.features.StatefulSetRecreateStrategy,
+  });
 
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -195,7 +190,8 @@ function validateImmutableFields(spec: StatefulSetSpec, old: StatefulSetSpec, re
 
 export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet, release: Release): FieldError[] {
   const options = templateValidationOptions(release, old.spec?.template);
-  const relaxed = { allowInvalidServiceName: true, skipClaimTemplates: true };
+  const allowRecreate = release.features.StatefulSetRecreateStrategy || old.spec.updateStrategy?.type === "Recreate";
+  const relaxed = { allowRecreate, allowInvalidServiceName: true, skipClaimTemplates: true };
   // When the stored template is not valid by today's rules, updates do not validate the template.
   const skipPodTemplate = validateSpec(old.spec, "", options, relaxed).length > 0;
   return [
