@@ -30,6 +30,8 @@ Examples:
   $ mockube fault add verb=update resource=deployments error=409 times=3
   $ mockube fault add resource=pods error=504 committed=true chance=0.2
   $ mockube fault add watch=silent resource=pods
+  $ mockube fault add hold=true user=operator skip=1 times=1
+  $ mockube fault wait fault-1
   $ mockube fault list
   $ mockube fault remove fault-1
 `;
@@ -44,11 +46,17 @@ export function faultCommand(): Command {
     .description("list faults and how often each was triggered")
     .option("--json", "print the list as JSON")
     .action(listFaults);
+  const wait = new Command("wait")
+    .description("wait until a fault has been triggered")
+    .argument("<id>", "a fault ID from `mockube fault list`")
+    .option("--hits <number>", "how many hits to wait for", "1")
+    .option("--timeout <duration>", "how long to wait before exiting with code 1", "30s")
+    .action(waitForFault);
   const remove = new Command("remove")
     .description("remove faults")
     .argument("<id...>", "fault IDs from `mockube fault list`")
     .action(removeFaults);
-  for (const subcommand of [add, list, remove])
+  for (const subcommand of [add, list, wait, remove])
     command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
@@ -65,6 +73,8 @@ function splitNameAndValue(option: string): [string, string] {
   return index < 0 ? [option, ""] : [option.slice(0, index), option.slice(index + 1)];
 }
 
+const formatHits = (id: string, hits: number): string => `${id}  ${hits} hit${hits === 1 ? "" : "s"}`;
+
 async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
   const { faults } = (await requireSuccess(api.request("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
@@ -73,8 +83,19 @@ async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   for (const { id, hits, options } of faults) {
     // An option with a list of values is printed once for each value.
     const pairs = Object.entries(options).flatMap(([name, value]) => [value].flat().map((item) => `${name}=${item}`));
-    print(`${id}  ${hits} hit${hits === 1 ? "" : "s"}  ${pairs.join(" ")}`);
+    print(`${formatHits(id, hits)}  ${pairs.join(" ")}`);
   }
+}
+
+async function waitForFault(
+  id: string,
+  flags: TargetFlags & { hits: string; timeout: string },
+  self: Command,
+): Promise<void> {
+  const api = await connect(resolveKubeconfig(self, flags));
+  const query = new URLSearchParams({ id, hits: flags.hits, within: flags.timeout });
+  const { hits } = (await requireSuccess(api.request("POST", `/mockube/faults/wait?${query}`))) as { hits: number };
+  print(formatHits(id, hits));
 }
 
 async function removeFaults(ids: string[], flags: TargetFlags, self: Command): Promise<void> {

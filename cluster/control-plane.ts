@@ -26,6 +26,7 @@ import { createLibraryClient } from "./calls/library-client.js";
 import { createWhy } from "./calls/why.js";
 import type { CheckContext } from "./check/context.js";
 import { SkipHistory } from "./check/skip-history.js";
+import { WriteLoopDetector } from "./check/write-loops.js";
 import { lazyNodeLeases } from "./components/lazy-node-leases.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
 import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
@@ -103,6 +104,7 @@ function createClusterAuthenticator(
 interface ApiServerParts extends Pick<ControlPlane, "random" | "tokens"> {
   readonly usage: ReturnType<typeof createUsageProvider>;
   readonly heartbeats: Heartbeats;
+  readonly writeLoops: WriteLoopDetector;
   /** Returns the simulated pods. They are resolved lazily because they are created after the server. */
   pods(): SimulatedPods["streamingRuntime"] | undefined;
 }
@@ -118,6 +120,7 @@ function createClusterApiServer(
   return createApiServer({
     store,
     lazyObjects: lazyNodeLeases(heartbeats),
+    onUpdate: parts.writeLoops.observe,
     clock,
     eventClock: isSkipping(clock) ? systemClock : clock,
     expireEventsAfter: deferredStart && ensureStarted?.(),
@@ -185,7 +188,11 @@ function createTimeControls(
  * Creates the API server's own client, whose requests pass through auditing and fault injection. `rawClient` bypasses
  * both.
  */
-function createLoopbackClient({ services }: ApiServer, { store, seed, audit }: ControlPlaneOptions) {
+function createLoopbackClient(
+  { services }: ApiServer,
+  { store, seed, audit }: ControlPlaneOptions,
+  childForks: ControlPlane["childForks"],
+) {
   const auditBroadcaster = new AuditBroadcaster();
   if (audit) auditBroadcaster.subscribe(audit);
   const externalAudit = new AuditBroadcaster(auditBroadcaster);
@@ -194,6 +201,7 @@ function createLoopbackClient({ services }: ApiServer, { store, seed, audit }: C
     seededRandom(seed ^ FAULT_SEED),
     () => store.revision,
     () => client,
+    { childForks },
   );
   const rawClient = createClient(services, LOOPBACK_USER, LOOPBACK_USER_AGENT);
   const client: Client = createAuditedClient(
@@ -279,11 +287,13 @@ export function createControlPlane(
   const tokens = createClusterTokens(config, planeOptions, (): Client => client);
   const usage = createUsageProvider(options.pace ?? "instant", () => informers);
   const heartbeats = new Heartbeats();
+  const writeLoops = new WriteLoopDetector();
   const server = createClusterApiServer(config, planeOptions, {
     random,
     tokens,
     usage,
     heartbeats,
+    writeLoops,
     pods: () => pods?.streamingRuntime,
   });
   shutdown.add(() => server.stop());
@@ -299,7 +309,12 @@ export function createControlPlane(
   const manualTime = createTimeControls(planeOptions, activity);
 
   // The clients and informers.
-  const { client, rawClient, faults, auditBroadcaster, externalAudit } = createLoopbackClient(server, planeOptions);
+  const childForks = createChildForks();
+  const { client, rawClient, faults, auditBroadcaster, externalAudit } = createLoopbackClient(
+    server,
+    planeOptions,
+    childForks,
+  );
   const recordingOptions = resolveRecordingOptions(options.requests);
   const informers = createInformers(services, planeOptions.deferredStart?.initialSync);
   shutdown.add(() => informers.stop());
@@ -316,6 +331,7 @@ export function createControlPlane(
     kinds: services.kinds,
     informers,
     journal,
+    writeLoops,
     skipHistory,
     clusterDomain: "cluster.local",
     now: () => clock.now(),
@@ -395,7 +411,7 @@ export function createControlPlane(
     apiListener: undefined,
     dns: undefined,
     pendingWaits: new Set(),
-    childForks: createChildForks(),
+    childForks,
     leasedForks: new Map(),
     controlRoutes: () => (controlRoutes ??= planeOptions.createControlRoutes(plane)),
     controlPort: undefined,

@@ -74,6 +74,7 @@ interface ApiServerOptions {
   readonly usage?: UsageSource;
   /** Objects that are refreshed only when a client reads or watches them. */
   readonly lazyObjects?: Services["lazyObjects"];
+  readonly onUpdate?: Services["onUpdate"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
   readonly serviceRouting?: ServiceRouting;
   /** Overrides the client that calls webhooks. */
@@ -210,6 +211,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const services: Services = {
     store,
     lazyObjects: options.lazyObjects,
+    onUpdate: options.onUpdate,
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
     admission,

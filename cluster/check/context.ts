@@ -9,6 +9,7 @@ import type { SkippedCommand } from "../../kubelet/logs/skipped.js";
 import type { RawFinding } from "./finding.js";
 import type { SkipHistory } from "./skip-history.js";
 import type { CheckSubject } from "./workloads.js";
+import type { WriteLoopDetector } from "./write-loops.js";
 
 /** The cluster state that the rules of `mockube check` read. */
 export interface CheckContext {
@@ -16,6 +17,7 @@ export interface CheckContext {
   readonly informers: Informers;
   /** The controllers' records of what each object is waiting for. */
   readonly journal: DecisionJournal;
+  readonly writeLoops: WriteLoopDetector;
   readonly skipHistory: SkipHistory;
   readonly clusterDomain: string;
   now(): number;

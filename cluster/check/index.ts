@@ -13,6 +13,7 @@ import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { type CheckOptions, settle } from "./settle.js";
 import { containerStatusesOf, WORKLOADS } from "./workloads.js";
+import { findWriteLoops } from "./write-loop-findings.js";
 
 export interface CheckReport {
   readonly apiVersion: "mockube.dev/v1";
@@ -74,6 +75,8 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
     if (!namespace || metadata.name === namespace)
       rawFindings.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
   }
+  const writeLoops = await findWriteLoops(checkContext);
+  rawFindings.push(...writeLoops.filter(({ object }) => !namespace || object.namespace === namespace));
 
   // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();

@@ -10,7 +10,7 @@ import type { ActivityTracker } from "../../client/component/types.js";
  * to go quiet.
  */
 const MAX_WAIT_MS = 2000;
-/** How often to check whether a large cluster's kubelets have synced the requested pod. */
+/** How often to check whether the kubelets have synced the requested pod. */
 const POLL_INTERVAL_MS = 50;
 
 interface DeferredComponents {
@@ -54,14 +54,19 @@ export function createStartupGates(
     await new Promise<void>((resolve) => activity.defer(resolve, MAX_WAIT_MS));
     isQuiet = true;
   };
+  const waitForPodSync = async (uid: string): Promise<void> => {
+    while (activity.isBusy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
+  };
   const waitInLargeCluster = async (uid?: string): Promise<void> => {
     if (uid === undefined) return ensureStarted().then(waitForQuiet);
     await deferredStart?.whenAcceptingWork();
-    while (activity.isBusy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
+    await waitForPodSync(uid);
   };
-  const waitInFork = (): Promise<void> => {
-    idle ??= ensureStarted().then(() => activity.whenIdle());
-    return idle;
+  const waitInFork = async (uid?: string): Promise<void> => {
+    // The wait is limited, because the controllers are never idle while a client is in a write loop.
+    idle ??= ensureStarted().then(() => Promise.race([activity.whenIdle(), sleep(MAX_WAIT_MS)]));
+    await idle;
+    if (uid !== undefined) await waitForPodSync(uid);
   };
   return { waitForQuiet, waitForComponents: deferredStart ? waitInLargeCluster : waitInFork };
 }

@@ -2,7 +2,9 @@ import { notFound } from "../../server/errors.js";
 import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import { requiredParameter } from "../../server/http/control.js";
-import type { ClusterFaults, FaultOptions } from "../faults/index.js";
+import type { ClusterFaults, Fault, FaultOptions } from "../faults/index.js";
+import { durationParameter, integerParameter } from "./parameters.js";
+import { rethrowAsTimeout } from "./wait.js";
 
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
@@ -28,7 +30,14 @@ function parseFaultQuery(query: URLSearchParams): FaultOptions {
   return options as unknown as FaultOptions;
 }
 
-/** The routes below `/mockube/` that add, list and end faults. */
+function requireFault(faults: ClusterFaults, query: URLSearchParams): Fault {
+  const id = requiredParameter(query, "id");
+  const fault = faults.find(id);
+  if (!fault) throw notFound({ group: "mockube.dev", resource: "faults" }, id);
+  return fault;
+}
+
+/** The routes below `/mockube/` that add, list, wait for and end faults. */
 export const faultRoutes = (faults: ClusterFaults): ControlRoutes => ({
   "GET faults": () => ({ faults: faults.list() }),
   "POST faults": async (query) => {
@@ -36,8 +45,14 @@ export const faultRoutes = (faults: ClusterFaults): ControlRoutes => ({
     return { id };
   },
   "DELETE faults": async (query) => {
-    const id = requiredParameter(query, "id");
-    if (!(await faults.end(id))) throw notFound({ group: "mockube.dev", resource: "faults" }, id);
-    return { id };
+    const fault = requireFault(faults, query);
+    await fault.end();
+    return { id: fault.id };
+  },
+  "POST faults/wait": async (query) => {
+    const fault = requireFault(faults, query);
+    const timeoutMs = durationParameter(query, "within");
+    await fault.waitForHits(integerParameter(query, "hits"), { timeoutMs }).catch(rethrowAsTimeout);
+    return { hits: fault.hits };
   },
 });

@@ -2,7 +2,7 @@ import { ApiError, type Client } from "../../client/index.js";
 import { interceptClient } from "../../client/interceptor.js";
 import { customError } from "../../server/errors.js";
 import { createFaultError } from "../../server/faults/errors.js";
-import { parseDelay, type RequestFault } from "../../server/faults/options.js";
+import { commitsFirst, parseDelay, type RequestFault } from "../../server/faults/options.js";
 import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 
 /**
@@ -46,8 +46,13 @@ async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run:
   const chosen = faults.tryTrigger(target);
   if (!chosen) return run();
   const { fault } = chosen.effect;
-  // A `committed` fault lets the request take effect before the delay or error.
-  const committedResult = fault.committed ? { answer: await run() } : undefined;
+  const undoAndRethrow = (error: unknown): never => {
+    chosen.undo();
+    throw error;
+  };
+  const committedResult = commitsFirst(fault) ? { answer: await run().catch(undoAndRethrow) } : undefined;
+  chosen.confirm();
+  if (fault.hold) await chosen.effect.ended;
   const { delay } = fault;
   if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
   const error = injectedError(fault, target);

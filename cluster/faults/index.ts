@@ -19,6 +19,8 @@ import {
 import { Faults, type HitCount } from "../../server/faults/faults.js";
 import { checkFault, type OnlyFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
 import { RequestFaults } from "../../server/faults/requests.js";
+import { assertRunning, type Stoppable } from "../calls/stopped.js";
+import { waitForHits } from "./wait.js";
 
 /** An injected fault, returned by `cluster.fault`. */
 export interface Fault {
@@ -26,14 +28,20 @@ export interface Fault {
   readonly id: string;
   /** How many times the fault has been triggered. */
   readonly hits: number;
-  /** Removes the fault. Watches that it silenced receive the events they missed. */
+  /**
+   * Waits until the fault has been triggered `count` times (default: 1). Rejects with a `WaitError` if the fault ends
+   * first, or after `timeoutMs`, which has the same default as in `cluster.wait`.
+   */
+  waitForHits(count?: number, options?: { readonly timeoutMs?: number }): Promise<void>;
+  /** Removes the fault. The watch events and responses that it held back are sent. */
   end(): Promise<void>;
   /** Removes the fault at the end of the block in which it was declared with `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * A fault in API requests (`error`, `reset`, `delay`, `watch`, `stale`), DNS (`dns`) or a volume driver (`claim`).
+ * A fault in API requests (`error`, `reset`, `delay`, `hold`, `lag`, `watch`, `stale`), DNS (`dns`) or a volume driver
+ * (`claim`).
  */
 export type FaultOptions = RequestFault | NameFaultOptions<NameFault> | ClaimFaultOptions;
 
@@ -53,8 +61,7 @@ export interface ClusterFaults {
   readonly add: AddFault;
   /** The active faults, the oldest first. */
   list(): readonly FaultSummary[];
-  /** Removes a fault. Returns false if the ID is unknown. */
-  end(id: string): Promise<boolean>;
+  find(id: string): Fault | undefined;
   /** The faults of API requests. */
   readonly requests: RequestFaults;
   /** The faults of DNS lookups. */
@@ -114,19 +121,29 @@ export function createFaults(
   random: () => number,
   revision: () => number,
   client: () => Client,
+  cluster: Stoppable,
 ): ClusterFaults {
   const requests = new RequestFaults(random, kinds);
   const names = new Faults<string, NameFault>(random);
   const claims = new Faults<ClaimReference, string>(random);
   const activeFaults = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
   let lastId = 0;
+  // A component whose response is held could not stop.
+  cluster.childForks.onClose(() => {
+    for (const [id, { options }] of activeFaults) if (options.hold) requests.remove(id);
+  });
 
   const register = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
+    const isActive = (): boolean => {
+      assertRunning(cluster);
+      return activeFaults.has(id) && !("times" in options && count.hits === options.times);
+    };
     const fault: Fault = {
       id,
       get hits() {
         return count.hits;
       },
+      waitForHits: (...args) => waitForHits(fault, isActive, ...args),
       async end() {
         const wasActive = activeFaults.delete(id);
         if (wasActive) await remove();
@@ -164,11 +181,7 @@ export function createFaults(
   return {
     add: add as AddFault,
     list: () => [...activeFaults.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
-    async end(id) {
-      const entry = activeFaults.get(id);
-      await entry?.fault.end();
-      return entry !== undefined;
-    },
+    find: (id) => activeFaults.get(id)?.fault,
     requests,
     dns: {
       get isEmpty() {

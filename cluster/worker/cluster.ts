@@ -135,6 +135,7 @@ function createFaultProxy(channel: ThreadClusterChannel, faultId: string): Fault
     get hits() {
       return channel.callSync<number>("hits", faultId);
     },
+    waitForHits: (count, options) => channel.callAsync("waitForHits", faultId, count, options),
     end,
     [Symbol.asyncDispose]: end,
   };

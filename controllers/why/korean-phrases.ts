@@ -481,6 +481,13 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "add the port to Service {0}": "서비스 {0}에 포트를 추가하세요",
   "it routes requests to port {0}, which Service {1} does not have": "서비스 {1}에 없는 포트 {0}(으)로 요청을 보냅니다",
   "restart the pods: {0}": "파드를 재시작하세요: {0}",
+  "{0} changes in {1} s": "{1}초 동안 {0}회 변경",
+  "several clients keep overwriting {0} ({1}): {2}": "여러 클라이언트가 {0} 필드를 계속 덮어씁니다 ({1}): {2}",
+  "{0} keeps changing {1} ({2})": "{0} 클라이언트가 {1} 필드를 계속 변경합니다 ({2})",
+  "let only one client set this field, and make the others preserve it":
+    "한 클라이언트만 이 필드를 설정하고 나머지는 값을 유지하게 하세요",
+  "write only when the desired value differs, and keep timestamps, counters and the order of lists stable between reconciles":
+    "원하는 값이 다를 때만 쓰고, 조정할 때마다 타임스탬프, 카운터, 목록의 순서가 바뀌지 않게 하세요",
   "recreate the pods": "파드를 다시 만드세요",
   "Secret {0} has changed (keys: {1}), but pod {2} still has the old value in its environment":
     "시크릿 {0}이(가) 변경되었지만(키: {1}) 파드 {2}의 환경 변수에는 이전 값이 남아 있습니다",

@@ -119,6 +119,10 @@ type FaultOptions struct {
 	Reset bool
 	// Delay is how long to delay the response.
 	Delay time.Duration
+	// Hold stores a write, and holds its response until the fault ends.
+	Hold bool
+	// Lag delivers the events of watches this much later, in order.
+	Lag time.Duration
 	// Watch makes watches close ("cut"), expire ("gone") or stop delivering events ("silent").
 	Watch string
 	// Stale makes reads return outdated data. It is "cached" or "all".
@@ -158,6 +162,7 @@ func (c *Cluster) Fault(o FaultOptions) *Fault {
 		"namespace", list(o.Namespace), "name", list(o.Name), "user", list(o.User),
 		"error", number(o.Error), "reason", o.Reason, "message", o.Message, "retryAfter", number(int(math.Ceil(o.RetryAfter.Seconds()))),
 		"committed", yes(o.Committed), "reset", yes(o.Reset), "delay", length(o.Delay), "watch", o.Watch, "stale", o.Stale,
+		"hold", yes(o.Hold), "lag", length(o.Lag),
 		"dns", o.DNS, "claim", list(o.Claim), "operation", o.Operation, "node", o.Node,
 		"times", number(o.Times), "skip", number(o.Skip), "chance", number(o.Chance))
 	return &Fault{c, added.ID}
@@ -180,6 +185,12 @@ func (f *Fault) Hits() int {
 	}
 	f.cluster.t.Fatalf("%s has ended: call Hits before End", f.id)
 	return 0
+}
+
+// WaitForHits waits until the fault has triggered count times. It has the same timeout as [Cluster.Wait].
+func (f *Fault) WaitForHits(count int) {
+	f.cluster.t.Helper()
+	f.cluster.ask(http.MethodPost, "faults/wait", nil, "id", f.id, "hits", number(count), "within", length(f.cluster.patience))
 }
 
 // End removes the fault.

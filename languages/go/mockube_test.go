@@ -86,6 +86,21 @@ func TestFaultsAndRequests(t *testing.T) {
 	expect(t, half.Hits() > 0, true)
 }
 
+func TestHeldWrite(t *testing.T) {
+	cluster := Fork(t)
+	fault := cluster.Fault(FaultOptions{Hold: true, Resource: "configmaps"})
+	client := exec.Command("kubectl", "--kubeconfig", cluster.Kubeconfig, "create", "configmap", "held")
+	if err := client.Start(); err != nil {
+		t.Fatal(err)
+	}
+	fault.WaitForHits(1)
+	kubectl(t, cluster, "get", "configmap", "held")
+	fault.End()
+	if err := client.Wait(); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestFaultsOfAllKinds(t *testing.T) {
 	cluster := Fork(t)
 	for _, options := range []FaultOptions{
@@ -94,6 +109,7 @@ func TestFaultsOfAllKinds(t *testing.T) {
 		{Reset: true, User: "system:serviceaccount:shop:*"},
 		{Delay: 500 * time.Millisecond, Resource: "pods,services"},
 		{Watch: "gone", Resource: "pods"},
+		{Lag: time.Second, Resource: "pods"},
 		{Stale: "cached"},
 		{DNS: "NXDOMAIN", Name: "db.*"},
 		{Claim: "data-*", Namespace: "shop", Message: "no room"},

@@ -8,6 +8,8 @@ export interface FaultRule<Target, Effect> {
   readonly skip?: number;
   /** The probability that a match is hit, from 0 to 1; default 1. */
   readonly chance?: number;
+  /** Whether a hit is reported only after `FaultHit.confirm`. Until then, it still uses up one of the `times`. */
+  readonly needsConfirmation?: boolean;
 }
 
 /** The result of a fault being triggered, for example by a request. */
@@ -16,6 +18,8 @@ export interface FaultHit<Effect> {
   readonly effect: Effect;
   /** Undoes a hit that had no effect, so that it does not count as one of the `times`. */
   undo(): void;
+  /** Reports a hit of a rule with `needsConfirmation`. */
+  confirm(): void;
 }
 
 /** Counts how often a fault has been triggered. The count can still be read after the fault has ended. */
@@ -28,6 +32,7 @@ interface FaultEntry<Target, Effect> extends HitCount {
   readonly rule: FaultRule<Target, Effect>;
   skipped: number;
   hits: number;
+  confirmedHits: number;
 }
 
 const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean =>
@@ -53,10 +58,14 @@ export class Faults<Target, Effect> {
 
   /** Adds a fault, and returns its hit counter. */
   add(id: string, rule: FaultRule<Target, Effect>): HitCount {
-    const entry = { id, rule, skipped: 0, hits: 0 };
+    const entry = { id, rule, skipped: 0, hits: 0, confirmedHits: 0 };
     this.entries.set(id, entry);
     this.activeCount++;
-    return entry;
+    return {
+      get hits() {
+        return rule.needsConfirmation ? entry.confirmedHits : entry.hits;
+      },
+    };
   }
 
   /** Removes a fault, and returns whether it existed. */
@@ -67,15 +76,19 @@ export class Faults<Target, Effect> {
   }
 
   /**
-   * Finds the first fault that the target triggers, and counts the hit. With `onlyId`, considers just the fault with
-   * that ID.
+   * Finds the first fault that the target triggers, and counts the hit. `isCandidate` limits the search.
    */
-  tryTrigger(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
+  tryTrigger(target: Target, isCandidate?: (effect: Effect) => boolean): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
-      if (onlyId !== undefined && onlyId !== entry.id) continue;
+      if (isCandidate?.(entry.rule.effect) === false) continue;
       if (!this.shouldTrigger(entry, target)) continue;
       this.adjustHits(entry, 1);
-      return { id: entry.id, effect: entry.rule.effect, undo: () => this.adjustHits(entry, -1) };
+      return {
+        id: entry.id,
+        effect: entry.rule.effect,
+        undo: () => this.adjustHits(entry, -1),
+        confirm: () => void entry.confirmedHits++,
+      };
     }
     return undefined;
   }

@@ -34,6 +34,12 @@ const TYPES = {
   error: { type: "number", usage: "error=CODE (retryAfterSeconds, message, reason)", request: { deferrable: true } },
   reset: { type: "boolean", usage: "reset=true", request: { deferrable: true } },
   delay: { type: "duration", usage: "delay=2s, or delayMs=2000", request: { deferrable: true } },
+  hold: {
+    type: "boolean",
+    usage: "hold=true (stores a write, and responds when the fault is removed)",
+    request: { deferrable: true },
+  },
+  lag: { type: "duration", usage: "lag=2s, or lagMs=2000 (delays every watch event)", request: { verbs: ["watch"] } },
   watch: {
     type: "text",
     usage: "watch=cut|gone|silent",
@@ -66,7 +72,9 @@ const DEFERRABLE = REQUEST_FAULT_TYPES.filter((name) => FAULT_TYPES[name].reques
 export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<string, OptionType>([
   ...TYPE_NAMES.map((name) => [name, FAULT_TYPES[name].type] as const),
   ...SELECTION_OPTIONS.map((name) => [name, "list"] as const),
-  ...[...FREQUENCY_OPTIONS, "retryAfter", "retryAfterSeconds", "delayMs"].map((name) => [name, "number"] as const),
+  ...[...FREQUENCY_OPTIONS, "retryAfter", "retryAfterSeconds", "delayMs", "lagMs"].map(
+    (name) => [name, "number"] as const,
+  ),
   ["operation", "text"],
   ["reason", "text"],
   ["message", "text"],
@@ -77,7 +85,7 @@ type Without<K extends string> = { readonly [key in K]?: undefined };
 
 /** Forbids the options that select other fault types. */
 export type OnlyFault<Name extends FaultTypeName> = Without<
-  Exclude<FaultTypeName, Name> | ("delay" extends Name ? never : "delayMs")
+  Exclude<FaultTypeName, Name> | ("delay" extends Name ? never : "delayMs") | ("lag" extends Name ? never : "lagMs")
 >;
 
 interface When {
@@ -123,6 +131,23 @@ type DelayFault = When &
   OnlyFault<"delay"> &
   ({ readonly delay: number | string } | { readonly delayMs: number });
 
+/** Stores a write, and holds its response until the fault is removed. The hit counts once the write is stored. */
+interface HoldFault extends When, NoError, OnlyFault<"hold" | "delay"> {
+  readonly hold: true;
+}
+
+/**
+ * Delivers the events of watches late and in order, including on watches that are already open. Set `lag` to
+ * milliseconds or a duration such as `"2s"`, or set `lagMs`. The lag is in real time.
+ */
+type LagFault = NoError &
+  Without<"committed"> &
+  OnlyFault<"lag"> &
+  (
+    | { readonly lag: number | string; readonly lagMs?: undefined }
+    | { readonly lag?: undefined; readonly lagMs: number }
+  );
+
 /** Disrupts watches, including those already open. */
 interface WatchFault extends NoError, Without<"committed">, OnlyFault<"watch"> {
   /**
@@ -147,7 +172,7 @@ interface StaleFault extends NoError, Without<"committed">, OnlyFault<"stale"> {
 /** A fault in API requests: which requests it matches, how often it applies, and what happens to them. */
 export type RequestFault = RequestSelection &
   HowOften &
-  (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
+  (ErrorFault | ResetFault | DelayFault | HoldFault | LagFault | WatchFault | StaleFault);
 
 const ERROR_OPTIONS = ["reason", "message", "retryAfter"] as const;
 const ALL_OPTIONS = [
@@ -162,7 +187,7 @@ const WRITES: readonly RequestVerb[] = ["create", "update", "patch", "delete", "
 const MAX_DELAY_MS = 24 * 3_600_000;
 
 /** Maps option aliases with a unit suffix to their canonical names. */
-const UNIT_ALIASES = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
+const UNIT_ALIASES = { delayMs: "delay", lagMs: "lag", retryAfterSeconds: "retryAfter" } as const;
 
 /** Replaces the aliases in `UNIT_ALIASES` with the plain option names. Throws a 400 if both are set. */
 export function resolveUnitAliases<F extends object>(fault: F): F {
@@ -193,11 +218,11 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   checkFrequency(fault);
   checkInteger("error", fault.error, 400, 599);
   checkInteger("retryAfter", fault.retryAfter, 0, 86_400);
-  if (fault.delay !== undefined) parseDelay(fault.delay);
   for (const name of faultTypes) checkTypeOption(name, options[name]);
 
   if ("committed" in options && typeof options.committed !== "boolean")
     throw invalidFault("committed must be true or false");
+  if (fault.hold && fault.committed === false) throw invalidFault("hold always stores the write first");
   checkErrorOptions(options);
   if ("committed" in options && !isDeferrable)
     throw invalidFault(`committed applies only to ${formatAlternatives(DEFERRABLE)}`);
@@ -208,6 +233,7 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
 function checkTypeOption(name: FaultTypeName, value: unknown): void {
   const { type, request } = FAULT_TYPES[name];
   if (type === "boolean" && value !== true) throw invalidFault(`${name} must be true`);
+  if (type === "duration") parseDelay(value as number | string, name);
   const values = request?.values;
   if (values && !values.includes(value as string)) throw invalidFault(`${name} must be ${formatAlternatives(values)}`);
 }
@@ -230,7 +256,7 @@ function checkVerbs(fault: RequestFault): void {
 }
 
 /** Parses a delay into milliseconds. Throws a 400 if it is invalid. */
-export function parseDelay(delay: number | string): number {
+export function parseDelay(delay: number | string, option = "delay"): number {
   let ms = Number.NaN;
   try {
     ms = typeof delay === "string" ? parseDuration(delay) : delay;
@@ -238,7 +264,7 @@ export function parseDelay(delay: number | string): number {
     // `ms` stays NaN, so the range check below throws.
   }
   if (!(ms >= 0 && ms <= MAX_DELAY_MS))
-    throw invalidFault("delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most");
+    throw invalidFault(`${option} must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most`);
   return ms;
 }
 
@@ -246,11 +272,20 @@ export function parseDelay(delay: number | string): number {
 export const typesOf = (fault: RequestFault): FaultTypeName[] =>
   REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
 
+/** Whether the write is stored before the fault applies. */
+export const commitsFirst = (fault: RequestFault): boolean => fault.committed === true || fault.hold === true;
+
+/** Names what a fault does to a watch's events. Returns undefined for a fault that affects only a response. */
+export function streamEffectOf({ watch, lag, stale }: RequestFault): string | undefined {
+  if (lag !== undefined) return "lag";
+  return stale === undefined ? watch : "stale";
+}
+
 /** Returns the verbs that a fault of this type is able to affect. */
 function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
   const verbsOfType = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);
   if (verbsOfType.length > 0) return verbsOfType;
-  return fault.committed ? WRITES : VERBS;
+  return commitsFirst(fault) ? WRITES : VERBS;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type FaultHit, type FaultRule, Faults, type HitCount } from "./faults.js";
-import { defaultVerbs, FAULT_TYPES, type RequestFault, typesOf } from "./options.js";
+import { commitsFirst, defaultVerbs, FAULT_TYPES, type RequestFault, streamEffectOf, typesOf } from "./options.js";
 import type { ServedKinds } from "./resources.js";
 import { compileRequestSelection, type Selectable } from "./selection.js";
 
@@ -16,6 +16,10 @@ interface AddedFault {
   readonly fault: RequestFault;
   /** The store's revision when the fault was added. */
   readonly revision: number;
+  /** The position among all faults, in the order in which they were added. */
+  readonly sequence: number;
+  /** Resolves when the fault is removed. */
+  readonly ended: Promise<void>;
 }
 
 /** A fault that was triggered by a request. */
@@ -33,6 +37,9 @@ export interface OpenWatch {
 export class RequestFaults {
   private readonly faults: Faults<FaultTarget, AddedFault>;
   private readonly watches = new Set<OpenWatch>();
+  /** The functions that resolve `AddedFault.ended`, by fault ID. */
+  private readonly onEnded = new Map<string, () => void>();
+  private addedCount = 0;
 
   /** `kinds` provides the kinds that the cluster currently serves. */
   constructor(
@@ -48,12 +55,18 @@ export class RequestFaults {
 
   /** Adds a fault that starts at the store's current `revision`. */
   add(id: string, fault: RequestFault, revision: number): HitCount {
-    const count = this.faults.add(id, compileFaultRule(fault, revision, this.kinds));
-    if (fault.watch === undefined) return count;
+    const added = {
+      fault,
+      revision,
+      sequence: this.addedCount++,
+      ended: new Promise<void>((resolve) => this.onEnded.set(id, resolve)),
+    };
+    const count = this.faults.add(id, compileFaultRule(added, this.kinds));
+    if (fault.watch === undefined && fault.lag === undefined) return count;
 
     // A watch fault also applies to the watches that are already open.
     for (const watch of [...this.watches]) {
-      const triggered = this.faults.tryTrigger(watch.target, id);
+      const triggered = this.faults.tryTrigger(watch.target, (effect) => effect === added);
       if (triggered) watch.applyFault(triggered);
     }
     return count;
@@ -62,6 +75,8 @@ export class RequestFaults {
   remove(id: string): void {
     const wasRemoved = this.faults.remove(id);
     if (!wasRemoved) return;
+    this.onEnded.get(id)?.();
+    this.onEnded.delete(id);
     for (const watch of [...this.watches]) watch.onFaultEnded(id);
   }
 
@@ -70,13 +85,31 @@ export class RequestFaults {
     return this.faults.tryTrigger(target);
   }
 
+  /** Returns `first`, and the other faults that a new watch triggers: one for each effect, until one ends the watch. */
+  combineWith(first: TriggeredRequestFault, target: FaultTarget): TriggeredRequestFault[] {
+    const hits = [first];
+    for (;;) {
+      const effects = hits.map(({ effect }) => streamEffectOf(effect.fault));
+      if (effects.includes("cut") || effects.includes("gone")) return hits;
+      const next = this.faults.tryTrigger(target, (added) => {
+        const effect = streamEffectOf(added.fault);
+        // Earlier faults have seen this request, and must not count it twice toward `skip` or `chance`.
+        return (
+          added.sequence > hits[hits.length - 1].effect.sequence && effect !== undefined && !effects.includes(effect)
+        );
+      });
+      if (!next) return hits;
+      hits.push(next);
+    }
+  }
+
   /**
-   * Registers a new watch, and applies the fault that its request triggered, if any. Returns a function to call when
+   * Registers a new watch, and applies the faults that its request triggered. Returns a function to call when
    * the watch has ended.
    */
-  registerWatch(watch: OpenWatch, triggered?: TriggeredRequestFault): () => void {
+  registerWatch(watch: OpenWatch, hits: readonly TriggeredRequestFault[]): () => void {
     this.watches.add(watch);
-    if (triggered) {
+    for (const triggered of hits) {
       watch.applyFault(triggered);
       // The fault may have been removed while the watch was starting.
       if (!this.faults.has(triggered.id)) watch.onFaultEnded(triggered.id);
@@ -85,11 +118,8 @@ export class RequestFaults {
   }
 }
 
-function compileFaultRule(
-  fault: RequestFault,
-  revision: number,
-  kinds: ServedKinds,
-): FaultRule<FaultTarget, AddedFault> {
+function compileFaultRule(effect: AddedFault, kinds: ServedKinds): FaultRule<FaultTarget, AddedFault> {
+  const { fault } = effect;
   const { times, skip, chance, user, stale } = fault;
   const matches = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, kinds);
   const affectsInProcessRequests = user !== undefined && stale === undefined;
@@ -97,7 +127,8 @@ function compileFaultRule(
     times,
     skip,
     chance,
-    effect: { fault, revision },
+    effect,
+    needsConfirmation: commitsFirst(fault),
     matches: (target) => {
       if (target.isInProcess && !affectsInProcessRequests) return false;
       if (stale === "cached" && !target.allowsCachedRead) return false;

@@ -1,8 +1,8 @@
 /**
  * Applies injected faults to HTTP requests. A fault can delay a request, answer with an error, reset the connection, or
  * serve a `stale` revision. With `committed`, the request is executed first, and only its response is affected. A watch
- * can be "cut" (reset), "gone" (ended as too old) or "silent" (its events are held back). A "hit" is one application of
- * a fault.
+ * can be "cut" (reset), "gone" (ended as too old) or "silent" (its events are held back), or can lag. A "hit" is one
+ * application of a fault.
  */
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
@@ -11,7 +11,7 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import { createFaultError } from "../faults/errors.js";
-import { type ErrorFault, parseDelay } from "../faults/options.js";
+import { commitsFirst, type ErrorFault, parseDelay, streamEffectOf } from "../faults/options.js";
 import {
   describeHit,
   FAULT_ANNOTATION,
@@ -24,9 +24,9 @@ import { createStaleStore } from "../faults/stale.js";
 import type { RequestContext } from "../pipeline/types.js";
 import { auditObject } from "./audit.js";
 import { decodeBody } from "./body.js";
+import type { DelayedOutput } from "./delayed-output.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
 import { booleanParameter, type ListQuery } from "./query.js";
-import type { PausableOutput } from "./watch-output.js";
 import type { StreamClock } from "./watch-stream.js";
 
 /** Serves a resource request, applying the first fault that matches it. Throws ApiErrors. */
@@ -47,19 +47,15 @@ export async function serveWithFaults(
 
   const triggered = faults.tryTrigger(target);
   if (!triggered) return serve(server);
-  const { fault, revision } = triggered.effect;
-  if (fault.watch !== undefined) return serve({ ...server, triggeredFault: triggered });
-  if (fault.stale !== undefined) {
-    annotateFault(request, triggered);
-    const store = createStaleStore(server.services.store, revision);
-    return serve({
-      ...server,
-      services: { ...server.services, store },
-      triggeredFault: triggered,
-      resumeStaleWatch: store.resume,
-    });
-  }
-  return disruptResponse(triggered, target, server, reply, () => serve(server));
+  if (!streamEffectOf(triggered.effect.fault))
+    return disruptResponse(triggered, target, server, reply, () => serve(server));
+
+  const triggeredFaults = faults.combineWith(triggered, target);
+  const stale = triggeredFaults.find(({ effect }) => effect.fault.stale !== undefined);
+  if (!stale) return serve({ ...server, triggeredFaults });
+  annotateFault(request, stale);
+  const store = createStaleStore(server.services.store, stale.effect.revision);
+  return serve({ ...server, services: { ...server.services, store }, triggeredFaults, resumeStaleWatch: store.resume });
 }
 
 /** Applies a fault that delays the response, replaces it with an error, or resets the connection. */
@@ -72,10 +68,16 @@ async function disruptResponse(
 ): Promise<void> {
   const { request } = reply;
   const { fault } = triggered.effect;
-  const response = fault.committed ? await bufferResponse(reply, serve, triggered) : undefined;
+  const response = commitsFirst(fault) ? await bufferResponse(reply, serve, triggered) : undefined;
   // The response was streamed, so the fault cannot apply.
-  if (fault.committed && !response) return;
+  if (commitsFirst(fault) && !response) return;
+  triggered.confirm();
   annotateFault(request, triggered);
+
+  if (fault.hold) {
+    await triggered.effect.ended;
+    if (reply.raw.destroyed) return void reply.hijack();
+  }
 
   if (fault.delay !== undefined) {
     const { delay } = fault;
@@ -134,51 +136,56 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
   return { ...attributes, version: path.version, user: user.name, allowsCachedRead };
 }
 
+/** Returns how long these faults hold back a watch's events. */
+const watchDelayOf = (hits: readonly TriggeredRequestFault[]): number =>
+  Math.max(
+    0,
+    ...hits.map(({ effect: { fault } }) =>
+      fault.watch === "silent" ? Number.POSITIVE_INFINITY : parseDelay(fault.lag ?? 0),
+    ),
+  );
+
 /**
- * Whether a "silent" fault holds back a watch's events from the very start. It does for a watch that resumes from a
- * resourceVersion. A new watch first gets its initial state, so that the client can sync.
+ * Returns the delay of a watch's first events. They are held back only if the watch resumes from a resourceVersion. A
+ * new watch first gets its initial state, so that the client can sync.
  */
-export const isSilentFromStart = (
-  hit: TriggeredRequestFault | undefined,
+export const initialWatchDelay = (
+  hits: readonly TriggeredRequestFault[],
   { resourceVersion, sendInitialEvents }: ListQuery,
-): boolean => hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
+): number => (sendInitialEvents || ["", "0"].includes(resourceVersion) ? 0 : watchDelayOf(hits));
 
 /** Registers an open watch, so that faults can hit it. Returns a function that unregisters it. */
 export function registerWatch(
   {
     faults,
-    triggeredFault,
+    triggeredFaults = [],
     resumeStaleWatch,
-  }: Pick<DispatchServices, "faults" | "triggeredFault" | "resumeStaleWatch">,
+  }: Pick<DispatchServices, "faults" | "triggeredFaults" | "resumeStaleWatch">,
   request: FastifyRequest,
   target: () => FaultTarget,
-  output: PausableOutput,
+  output: DelayedOutput,
   onGone: () => void,
 ): () => void {
-  /** The "silent" or stale fault that is keeping events from this watch. */
-  let silencingFaultId: string | undefined;
+  /** The faults that are keeping events from this watch. */
+  let activeFaults = [...triggeredFaults];
   const watch: OpenWatch = {
     get target() {
       return target();
     },
     applyFault(triggered) {
       annotateFault(request, triggered);
-      const { watch: watchFault, stale } = triggered.effect.fault;
-      if (stale !== undefined) {
-        silencingFaultId = triggered.id;
-        return;
-      }
-      if (watchFault === "cut") resetConnection(request.raw.socket);
-      else if (watchFault === "gone") onGone();
-      else {
-        silencingFaultId ??= triggered.id;
-        output.pause();
-      }
+      const { fault } = triggered.effect;
+      if (fault.watch === "cut") return resetConnection(request.raw.socket);
+      if (fault.watch === "gone") return onGone();
+      if (!activeFaults.includes(triggered)) activeFaults.push(triggered);
+      output.setDelay(watchDelayOf(activeFaults));
     },
     onFaultEnded(id) {
-      if (silencingFaultId !== id) return;
-      silencingFaultId = undefined;
-      output.resume();
+      const ended = activeFaults.find((hit) => hit.id === id);
+      if (!ended) return;
+      activeFaults = activeFaults.filter((hit) => hit !== ended);
+      output.setDelay(watchDelayOf(activeFaults));
+      if (ended.effect.fault.stale === undefined) return;
       try {
         resumeStaleWatch?.();
       } catch {
@@ -187,7 +194,7 @@ export function registerWatch(
       }
     },
   };
-  const unregister = faults?.registerWatch(watch, triggeredFault);
+  const unregister = faults?.registerWatch(watch, triggeredFaults);
   return () => unregister?.();
 }
 

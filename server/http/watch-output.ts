@@ -17,51 +17,6 @@ export interface WatchOutput {
   onClose(run: () => void): void;
 }
 
-/** An output that can be paused. Between `pause` and `resume`, events are buffered instead of sent. */
-export interface PausableOutput extends WatchOutput {
-  pause(): void;
-  resume(): void;
-}
-
-/** Wraps an output so that it can be paused. `onEvents` receives the number of events in each batch. */
-export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
-  /** The events that are being held back. Undefined while the output is not paused. */
-  let heldEvents: Buffer[] | undefined;
-  let heldBytes = 0;
-  /**
-   * The `onSent` callback of the latest held batch. The callbacks of earlier batches are dropped, because this one also
-   * confirms that they were sent.
-   */
-  let latestOnSent: (() => void) | undefined;
-  return {
-    begin: (mediaType) => output.begin(mediaType),
-    send(events, onSent) {
-      onEvents?.(events.length);
-      if (!heldEvents) return output.send(events, onSent);
-      latestOnSent = onSent;
-      heldEvents.push(...events);
-      for (const event of events) heldBytes += event.length;
-    },
-    get bufferedBytes() {
-      return output.bufferedBytes + heldBytes;
-    },
-    end() {
-      heldEvents = undefined;
-      output.end();
-    },
-    onClose: (run) => output.onClose(run),
-    pause() {
-      heldEvents ??= [];
-    },
-    resume() {
-      const events = heldEvents;
-      heldEvents = undefined;
-      heldBytes = 0;
-      if (events?.length) output.send(events, latestOnSent);
-    },
-  };
-}
-
 /** Streams events in the body of an HTTP response. */
 export function bodyOutput(response: ServerResponse): WatchOutput {
   return {

@@ -9,11 +9,11 @@ import { parseResourceVersion } from "../pipeline/resource-version.js";
 import type { Selection } from "../pipeline/selection.js";
 import type { Services } from "../pipeline/types.js";
 import { type ActiveWatch, type WatchSink, watch } from "../pipeline/watch.js";
+import type { DelayedOutput } from "./delayed-output.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import type { ProtobufResponseEncoder } from "./protobuf.js";
 import type { ListQuery } from "./query.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
-import type { WatchOutput } from "./watch-output.js";
 import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
 
 /**
@@ -58,7 +58,7 @@ export function streamWatch(
   services: Services,
   clock: StreamClock,
   random: () => number,
-  output: WatchOutput,
+  output: DelayedOutput,
   request: WatchStreamRequest,
 ): (reason?: ApiError) => void {
   const { accepted, query, kind, protobuf } = request;
@@ -107,6 +107,8 @@ export function streamWatch(
     if (!isOpen) return;
     isOpen = false;
     queue.end();
+    // The client misses the events that a fault has held back, but must learn why its watch ended.
+    output.discardHeld();
     if (reason) output.send([encodeEvent(protobuf, "ERROR", reason.status)]);
     unsubscribe?.();
     watcher?.stop();

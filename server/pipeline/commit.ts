@@ -13,6 +13,7 @@ import {
 import { getResourceHook } from "./resources/types.js";
 import { encodeWithinLimit } from "./size-limit.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
+import { changedFields, describeUpdate } from "./update-report.js";
 
 /** The storage action for one key. `object` is the response if nothing is stored. */
 export type CommitDecision =
@@ -102,9 +103,10 @@ export async function commit<T extends ApiObject>(
   decide: (current: T | undefined, services: DecisionServices) => CommitDecision,
 ): Promise<CommitResult> {
   let decision: CommitDecision | undefined;
+  let current: T | undefined;
   const currentKey = typeof keyOrGetter === "string" ? () => keyOrGetter : keyOrGetter;
   const decideEntry = (entry: KeyValue | undefined, attempt: DecisionServices): WriteDecision => {
-    const current = entry && decodeEntry(entry, kind);
+    current = entry && decodeEntry(entry, kind);
     decision = decide(current, attempt);
     if (ctx.dryRun) {
       const isStoredInOtherVersion = !kind.schema.builtIn && kind.storedAs !== undefined;
@@ -132,5 +134,8 @@ export async function commit<T extends ApiObject>(
   const read = (): ApiObject => (entry ? decodeEntry(entry, kind) : object);
   const responseObject =
     response ?? (kind.storedAs || usesConversionWebhook(kind) ? await retryWhilePending(read) : read());
+  const previous = current;
+  if (previous && outcome.changed && action === "put")
+    services.onUpdate?.(describeUpdate(ctx, kind, previous), () => changedFields(previous, responseObject));
   return { object: responseObject, entry, action, created: outcome.previous === undefined };
 }

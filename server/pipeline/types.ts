@@ -39,10 +39,24 @@ export interface LazyObjects {
   keepFreshForWatch(kind: Kind, namespace: string): (() => void) | undefined;
 }
 
+/** An update that changed a stored object, and its author. */
+export interface StoredUpdate extends Pick<Kind, "group" | "version" | "kind"> {
+  readonly namespace: string | undefined;
+  readonly name: string;
+  readonly uid: string;
+  readonly user: string;
+  readonly manager: string;
+  readonly isInProcess: boolean;
+}
+
+/** Called after an update is committed. `changedFields` compares the two versions, so call it only if needed. */
+export type UpdateObserver = (update: StoredUpdate, changedFields: () => readonly string[]) => void;
+
 /** The per-cluster dependencies of all verbs. */
 export interface Services extends ReadServices {
   readonly store: Store;
   readonly lazyObjects?: LazyObjects;
+  readonly onUpdate?: UpdateObserver;
   /** Throws an ApiError if there is no capacity for a new object with this key. */
   readonly checkCapacity?: (key: string) => void;
   /** Worker threads for expensive writes. If absent, all writes run on the main thread. */

@@ -14,7 +14,7 @@ import { ApiError } from "../errors.js";
 import type { AdmissionMetrics } from "../metrics/admission.js";
 import type { AdmissionSettings } from "../pipeline/admission/plugin-flags.js";
 import type { ServiceRanges } from "../pipeline/resources/services.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { StoredUpdate, UserInfo } from "../pipeline/types.js";
 import type { WebhookClient } from "../webhooks/client.js";
 import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
 
@@ -106,6 +106,8 @@ export interface ReplicaOrigin {
   token(token: string, audiences: readonly string[]): TokenAuthResult | Promise<TokenAuthResult>;
   /** Issues a service account token. */
   grant: TokenIssuer["grant"];
+  /** Reports a committed update to `Services.onUpdate`. */
+  updated(update: StoredUpdate, changedFields: readonly string[]): void;
   /** Records the metrics of an admission step. */
   admitted: AdmissionMetrics["endStep"];
   /** Records the metrics of a webhook call. */

@@ -89,6 +89,7 @@ export function createOrigin(
       if (!tokens) throw new Error("this cluster makes no tokens");
       return tokens.grant(...args);
     },
+    updated: (update, fields) => services.onUpdate?.(update, () => fields),
     admitted: (...args) => admissionMetrics.endStep(...args),
     asked: (...args) => admissionMetrics.webhook(...args),
     stop() {

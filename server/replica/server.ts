@@ -27,6 +27,7 @@ export function createReplicaServer(
     clock,
     random: () => channel.callSync("random"),
     uid: () => channel.callSync("uid"),
+    onUpdate: (update, changedFields) => channel.notify("updated", update, changedFields()),
     authenticator: {
       authenticateRequest: () => undefined,
       authenticateToken: (token, audiences) => channel.call("token", token, audiences),

@@ -4,7 +4,7 @@ import { text, validateCallOptions } from "../../options/rules.js";
 import type { CallContext } from "../context.js";
 import { describeCollectedObjects } from "./collected-objects.js";
 import { describeDroppedFields } from "./dropped-fields.js";
-import { describeOtherErrors } from "./errors.js";
+import { describeOtherErrors, describeWriteLoops } from "./errors.js";
 import { describeRefusedRequests } from "./refused-requests.js";
 import { describeSkippedCommands } from "./skipped-commands.js";
 import { describeUnreadyObjects } from "./unready-objects.js";
@@ -23,13 +23,14 @@ interface DiagnosisSection {
   /** The maximum number of entries that are shown. */
   readonly max: number;
   /** Returns one message per finding, most important first. A message may span several lines. */
-  find(context: CallContext): readonly string[] | Promise<readonly string[]>;
+  find(context: CallContext, afterFailure: boolean): readonly string[] | Promise<readonly string[]>;
 }
 
 const SECTIONS: readonly DiagnosisSection[] = [
   { title: "Still waiting", max: 3, find: ({ pendingWaits }) => [...pendingWaits].map((describe) => describe()) },
   { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
   { title: "Other errors", max: 3, find: describeOtherErrors },
+  { title: "Write loops", max: 3, find: describeWriteLoops },
   { title: "Skipped commands", max: 3, find: describeSkippedCommands },
   { title: "Refused requests", max: 5, find: describeRefusedRequests },
   { title: "Fields that were not stored", max: 5, find: describeDroppedFields },
@@ -55,7 +56,7 @@ export const createDiagnoseCall =
     };
     const report: string[] = [];
     for (const section of SECTIONS) {
-      const entries = (await section.find(context)).filter(isMissingFromFailure);
+      const entries = (await section.find(context, Boolean(options.failure))).filter(isMissingFromFailure);
       if (entries.length > 0) report.push(formatSection(section, entries));
     }
     return report.join("\n\n");

@@ -112,6 +112,7 @@ export const CONTROL_METHODS: Readonly<Record<Capitalize<keyof typeof Control.me
       faults: faults.map(toFaultMessage),
     }),
   },
+  WaitForFault: { route: "POST faults/wait" },
   RemoveFault: { route: "DELETE faults" },
   ListRequests: {
     route: "GET requests/recorded",

@@ -5,6 +5,7 @@ import socket
 import ssl
 import subprocess
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -109,6 +110,21 @@ def test_faults_hit_and_requests_are_recorded(cluster):
     assert [event["responseStatus"]["code"] for event in cluster.requests(verb="update", resource="configmaps")] == [429, 200]
     cluster.forget_requests()
     assert cluster.requests() == []
+
+
+def test_a_held_write_is_stored_before_its_response(cluster):
+    with ThreadPoolExecutor() as pool, cluster.fault(hold=True) as fault:
+        with pytest.raises(WaitError, match="0 of 1 hits"):
+            fault.wait_for_hits(within=0)
+        response = pool.submit(cluster.request, "POST", CONFIGMAPS, SETTINGS)
+        fault.wait_for_hits(within=60)
+        assert "settings" in names(cluster) and not response.done()
+    assert response.result()["metadata"]["name"] == "settings"
+
+
+def test_a_lag_is_in_seconds(cluster):
+    cluster.fault(lag=2)
+    assert cluster.request("GET", "/mockube/faults")["faults"][0]["options"] == {"lag": "2000ms"}
 
 
 def test_34_6_words_of_kubectl_in_faults_and_requests(cluster):

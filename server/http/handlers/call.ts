@@ -23,8 +23,8 @@ export interface DispatchServices {
   readonly streamingRuntime?: StreamingRuntime;
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watchEventCounter">;
-  /** The injected fault that this watch request triggered, if any. */
-  readonly triggeredFault?: TriggeredRequestFault;
+  /** The injected faults that this watch request triggered, if any. */
+  readonly triggeredFaults?: readonly TriggeredRequestFault[];
   /** Whether the process itself makes the request, which then has all permissions. */
   readonly trusted?: boolean;
   /** Resumes a watch that a `stale` fault has paused. */

@@ -1,12 +1,13 @@
 import type { Selection } from "../../pipeline/selection.js";
 import { tooOldToWatch } from "../../pipeline/watch.js";
 import { acceptsGzip } from "../compress.js";
-import { getFaultTarget, isSilentFromStart, registerWatch } from "../fault-injection.js";
+import { createDelayedOutput } from "../delayed-output.js";
+import { getFaultTarget, initialWatchDelay, registerWatch } from "../fault-injection.js";
 import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
 import type { ResponseOptions } from "../respond.js";
 import { getWebSocketConnection } from "../upgrade.js";
-import { bodyOutput, gzipBodyOutput, makePausable, webSocketOutput } from "../watch-output.js";
+import { bodyOutput, gzipBodyOutput, webSocketOutput } from "../watch-output.js";
 import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";
 
@@ -38,9 +39,8 @@ export async function watchCollection(
     ? await webSocketOutput(response, connection, protobuf !== undefined)
     : createBodyOutput(response);
   if (!rawOutput) return void reply.hijack();
-  const output = makePausable(rawOutput, server.metrics?.watchEventCounter(kind));
-  // An injected fault can make the watch send nothing.
-  if (isSilentFromStart(server.triggeredFault, query)) output.pause();
+  const output = createDelayedOutput(rawOutput, clock, server.metrics?.watchEventCounter(kind));
+  if (server.triggeredFaults) output.setDelay(initialWatchDelay(server.triggeredFaults, query));
 
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,

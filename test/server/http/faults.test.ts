@@ -327,6 +327,62 @@ describe("watch faults", () => {
     for (const seen of [await open, await later])
       expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
   });
+
+  it.each<FaultOptions>([{ watch: "silent" }, { lag: "1h" }])(
+    "expires open and new watches under %j",
+    async (options) => {
+      const open = watching(
+        `${HOME}/secrets?watch=1&resourceVersion=${(await get200(`${HOME}/secrets`)).metadata.resourceVersion}`,
+      );
+      await begun(1);
+      fault(options);
+      const { metadata } = await make(`${HOME}/secrets`, { metadata: { generateName: "missed-" } });
+      fault({ watch: "gone" });
+      const later = watching(`${HOME}/secrets?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`);
+      for (const seen of [await open, await later])
+        expect(seen).toMatchObject([{ type: "ERROR", object: { code: 410 } }]);
+    },
+  );
+
+  it("keeps a lag when a silence ends, and delivers in order at the shorter lag that remains", async () => {
+    const open = watching(undefined, named("late-2"));
+    await begun(1);
+    const [silence, longLag] = [fault({ watch: "silent" }), fault({ lag: "1h" }), fault({ lagMs: 50 })];
+    for (const name of ["late-1", "late-2"]) await make(`${HOME}/configmaps`, config(name));
+    await silence.end();
+    expect(await Promise.race([open, get200(`${HOME}/configmaps/late-2`).then(() => "lagging")])).toBe("lagging");
+    await longLag.end();
+    expect((await open).slice(-2).map(({ object }) => object.metadata.name)).toEqual(["late-1", "late-2"]);
+  });
+});
+
+describe("a held write", () => {
+  it("is stored when it counts as a hit, and gets its response when the fault ends", async () => {
+    const held = fault({ hold: true, skip: 1, times: 1 });
+    await make(`${HOME}/configmaps`, config("first"));
+    expect(await code("post", `${HOME}/configmaps`, { body: config("first") })).toBe(409);
+    const second = code("post", `${HOME}/configmaps`, { body: config("second") });
+    await held.waitForHits();
+    await server.cluster.get("configmap/second");
+    expect(await Promise.race([second, make(`${HOME}/configmaps`, config("third")).then(() => "held")])).toBe("held");
+    await expect(held.waitForHits(2)).rejects.toThrow("has ended with 1 of 2 hits");
+    await held.end();
+    expect(await second).toBe(201);
+  });
+
+  it("ends a wait at its timeout, or when the cluster stops", async () => {
+    const fork = await server.cluster.fork();
+    const held = fork.fault({ hold: true, user: "admin" });
+    await expect(held.waitForHits(1, { timeoutMs: 1 })).rejects.toThrow("has 0 of 1 hits after 1 ms");
+    const write = fork.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "held" } });
+    await held.waitForHits();
+    const results = await Promise.allSettled([held.waitForHits(2), fork.stop(), write]);
+    expect(results).toMatchObject([
+      { reason: { message: expect.stringContaining("stopped") } },
+      { status: "fulfilled" },
+      {},
+    ]);
+  });
 });
 
 describe("fault options", () => {
@@ -357,7 +413,7 @@ describe("fault options", () => {
   });
 
   it.each([
-    ["a fault without an effect", {}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
+    ["a fault without an effect", {}, "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim or node"],
     ["both error and reset", { error: 500, reset: true }, "error and reset cannot be used together"],
     ["a success status code", { error: 200 }, "error must be a whole number, from 400 to 599"],
     [

@@ -63,6 +63,17 @@ describe("mockube envtest-assets", () => {
     expect(await hits()).toBe(before + 1);
     await running.stop();
   });
+  it("serves the faults that hold a write and lag a watch", async () => {
+    const running = await suite();
+    expect((await running.ask("POST", "/mockube/faults?lag=2s")).code).toBe(200);
+    const { id } = (await running.ask("POST", "/mockube/faults?hold=true")).body;
+    const response = running.ask("POST", CONFIG_MAPS, { metadata: { name: "held" } });
+    expect((await running.ask("POST", `/mockube/faults/wait?id=${id}&within=1m`)).body).toEqual({ hits: 1 });
+    expect((await running.ask("GET", `${CONFIG_MAPS}/held`)).code).toBe(200);
+    await running.ask("DELETE", `/mockube/faults?id=${id}`);
+    expect((await response).code).toBe(201);
+    await running.stop();
+  });
   it("rejects a path that is not a folder", async () => {
     writeFileSync(path.join(dir, "file"), "");
     expect((await run(["envtest-assets", "file"], { cwd: dir })).stderr).toMatch(/file is not a folder/);

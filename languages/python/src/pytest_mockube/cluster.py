@@ -41,6 +41,16 @@ class _Ending:
         self._end()
 
 
+def _wait(wire: Wire, route: str, query: Mapping[str, Any]) -> dict[str, Any]:
+    __tracebackhide__ = True
+    try:
+        return wire.ask("POST", f"/mockube/{route}", query)
+    except ApiError as error:
+        if error.code != 504:
+            raise
+        raise WaitError(error.code, error.status) from None
+
+
 class Fault(_Ending):
     """An injected fault. It lasts until ``end()`` is called, its ``with`` block exits or the cluster stops."""
 
@@ -56,6 +66,11 @@ class Fault(_Ending):
             return self._hits
         faults = self._wire.ask("GET", "/mockube/faults")["faults"]
         return next(fault["hits"] for fault in faults if fault["id"] == self.id)
+
+    def wait_for_hits(self, count: int = 1, *, within: Duration = 4) -> None:
+        """Wait until the fault has triggered ``count`` times. Raises ``WaitError`` on timeout."""
+        __tracebackhide__ = True
+        _wait(self._wire, "faults/wait", _given(id=self.id, hits=count, within=go_text(within)))
 
     def end(self) -> None:
         """Remove the fault."""
@@ -234,12 +249,12 @@ class Cluster(_Ending):
             if not isinstance(until, str):
                 raise TypeError(f"wait with labels takes a state such as 'ready', not {until!r}")
             query = _given(kind=str(object), namespace=namespace, labels=_selector(labels), count=count, within=go_text(within))
-            return self._wait("wait/all", {**query, "for": until})["items"]
+            return _wait(self._wire, "wait/all", {**query, "for": until})["items"]
         if count is not None:
             raise TypeError("wait: count needs labels")
         target = _target(object, namespace)
         if isinstance(until, str):
-            return self._wait("wait", {**target, "for": until, "within": go_text(within)})
+            return _wait(self._wire, "wait", {**target, "for": until, "within": go_text(within)})
         if not callable(until) or inspect.iscoroutinefunction(until):
             raise TypeError(f"wait takes a state such as 'ready', or a function that is not async, not {until!r}")
         limit = seconds(within)
@@ -248,7 +263,7 @@ class Cluster(_Ending):
         while True:
             left = max(deadline - time.monotonic(), 0)
             try:
-                found = self._wait("wait", {**target, "for": f"changed={version}", "within": go_text(left)})
+                found = _wait(self._wire, "wait", {**target, "for": f"changed={version}", "within": go_text(left)})
             except WaitError as error:
                 # The server reports only how long the last request waited.
                 message = re.sub(r"within \S+ s", f"within {limit:g} s", str(error), count=1)
@@ -259,15 +274,6 @@ class Cluster(_Ending):
             if left == 0:
                 message = f"{target['object']} did not satisfy the predicate within {limit:g} s, and keeps changing. Last status: {found.get('status')}"
                 raise WaitError(504, {"reason": "Timeout", "message": message})
-
-    def _wait(self, route: str, query: Mapping[str, Any]) -> dict[str, Any]:
-        __tracebackhide__ = True
-        try:
-            return self._wire.ask("POST", f"/mockube/{route}", query)
-        except ApiError as error:
-            if error.code != 504:
-                raise
-            raise WaitError(error.code, error.status) from None
 
     def get(self, object: Named, *, namespace: str | None = None) -> dict[str, Any]:
         """Return an object: ``get("statefulset/db")``. Raises ``ApiError`` with code 404 if it does not exist."""
@@ -320,7 +326,7 @@ class Cluster(_Ending):
         On timeout, raises ``WaitError`` with an explanation of what is blocking the deletion.
         """
         __tracebackhide__ = True
-        self._wait("objects/delete", {**_target(object, namespace), **_given(no_wait=not wait, ignore_not_found=ignore_not_found, within=go_text(within))})
+        _wait(self._wire, "objects/delete", {**_target(object, namespace), **_given(no_wait=not wait, ignore_not_found=ignore_not_found, within=go_text(within))})
 
     def logs(self, object: Named, *, namespace: str | None = None, container: str | None = None, tail: int | None = None, previous: bool = False) -> str:
         """Return the log of a pod, or of one pod of a workload: ``logs("deployment/web", tail=10)``."""
@@ -361,8 +367,9 @@ class Cluster(_Ending):
         the name specifies a unit: ``delay=0.5`` is equivalent to ``delay_ms=500``.
         """
         __tracebackhide__ = True
-        if options.get("delay") is not None:
-            options["delay"] = go_text(options["delay"])
+        for name in ("delay", "lag"):
+            if options.get(name) is not None:
+                options[name] = go_text(options[name])
         return Fault(self._wire, self._wire.ask("POST", "/mockube/faults", _given(**options))["id"])
 
     def requests(self, **selection: Any) -> builtins.list[dict[str, Any]]:

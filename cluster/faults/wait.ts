@@ -1,0 +1,28 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { checkInteger } from "../../server/faults/check.js";
+import type { HitCount } from "../../server/faults/faults.js";
+import { TIMEOUT_RULE } from "../calls/options.js";
+import { WaitError } from "../calls/wait-error.js";
+import { defaultWaitTimeoutMs } from "../calls/wait-timeout.js";
+import { validateCallOptions } from "../options/rules.js";
+
+const POLL_INTERVAL_MS = 5;
+
+/** Implements `Fault.waitForHits`. `isActive` throws if the cluster has stopped. */
+export async function waitForHits(
+  fault: HitCount & { readonly id: string },
+  isActive: () => boolean,
+  count = 1,
+  options: { readonly timeoutMs?: number } = {},
+): Promise<void> {
+  checkInteger("the number of hits", count, 1);
+  validateCallOptions("waitForHits", options, { timeoutMs: TIMEOUT_RULE });
+  const timeoutMs = options.timeoutMs ?? defaultWaitTimeoutMs(process.env);
+  const deadline = performance.now() + Number(timeoutMs);
+  while (fault.hits < count) {
+    const progress = `${fault.hits} of ${count} hits`;
+    if (!isActive()) throw new WaitError(`${fault.id} has ended with ${progress}`);
+    if (performance.now() >= deadline) throw new WaitError(`${fault.id} has ${progress} after ${timeoutMs} ms`);
+    await sleep(POLL_INTERVAL_MS);
+  }
+}
