@@ -77,6 +77,8 @@ export const SYSTEM_TESTS = [
   "test/controllers/statefulset/invariants/grid.test.ts",
   "test/controllers/statefulset/invariants/random.test.ts",
   "test/controllers/statefulset/invariants/restart.test.ts",
+  "test/crash/first-start.test.ts",
+  "test/crash/first-start.test.ts",
   "test/crash/restore.test.ts",
   "test/crash/server.test.ts",
   "test/crash/sql.test.ts",

@@ -38,11 +38,13 @@ import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
+import { isSnapshotPending, setPendingSnapshot } from "./state/pending-snapshot.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "./state/temporary/index.js";
+import { hasCluster } from "./state/up-options.js";
 import { applyNewDefaults, beginUpgrade, type Upgrade } from "./state/upgrade.js";
-import { resolveRelease, writeVersionFile } from "./state/version-file.js";
+import { refuseDowngrade, resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane, DeferredStart } from "./types.js";
 
@@ -152,6 +154,8 @@ class ClusterStartup {
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
 
+    // Mark the folder before it has a store, which would make it look like an existing cluster.
+    if (folder && !hasCluster(folder)) setPendingSnapshot(folder, options.fromSnapshot);
     const store = openClusterStore(
       folder,
       { fsync: options.fsync, onNotice: this.onNotice, onLost: () => this.onFolderLost() },
@@ -164,10 +168,7 @@ class ClusterStartup {
       await cleanUpInterruptedRestore(folder, store, this.onNotice);
       await this.applyRelease(folder, store);
     }
-    if (options.fromSnapshot !== undefined) {
-      const { restoreEtcdSnapshot } = await import("./control/etcd/restore.js");
-      await restoreEtcdSnapshot(store, options.fromSnapshot);
-    }
+    await this.restoreSnapshot(folder, store);
 
     const compaction = startCompaction(store, {
       clock,
@@ -176,6 +177,16 @@ class ClusterStartup {
     shutdown.add(() => compaction.stop());
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
     return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart };
+  }
+
+  /** Restores the requested etcd snapshot, unless a first start that was killed has already done so. */
+  private async restoreSnapshot(folder: string | undefined, store: OpenedStore): Promise<void> {
+    const { fromSnapshot } = this.options;
+    const isEmpty = isStoreEmpty(store);
+    if (folder && isEmpty) setPendingSnapshot(folder, fromSnapshot);
+    if (fromSnapshot === undefined || (folder && !isEmpty && isSnapshotPending(folder, fromSnapshot))) return;
+    const { restoreEtcdSnapshot } = await import("./control/etcd/restore.js");
+    await restoreEtcdSnapshot(store, fromSnapshot);
   }
 
   private onFolderLost(): void {
@@ -202,6 +213,7 @@ class ClusterStartup {
     }
     const previous = resolveRelease(folder);
     if (previous === release) return;
+    refuseDowngrade(folder, previous.version, release.version);
     this.upgrade = beginUpgrade(folder, store, previous);
     writeVersionFile(folder, release);
     await applyNewDefaults(store, previous, release);
@@ -336,6 +348,7 @@ class ClusterStartup {
     // Wait again, so that a fork created right after startup includes the pending Events.
     await waitForControllers();
     await this.commitUpgrade();
+    if (folder && !store.findLoss()) setPendingSnapshot(folder, undefined);
 
     const stop = async (): Promise<void> => {
       await plane.childForks.stopAll();

@@ -6,6 +6,7 @@ import { FLAGS } from "../../cluster/options/flags/definitions.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { readUpOptions, type StartSettings } from "../../cluster/state/up-options.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
+import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
 import type { FoundCluster } from "../lifecycle/find.js";
 import { COMPARED_KEYS, CREATION_KEYS, compareSettings } from "./differences.js";
 import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
@@ -50,7 +51,10 @@ export async function describeDifferences(plan: UpPlan, cluster: FoundCluster): 
       featureGates: effectiveGates({ ...keptGates, ...flags.featureGates }, requestedVersion),
     }),
     withOptions(running, { kubernetesVersion: version, featureGates: effectiveGates(gateOverrides, version) }),
-    { defaults: { ...defaults, kubernetesVersion: getRelease().version }, isComplete },
+    {
+      defaults: { ...defaults, kubernetesVersion: getRelease().version, clusterDomain: DEFAULT_CLUSTER_DOMAIN },
+      isComplete,
+    },
   );
 
   const clauses = [

@@ -4,6 +4,7 @@ import { lockStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { DOMAIN_FILE } from "./domain-file.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
+import { PENDING_SNAPSHOT_FILE } from "./pending-snapshot.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { UP_OPTIONS_FILE } from "./up-options.js";
 
@@ -27,6 +28,7 @@ const STATE_ENTRIES = [
   "volumes",
   DOMAIN_FILE,
   KUBECONFIG_LIST,
+  PENDING_SNAPSHOT_FILE,
   PROCESS_FILE,
   UP_OPTIONS_FILE,
 ];

@@ -35,10 +35,8 @@ export function resolveRelease(
   const stored =
     folder !== undefined && existsSync(path.join(folder, "store.db")) ? readVersionFile(folder) : undefined;
   const { version } = getRelease(kubernetesVersion ?? stored?.version);
-  if (stored && isOlderVersion(version, stored.version))
-    throw new Error(
-      `the cluster in ${folder} is Kubernetes ${stored.version} and cannot be downgraded to ${version}. For a new cluster, use another --name or --state`,
-    );
+  // A store without a version file may be the empty one of a killed first start. That is checked once it is open.
+  if (folder && stored && existsSync(versionFilePath(folder))) refuseDowngrade(folder, stored.version, version);
 
   for (const [gate, isOn] of Object.entries(stored?.gates ?? {})) {
     const isOverridden = featureGates?.[gate] !== undefined;
@@ -50,6 +48,13 @@ export function resolveRelease(
       );
   }
   return getRelease(version, toGateOverrides({ ...stored?.gates, ...featureGates }, version));
+}
+
+export function refuseDowngrade(folder: string, stored: KubernetesVersion, requested: KubernetesVersion): void {
+  if (isOlderVersion(requested, stored))
+    throw new Error(
+      `the cluster in ${folder} is Kubernetes ${stored} and cannot be downgraded to ${requested}. For a new cluster, use another --name or --state`,
+    );
 }
 
 /**
