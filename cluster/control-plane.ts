@@ -333,7 +333,7 @@ export function createControlPlane(
     journal,
     writeLoops,
     skipHistory,
-    clusterDomain: "cluster.local",
+    clusterDomain: config.clusterDomain,
     now: () => clock.now(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],

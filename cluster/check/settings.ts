@@ -1,10 +1,10 @@
 /** Collects the text that configures a container: its environment, its arguments and its mounted configuration files. */
 import type { Container, EnvVar, KeyToPath, PodSpec, Volume, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
+import { CONFIG_MAPS, SECRETS } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import type { ConfigKind, ConfigLookup } from "../../kubelet/config.js";
+import type { ConfigKind, ConfigLookup, ConfigObject } from "../../kubelet/config.js";
 import { expandReferences } from "../../kubelet/programs/launch-config/expand.js";
 import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
-import { findConfig } from "./rules/pod-causes.js";
 
 export interface Setting {
   readonly text: string;
@@ -15,6 +15,13 @@ export interface Setting {
 }
 
 type ConfigEntry = Required<Omit<Setting, "field">>;
+
+export const findConfig = (
+  informers: Informers,
+  namespace: string | undefined,
+  { kind, name }: { readonly kind: ConfigKind; readonly name: string },
+): ConfigObject | undefined =>
+  informers.informer<ConfigObject>(kind === "Secret" ? SECRETS : CONFIG_MAPS).get(namespace ?? "", name);
 
 export const currentConfig =
   (informers: Informers, namespace: string | undefined): ConfigLookup =>

@@ -36,6 +36,7 @@ export const explainDisabledRecreate = (set: StatefulSet): DecisionStatement => 
   because: say`its update strategy needs the feature gate StatefulSetRecreateStrategy, which is off`,
   rule: RULE,
   unblocks: say`you change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true`,
+  fix: say`change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true`,
 });
 
 /** Explains a missing pod, if the set's `statements` say that the strategy holds up all creations. */

@@ -24,6 +24,15 @@ export const KOREAN: Readonly<Record<string, string>> = {
   " and others": " 등",
   "time is paused in this cluster (--clock manual): mockube clock advance {0}s":
     "이 클러스터의 시간은 멈춰 있습니다 (--clock manual): mockube clock advance {0}s",
+  "{0} must terminate before any new pod is created": "{0}이(가) 종료되어야 새 파드가 생성됩니다",
+  "all pods of old revisions are gone": "이전 리비전의 파드가 모두 없어지면",
+  "is not reconciled": "조정되지 않고 있습니다",
+  "its update strategy needs the feature gate StatefulSetRecreateStrategy, which is off":
+    "업데이트 전략에 필요한 기능 게이트 StatefulSetRecreateStrategy가 꺼져 있습니다",
+  "you change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true":
+    "spec.updateStrategy를 바꾸거나 --feature-gates StatefulSetRecreateStrategy=true 옵션으로 다시 시작하면",
+  "change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true":
+    "spec.updateStrategy를 바꾸거나 --feature-gates StatefulSetRecreateStrategy=true 옵션으로 다시 시작하세요",
   "the command": "명령",
   "{0} in container {1} of pod {2} was not really run: it is not simulated by mockube":
     "파드 {2}의 컨테이너 {1}에서 {0}은(는) 실제로 실행되지 않았습니다: mockube가 시뮬레이션하지 않습니다",

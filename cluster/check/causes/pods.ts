@@ -15,7 +15,7 @@ import type { ConfigObject } from "../../../kubelet/config.js";
 import { ROOT_CA_CONFIG_MAP } from "../../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
-import { findConfig } from "../rules/pod-causes.js";
+import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
 import { type Advice, objectRef } from "./advice.js";
 import { findPeerWait } from "./peers.js";

@@ -6,9 +6,9 @@ import { say } from "../../../client/component/phrase.js";
 import { type ConfigReference, configReferences } from "../../../client/helpers/config-references.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
+import { findConfig } from "../settings.js";
 import { podSpecField, templateOf } from "../workloads.js";
 import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
-import { findConfig } from "./pod-causes.js";
 
 /** The decoded data of a ConfigMap or Secret in the pod's namespace. */
 type ReadConfig = (kind: ConfigReference["kind"], name?: string) => Readonly<Partial<Record<string, string>>>;

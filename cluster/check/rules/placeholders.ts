@@ -9,8 +9,8 @@ import { configReferences } from "../../../client/helpers/config-references.js";
 import { isPlaceholder } from "../../../controllers/placeholder-secrets/plan.js";
 import type { CheckRule } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
+import { findConfig } from "../settings.js";
 import { subjectOf, templateOf } from "../workloads.js";
-import { findConfig } from "./pod-causes.js";
 
 export const checkPlaceholder: CheckRule<Secret> = ({ skipHistory }, { ref, object }) => {
   if (!isPlaceholder(object)) return [];

@@ -3,11 +3,12 @@
  * variable, so the mistake, such as a password that every upgrade regenerates, shows only at the next restart.
  */
 import type { Pod } from "../../../client/api.js";
+import { kubectl } from "../../../client/component/commands.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { formatList, formatObject, type RawFinding } from "../finding.js";
+import { formatList, type RawFinding } from "../finding.js";
 import { currentConfig, environmentOf } from "../settings.js";
 import { type CheckSubject, podSpecField, podsOf } from "../workloads.js";
 
@@ -35,7 +36,7 @@ function findStaleKeys({ informers, configAtStart }: CheckContext, { metadata, s
 
 const restartAdvice = ({ ref }: CheckSubject): Phrase =>
   ["Deployment", "StatefulSet", "DaemonSet"].includes(ref.kind)
-    ? say`restart the pods: ${`kubectl rollout restart ${formatObject(ref)} -n ${ref.namespace}`}`
+    ? say`restart the pods: ${kubectl("rollout restart", ref)}`
     : say`recreate the pods`;
 
 export const checkStaleSecrets: CheckRule = (context, subject) => {

@@ -94,6 +94,12 @@ describe("names of Services", () => {
     expect(await findingsFor("UnknownServiceName", HEADLESS, withPeer(names))).toEqual([]);
   });
 
+  it("warns about cluster.local in a cluster with another domain", async () => {
+    const cluster = await start({ clusterDomain: "corp.test" });
+    await cluster.apply([HEADLESS, withPeer("shop.default.svc.cluster.local shop-0.shop.default.svc.corp.test")]);
+    expect(await problems(cluster)).toMatchObject([{ fix: expect.stringContaining("shop.default.svc.corp.test") }]);
+  });
+
   it("gives a note for a dependency that is installed separately", async () => {
     const app = deployment({ args: ["--traces=collector.monitoring.svc:4317", "--cache=redis.default.svc"] });
     expect(await findingsFor("UnknownServiceName", service(), app)).toMatchObject([
