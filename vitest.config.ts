@@ -58,6 +58,8 @@ export const SYSTEM_TESTS = [
   "test/cli/snapshot.test.ts",
   "test/cli/user.test.ts",
   "test/cli/why.test.ts",
+  "test/cluster/check/advice/volumes.test.ts",
+  "test/cluster/check/advice/workloads.test.ts",
   "test/cluster/state/cleanup.test.ts",
   "test/containers/shell/real.test.ts",
   "test/scripts/e2e.test.ts",
