@@ -157,6 +157,7 @@ describe("the import check", () => {
     const programs = sources.filter((file) => within(file, "containers"));
     const host = /^node:(?!buffer$|crypto$|events$|http2?$|path$|stream$|stream\/promises$|zlib$)|^ws$/;
     expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual([
+      "containers/files/disk-nodes.ts",
       "containers/files/disk-space.ts",
       "containers/files/disk.ts",
       "containers/files/disks.ts",

@@ -1,0 +1,260 @@
+/**
+ * The files, folders and symlinks of a disk. Host calls must stay synchronous and must not follow symlinks, so that
+ * paths cannot escape (see `disk.ts`).
+ */
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  ftruncateSync,
+  futimesSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  readlinkSync,
+  readSync,
+  renameSync,
+  rmdirSync,
+  type Stats,
+  symlinkSync,
+  writeSync,
+} from "node:fs";
+import { sep } from "node:path";
+import { SystemError } from "../errors.js";
+import type { DiskRoot } from "./disk.js";
+import type { DiskSpace } from "./disk-space.js";
+import type { Stat } from "./files.js";
+import { withExactInode } from "./host.js";
+import { callHost, lstatIfExists } from "./host-calls.js";
+import { fitsHostNameLimit, type HostEntry } from "./host-names.js";
+import type { FileNode, FileOwner, FileTreeNode, FolderNode, LinkNode, OpenNode } from "./node.js";
+import { isLinuxName } from "./stored-name.js";
+
+/** O_NONBLOCK keeps `open` from blocking if someone has replaced the file with a named pipe. */
+const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
+/** Limits folder depth, because each path component is checked synchronously. */
+const MAX_DEPTH = 256;
+
+export interface DiskPath {
+  /** The path on the disk as pods see it, with slashes. */
+  readonly path: string;
+  /** The absolute path on the host, whose names may be escaped. */
+  readonly hostPath: string;
+}
+
+abstract class DiskNode {
+  abstract readonly kind: Stat["kind"];
+  readonly path: string;
+  readonly hostPath: string;
+
+  constructor(
+    readonly disk: DiskRoot,
+    entry: DiskPath,
+    protected readonly diskSpace: DiskSpace,
+    /** The lstat result from the lookup, reused for the first `stat`. */
+    private cachedStats?: Stats,
+  ) {
+    ({ path: this.path, hostPath: this.hostPath } = entry);
+  }
+
+  stat(): Stat {
+    const stats = this.cachedStats ?? lstatIfExists(this.hostPath);
+    this.cachedStats = undefined;
+    if (!stats) throw new SystemError("ENOENT");
+    return this.toContainerStat(stats);
+  }
+
+  setMode(mode: number): void {
+    if (this.kind !== "link") this.disk.recordOwner(this, this.kind, this.stat(), mode);
+  }
+
+  setOwner(uid: number, gid: number): void {
+    this.disk.recordOwner(this, this.kind, { uid, gid }, this.stat().mode);
+  }
+
+  setTime(modified: number): void {
+    this.disk.touch(this, modified);
+  }
+
+  protected toContainerStat(stats: Stats): Stat {
+    const { size, mtimeMs, ino, nlink } = stats;
+    const { uid, gid, mode } = this.disk.getOwnership(this.path, stats);
+    // Add 2^40 to the host's inode number, so that it cannot collide with that of an in-memory file.
+    return { kind: this.kind, mode, uid, gid, size, modified: mtimeMs, inode: 2 ** 40 + ino, links: nlink };
+  }
+}
+
+export class DiskFile extends DiskNode implements FileNode {
+  readonly kind = "file";
+
+  open(toWrite: boolean): OpenNode {
+    const fd = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
+    const { disk, diskSpace } = this;
+    const size = (): number => callHost(() => fstatSync(fd)).size;
+    let isChanged = false;
+    return {
+      stat: () =>
+        this.toContainerStat(callHost(() => withExactInode(fstatSync(fd), () => fstatSync(fd, { bigint: true })))),
+      read(position, length) {
+        const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
+        let read = 0;
+        // Repeat partial reads until the buffer is full or a read returns 0 bytes.
+        for (let chunkLength = 1; chunkLength > 0 && read < bytes.length; read += chunkLength)
+          chunkLength = callHost(() => readSync(fd, bytes, read, bytes.length - read, position + read));
+        return read < bytes.length ? bytes.subarray(0, read) : bytes;
+      },
+      write(position, bytes) {
+        const fileSize = size();
+        const from = position === "end" ? fileSize : position;
+        diskSpace.reserve(Math.max(0, from + bytes.length - fileSize));
+        isChanged = true;
+        for (let written = 0; written < bytes.length; )
+          written += callHost(() => writeSync(fd, bytes, written, bytes.length - written, from + written));
+        return from + bytes.length;
+      },
+      truncate(length) {
+        diskSpace.reserve(length - size());
+        isChanged = true;
+        callHost(() => ftruncateSync(fd, length));
+      },
+      close() {
+        const now = isChanged ? disk.clusterTime() : undefined;
+        if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
+        callHost(() => closeSync(fd));
+      },
+    };
+  }
+}
+
+class DiskLink extends DiskNode implements LinkNode {
+  readonly kind = "link";
+
+  get target(): string {
+    return callHost(() => readlinkSync(this.hostPath)).replaceAll(sep, "/");
+  }
+}
+
+export class DiskFolder extends DiskNode implements FolderNode {
+  readonly kind = "directory";
+
+  child(name: string): FileTreeNode | undefined {
+    const { stats, ...entry } = this.childEntry(name);
+    if (stats?.isFile()) return new DiskFile(this.disk, entry, this.diskSpace, stats);
+    if (stats?.isDirectory()) return new DiskFolder(this.disk, entry, this.diskSpace, stats);
+    return stats?.isSymbolicLink() ? new DiskLink(this.disk, entry, this.diskSpace, stats) : undefined;
+  }
+
+  names(): readonly string[] {
+    return callHost(() => this.disk.names.list(this.hostPath));
+  }
+
+  makeFile(name: string, mode: number, owner: FileOwner): FileNode {
+    const entry = this.createEntry(name, "file", mode, owner, (hostPath) =>
+      closeSync(openSync(hostPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
+    );
+    return new DiskFile(this.disk, entry, this.diskSpace);
+  }
+
+  makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
+    const entry = this.createEntry(name, "directory", mode, owner, (hostPath) => mkdirSync(hostPath, 0o700));
+    return new DiskFolder(this.disk, entry, this.diskSpace);
+  }
+
+  makeLink(name: string, target: string, owner: FileOwner): void {
+    // Windows would rewrite the link's target as a Windows path, even if it allowed creating the link.
+    if (this.disk.names.host.isWindows) throw new SystemError("EPERM", "volumes have no symbolic links on Windows");
+    this.createEntry(name, "link", 0o777, owner, (hostPath) => symlinkSync(target, hostPath));
+  }
+
+  addHardLink(name: string, file: FileNode): void {
+    const from = file as DiskFile;
+    const to = this.entryForCreate(name);
+    callHost(() => linkSync(from.hostPath, to.hostPath));
+    this.disk.names.markAdded(to.hostPath);
+    const { uid, gid, mode } = file.stat();
+    this.disk.owners.addHardLink(from.path, to.path, { uid, gid, mode });
+    this.disk.touch(this);
+  }
+
+  removeChild(name: string): void {
+    const { path, hostPath, stats } = this.childEntry(name);
+    if (!stats) throw new SystemError("ENOENT");
+    callHost(() => (stats.isDirectory() ? rmdirSync(hostPath) : this.disk.unlink(hostPath)));
+    this.disk.names.markRemoved(hostPath);
+    this.markRemoved(path, stats);
+  }
+
+  move(name: string, to: FolderNode, newName: string): void {
+    const source = this.childEntry(name);
+    const target = (to as DiskFolder).entryForCreate(newName);
+    if (!source.stats) throw new SystemError("ENOENT");
+    // renaming between hard links of the same file is a no-op
+    if (source.hostPath === target.hostPath || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino))
+      return;
+    const { names } = this.disk;
+    // The host may treat the new name as equal to that of another file, such as `A` and `a`. Refuse the rename then,
+    // because it would overwrite that file.
+    if (!target.stats && callHost(() => names.host.lstat(target.hostPath))) throw new SystemError("EEXIST");
+    callHost(() =>
+      names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
+    );
+    if (source.stats.isDirectory()) names.clearListings();
+    names.markRemoved(source.hostPath);
+    names.markAdded(target.hostPath);
+    this.markRemoved(target.path, target.stats);
+    this.disk.markMoved(source.path, target.path);
+    this.disk.touch(to as DiskFolder);
+  }
+
+  /** Locates a file that is about to be created. Throws ENAMETOOLONG if its path is too deep or its name too long. */
+  private entryForCreate(name: string): DiskPath & HostEntry {
+    const entry = this.childEntry(name);
+    // Check the string's length first, to avoid splitting paths that are too short to exceed the depth limit.
+    if (entry.path.length > MAX_DEPTH && entry.path.split("/").length > MAX_DEPTH)
+      throw new SystemError("ENAMETOOLONG");
+    if (!fitsHostNameLimit(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
+    return entry;
+  }
+
+  private childEntry(name: string): DiskPath & HostEntry {
+    if (!isLinuxName(name)) throw new SystemError("EINVAL");
+    const entry = callHost(() => this.disk.names.lookUp(this.hostPath, name));
+    return { path: this.path === "" ? name : `${this.path}/${name}`, ...entry };
+  }
+
+  private createEntry(
+    name: string,
+    kind: Stat["kind"],
+    mode: number,
+    owner: FileOwner,
+    createOnHost: (hostPath: string) => void,
+  ): DiskPath {
+    const entry = this.entryForCreate(name);
+    callHost(() => createOnHost(entry.hostPath));
+    this.disk.names.markAdded(entry.hostPath);
+    // Drop any stale ownership record, left by an earlier file at this path that was deleted directly on the host.
+    this.disk.owners.forget(entry.path);
+    this.disk.recordOwner(entry, kind, owner, mode);
+    this.disk.touch(entry);
+    this.disk.touch(this);
+    return entry;
+  }
+
+  private markRemoved(path: string, stats: Stats | undefined): void {
+    if (stats?.isFile() && stats.nlink === 1) this.diskSpace.reserve(-stats.size);
+    this.disk.markRemoved(path, stats);
+    this.disk.touch(this);
+  }
+}
+
+/** Works around Windows, which cannot replace a folder or an open file, or move a folder that has open files. */
+function renameOnWindows(source: string, { hostPath, stats }: HostEntry): void {
+  if (stats?.isDirectory()) rmdirSync(hostPath);
+  try {
+    renameSync(source, hostPath);
+  } catch (error) {
+    if (stats?.isDirectory()) mkdirSync(hostPath);
+    if (!["EPERM", "EBUSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    throw new SystemError("EBUSY", "Windows cannot replace an open file, or move a folder that contains one");
+  }
+}
