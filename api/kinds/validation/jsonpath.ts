@@ -1,107 +1,160 @@
 /**
- * Checks the syntax of JSONPath templates, with client-go's error messages. An action is the part of a template between
- * `{` and `}`. The parsing functions return the text after the part that they have read. Source: client-go
+ * Parses JSONPath templates, with client-go's error messages. An action is the part of a template between `{` and `}`.
+ * Each `read…` function appends to `nodes`, and returns the text after the part that it has read. Source: client-go
  * util/jsonpath/parser.go.
  */
+
+export interface SliceNode {
+  readonly type: "slice";
+  readonly from: number;
+  /** The exclusive end. Default: the end of the list. */
+  readonly to: number | undefined;
+  readonly stride: number;
+  /** Whether the subscript was a single index rather than a range. */
+  readonly isIndex: boolean;
+}
+
+export interface FilterNode {
+  readonly type: "filter";
+  readonly left: readonly JsonPathNode[];
+  /** Absent if the filter only requires `left` to exist. */
+  readonly comparison?: { readonly operator: string; readonly right: readonly JsonPathNode[] };
+}
+
+export type JsonPathNode =
+  | { readonly type: "field"; readonly name: string }
+  | { readonly type: "constant"; readonly value: string | number | boolean }
+  | { readonly type: "wildcard" | "descent" | "keyword" }
+  | { readonly type: "union"; readonly paths: readonly JsonPathNode[][] }
+  | SliceNode
+  | FilterNode;
 
 class JsonPathError extends Error {}
 
 /** The characters that end a field name. */
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 const STARTS_WITH_NAME = /^[\p{L}\p{Nd}_]/u;
-/** Matches an index or a slice, such as `-1` or `1:5:2`. */
-const INDEX_OR_SLICE = /^-?\d*(?::-?\d*)?(?::-?\d*)?$/;
-/** Captures the two sides of a comparison such as `@.name=="web"`. */
-const COMPARISON = /^([^!<>=]+)[!<>=]+(.+?)$/s;
+/** Captures the numbers of an index or a slice, such as `-1` or `1:5:2`. */
+const INDEX_OR_SLICE = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/;
+/** Captures the two sides and the operator of a comparison such as `@.name=="web"`. */
+const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+?)$/s;
 const FILTER_START = "[?(";
 const FILTER_END = ")]";
 
 const describeChar = (char: string): string =>
   `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
 
-/**
- * Checks the rest of an action, and returns the text after its closing brace. `text` must start after the opening
- * brace.
- */
-function parseAction(text: string): string {
+/** Parses a part of a subscript or filter as an action of its own. */
+function parseNested(text: string): JsonPathNode[] {
+  const nodes: JsonPathNode[] = [];
+  readAction(`${text}}`, nodes);
+  return nodes;
+}
+
+/** Reads an action, from after its opening brace through its closing brace. */
+function readAction(text: string, nodes: JsonPathNode[]): string {
   let rest = text;
   for (;;) {
     const [char] = rest;
     if (char === undefined || char === "\r" || char === "\n") throw new JsonPathError("unclosed action");
     if (char === "}") return rest.slice(1);
 
-    if (rest.startsWith(FILTER_START)) rest = skipFilter(rest.slice(FILTER_START.length));
-    else if (char === "[") rest = skipSubscript(rest);
-    else rest = skipToken(rest, char);
+    if (rest.startsWith(FILTER_START)) rest = readFilter(rest.slice(FILTER_START.length), nodes);
+    else if (char === "[") rest = readSubscript(rest, nodes);
+    else rest = readToken(rest, char, nodes);
   }
 }
 
-/** Skips any token other than a filter or a subscript. `char` is the first character of `text`. */
-function skipToken(text: string, char: string): string {
-  if (text.startsWith("..")) return skipRecursiveDescent(text);
+/** Reads any token other than a filter or a subscript. `char` is the first character of `text`. */
+function readToken(text: string, char: string, nodes: JsonPathNode[]): string {
+  if (text.startsWith("..")) return readRecursiveDescent(text, nodes);
   if (char === " " || char === "@" || char === "$") return text.slice(1);
-  if (char === '"' || char === "'") return skipQuoted(text, char);
-  if (char === ".") return skipName(text.slice(1));
-  if (/[+\-\d]/.test(char)) return skipNumber(text);
-  if (/^[\p{L}_]/u.test(text)) return skipName(text);
+  if (char === '"' || char === "'") return readQuoted(text, char, nodes);
+  if (char === ".") return readField(text.slice(1), nodes);
+  if (/[+\-\d]/.test(char)) return readNumber(text, nodes);
+  if (/^[\p{L}_]/u.test(text)) return readWord(text, nodes);
   throw new JsonPathError(`unrecognized character in action: ${describeChar(char)}`);
 }
 
-/** Skips `..`, and the field name after it if there is one. */
-function skipRecursiveDescent(text: string): string {
+/** Reads `..`, and the field name after it if there is one. */
+function readRecursiveDescent(text: string, nodes: JsonPathNode[]): string {
+  nodes.push({ type: "descent" });
   const rest = text.slice("..".length);
-  if (STARTS_WITH_NAME.test(rest)) return skipName(rest);
+  if (STARTS_WITH_NAME.test(rest)) return readField(rest, nodes);
   // Two descents in a row are an error, even with spaces, `@` or `$` between them.
   if (/^[ @$]*\.\./.test(rest)) throw new JsonPathError("invalid multiple recursive descent");
   return rest;
 }
 
-/** Skips a name, in which a backslash escapes the next character. */
-function skipName(text: string): string {
+/** Returns the name at the start of `text`. A backslash escapes the next character. */
+function leadingName(text: string): string {
   let end = 0;
   while (end < text.length && !TERMINATOR.test(text[end])) end += text[end] === "\\" ? 2 : 1;
-  return text.slice(end);
+  return text.slice(0, end);
 }
 
-function skipNumber(text: string): string {
+function readField(text: string, nodes: JsonPathNode[]): string {
+  const name = leadingName(text);
+  nodes.push(name === "*" ? { type: "wildcard" } : { type: "field", name: name.replaceAll("\\", "") });
+  return text.slice(name.length);
+}
+
+/** Reads a boolean, or a template keyword such as `range`. */
+function readWord(text: string, nodes: JsonPathNode[]): string {
+  const word = leadingName(text);
+  nodes.push(word === "true" || word === "false" ? { type: "constant", value: word === "true" } : { type: "keyword" });
+  return text.slice(word.length);
+}
+
+function readNumber(text: string, nodes: JsonPathNode[]): string {
   const number = /^[+-]?[\d.]*/.exec(text)?.[0] ?? "";
   if (!/^[+-]?(?:\d+\.?\d*|\.\d+)$/.test(number)) throw new JsonPathError(`cannot parse number ${number}`);
+  nodes.push({ type: "constant", value: Number(number) });
   return text.slice(number.length);
 }
 
-function skipQuoted(text: string, quote: string): string {
+const resolveEscapes = (text: string): string =>
+  text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
+
+function readQuoted(text: string, quote: string, nodes: JsonPathNode[]): string {
   for (let i = 1; i < text.length && text[i] !== "\n"; i++) {
-    if (text[i] === quote && text[i - 1] !== "\\") return text.slice(i + 1);
+    if (text[i] !== quote || text[i - 1] === "\\") continue;
+    nodes.push({ type: "constant", value: resolveEscapes(text.slice(1, i)) });
+    return text.slice(i + 1);
   }
   throw new JsonPathError("unterminated quoted string");
 }
 
 /**
- * Skips a subscript such as `[0]`, `[1:3]`, `['name']` or `[0,2]`. A quoted name, and each part of a comma-separated
- * list, is rewritten as an action and checked recursively.
+ * Reads a subscript such as `[0]`, `[1:3]`, `['name']` or `[0,2]`. A quoted name, and each part of a comma-separated
+ * list, is rewritten as an action and parsed recursively.
  */
-function skipSubscript(text: string): string {
+function readSubscript(text: string, nodes: JsonPathNode[]): string {
   const end = text.search(/[\]\n]/);
   if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");
 
   const subscript = text.slice(1, end);
   const parts = subscript.split(",");
   if (parts.length > 1) {
-    for (const part of parts) {
-      const trimmed = part.replace(/^ +| +$/g, "");
-      parseAction(`[${trimmed}]}`);
-    }
+    nodes.push({ type: "union", paths: parts.map((part) => parseNested(`[${part.replace(/^ +| +$/g, "")}]`)) });
   } else if (/^'([^']*)'$/.test(subscript)) {
-    const unquotedName = subscript.slice(1, -1);
-    parseAction(`.${unquotedName}}`);
-  } else if (subscript !== "*" && !INDEX_OR_SLICE.test(subscript)) {
-    throw new JsonPathError(`invalid array index ${subscript}`);
+    readAction(`.${subscript.slice(1, -1)}}`, nodes);
+  } else {
+    nodes.push(parseSlice(subscript === "*" ? ":" : subscript));
   }
   return text.slice(end + 1);
 }
 
+function parseSlice(text: string): SliceNode {
+  const match = INDEX_OR_SLICE.exec(text);
+  if (!match) throw new JsonPathError(`invalid array index ${text}`);
+  const [from = 0, to, stride = 1] = match.slice(1).map((part) => (part ? Number(part) : undefined));
+  const isIndex = !text.includes(":");
+  return { type: "slice", from, to: isIndex ? from + 1 : to, stride, isIndex };
+}
+
 /** Returns the index of the `)` that ends a filter. Any `)` does, except inside the filter's first quoted string. */
-export function findFilterEnd(text: string): number {
+function findFilterEnd(text: string): number {
   let quote = "";
   let isQuoteClosed = false;
   for (let i = 0; i < text.length && text[i] !== "\n"; i++) {
@@ -114,27 +167,42 @@ export function findFilterEnd(text: string): number {
   throw new JsonPathError("unterminated filter");
 }
 
-/** Skips a filter, starting after its `[?(`. Each operand is checked recursively as an action. */
-function skipFilter(text: string): string {
+/** Reads a filter, starting after its `[?(`. Each operand is parsed recursively as an action. */
+function readFilter(text: string, nodes: JsonPathNode[]): string {
   const end = findFilterEnd(text);
   if (!text.startsWith(FILTER_END, end)) throw new JsonPathError("unclosed array expect ]");
 
   const condition = text.slice(0, end);
-  const operands = COMPARISON.exec(condition)?.slice(1) ?? [condition];
-  for (const operand of operands) parseAction(`${operand}}`);
+  const [, left = condition, operator, right] = COMPARISON.exec(condition) ?? [];
+  nodes.push({
+    type: "filter",
+    left: parseNested(left),
+    comparison: operator ? { operator, right: parseNested(right) } : undefined,
+  });
   return text.slice(end + FILTER_END.length);
+}
+
+/** Returns the nodes of each action in a template, or the syntax error. */
+export function parseJsonPath(template: string): { readonly actions: JsonPathNode[][] } | { readonly error: string } {
+  try {
+    const actions: JsonPathNode[][] = [];
+    let rest = template;
+    while (rest.includes("{")) {
+      const nodes: JsonPathNode[] = [];
+      rest = readAction(rest.slice(rest.indexOf("{") + 1), nodes);
+      actions.push(nodes);
+    }
+    return { actions };
+  } catch (error) {
+    // A RangeError is a stack overflow.
+    if (error instanceof RangeError) return { error: "filters are nested too deeply" };
+    if (!(error instanceof JsonPathError)) throw error;
+    return { error: error.message };
+  }
 }
 
 /** Returns an error message if a JSONPath template is malformed. */
 export function jsonPathError(template: string): string | undefined {
-  try {
-    let rest = template;
-    while (rest.includes("{")) rest = parseAction(rest.slice(rest.indexOf("{") + 1));
-    return undefined;
-  } catch (error) {
-    // A RangeError is a stack overflow.
-    if (error instanceof RangeError) return "filters are nested too deeply";
-    if (!(error instanceof JsonPathError)) throw error;
-    return error.message;
-  }
+  const parsed = parseJsonPath(template);
+  return "error" in parsed ? parsed.error : undefined;
 }
