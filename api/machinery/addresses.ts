@@ -12,6 +12,7 @@ export type AddressBytes = readonly number[];
 /** An address with its zone, or the error. */
 type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | { readonly error: string };
 
+const DIGIT_0 = 0x30;
 const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 /** Where an IPv4 address starts inside an IPv6 address. */
@@ -20,31 +21,33 @@ const EMBEDDED_IPV4_OFFSET = IPV6_BYTES - IPV4_BYTES;
 const addressError = (message: string, at = ""): BadAddress =>
   new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
 
-function appendOctetDigit(octet: string, digit: string): string {
-  if (octet === "0") throw addressError("IPv4 field has octet with leading zero");
-  const extended = octet + digit;
-  if (Number(extended) > 255) throw addressError("IPv4 field has value >255");
+function appendOctetDigit(octet: number | undefined, digit: number): number {
+  if (octet === 0) throw addressError("IPv4 field has octet with leading zero");
+  const extended = (octet ?? 0) * 10 + digit;
+  if (extended > 255) throw addressError("IPv4 field has value >255");
   return extended;
 }
 
 function parseIPv4(text: string): number[] {
   const bytes: number[] = [];
-  let octet = "";
+  let octet: number | undefined;
+  // Scan character codes for speed, because every Service endpoint is parsed repeatedly.
   for (let i = 0; i < text.length; i++) {
-    const char = text[i];
-    if (char >= "0" && char <= "9") {
-      octet = appendOctetDigit(octet, char);
+    const digit = text.charCodeAt(i) - DIGIT_0;
+    if (digit >= 0 && digit <= 9) {
+      octet = appendOctetDigit(octet, digit);
       continue;
     }
-    if (char !== ".") throw addressError("unexpected character", text.slice(i));
-    if (octet === "" || i === text.length - 1)
+    if (text[i] !== ".") throw addressError("unexpected character", text.slice(i));
+    if (octet === undefined || i === text.length - 1)
       throw addressError("IPv4 field must have at least one digit", text.slice(i));
     if (bytes.length === 3) throw addressError("IPv4 address too long");
-    bytes.push(Number(octet));
-    octet = "";
+    bytes.push(octet);
+    octet = undefined;
   }
-  if (bytes.length < 3) throw addressError("IPv4 address too short");
-  return [...bytes, Number(octet)];
+  if (octet === undefined || bytes.length < 3) throw addressError("IPv4 address too short");
+  bytes.push(octet);
+  return bytes;
 }
 
 /** Returns the hexadecimal digits of the IPv6 group at the start of `rest`. */
@@ -127,6 +130,18 @@ export function parseAddress(text: string): ParsedAddress {
     };
   } catch (error) {
     if (error instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${error.message}` };
+    throw error;
+  }
+}
+
+/** Parses an address without a zone, for callers that need no error message. */
+export function tryParseAddress(text: string): AddressBytes | undefined {
+  try {
+    if (text.includes(":")) return parseIPv6(text);
+    // Many callers pass host names, so reject those without the cost of throwing.
+    return /^\d+\.\d+\.\d+\.\d+$/.test(text) ? parseIPv4(text) : undefined;
+  } catch (error) {
+    if (error instanceof BadAddress) return undefined;
     throw error;
   }
 }

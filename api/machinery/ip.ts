@@ -3,6 +3,7 @@
  * k8s.io/utils/net keeps it for old fields. Strict parsing follows Go's netip. Sources: apimachinery
  * pkg/util/validation/ip.go, k8s.io/utils/net.
  */
+import { isIPv4Mapped, tryParseAddress } from "./addresses.js";
 import { type FieldError, invalid, quote } from "./field.js";
 import { contains } from "./lists.js";
 
@@ -28,100 +29,22 @@ export interface ParsedCIDR {
   readonly leadingZeros: boolean;
 }
 
-const DOT = 0x2e;
-const DIGIT_0 = 0x30;
-const DIGIT_9 = 0x39;
-const IPV6_BYTES = 16;
 const IPV6_GROUPS = 8;
-
-/** The bytes of an address or of a part of it, and whether its text had leading zeros. */
-interface ParsedAddressBytes {
-  readonly bytes: number[];
-  readonly leadingZeros: boolean;
-}
-
-function parseIPv4(text: string): ParsedAddressBytes | undefined {
-  const bytes: number[] = [];
-  let leadingZeros = false;
-  let value = 0;
-  let digits = 0;
-  // Scan characters directly for speed, because every Service endpoint is parsed repeatedly.
-  for (let i = 0; i <= text.length; i++) {
-    // The end of the text completes the last byte, as a dot would.
-    const code = i < text.length ? text.charCodeAt(i) : DOT;
-    if (code === DOT) {
-      if (digits === 0 || bytes.length === 4) return undefined;
-      bytes.push(value);
-      value = 0;
-      digits = 0;
-      continue;
-    }
-
-    if (code < DIGIT_0 || code > DIGIT_9) return undefined;
-    if (digits === 1 && value === 0) leadingZeros = true;
-    value = value * 10 + (code - DIGIT_0);
-    if (value > 255) return undefined;
-    digits++;
-  }
-  return bytes.length === 4 ? { bytes, leadingZeros } : undefined;
-}
-
-/** Parses one hexadecimal group of an IPv6 address into two bytes. */
-function parseHexGroup(group: string): ParsedAddressBytes | undefined {
-  if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
-  const word = Number.parseInt(group, 16);
-  if (word > 0xffff) return undefined;
-  return { bytes: [word >> 8, word & 0xff], leadingZeros: group.length > 4 };
-}
-
-/** Parses colon-separated groups. The last group of an address may be an IPv4 address. */
-function parseGroups(text: string, { endsAddress }: { endsAddress: boolean }): ParsedAddressBytes | undefined {
-  const groups = text === "" ? [] : text.split(":");
-  const bytes: number[] = [];
-  let leadingZeros = false;
-  for (const [i, group] of groups.entries()) {
-    const isIPv4 = endsAddress && i === groups.length - 1 && group.includes(".");
-    const parsed = isIPv4 ? parseIPv4(group) : parseHexGroup(group);
-    if (!parsed) return undefined;
-    bytes.push(...parsed.bytes);
-    leadingZeros ||= parsed.leadingZeros;
-  }
-  return { bytes, leadingZeros };
-}
-
-function parseIPv6(text: string): ParsedAddressBytes | undefined {
-  const halves = text.split("::");
-  if (halves.length > 2) return undefined;
-  if (halves.length === 1) {
-    const address = parseGroups(text, { endsAddress: true });
-    return address?.bytes.length === IPV6_BYTES ? address : undefined;
-  }
-
-  const head = parseGroups(halves[0], { endsAddress: false });
-  const tail = parseGroups(halves[1], { endsAddress: true });
-  if (!head || !tail) return undefined;
-  // `::` must stand for at least one group of zeros.
-  const omittedBytes = IPV6_BYTES - head.bytes.length - tail.bytes.length;
-  if (omittedBytes <= 0) return undefined;
-  const zeros = new Array<number>(omittedBytes).fill(0);
-  return { bytes: [...head.bytes, ...zeros, ...tail.bytes], leadingZeros: head.leadingZeros || tail.leadingZeros };
-}
-
 const IPV4_MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
 const IPV4_MAPPED_PREFIX_BITS = 96;
+/** Matches the zeros before another digit at the start of an IPv4 or IPv6 field. */
+const LEADING_ZEROS = /\b0+(?=[\da-f])/gi;
 
 /** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are rejected. */
 export function parseIPSloppy(text: string): ParsedIP | undefined {
-  if (text.includes(":")) {
-    const v6 = parseIPv6(text);
-    if (!v6) return undefined;
-    const isMapped = IPV4_MAPPED_PREFIX.every((byte, i) => v6.bytes[i] === byte);
-    return { bytes: v6.bytes, is4: isMapped, is4In6: isMapped, hasLeadingZeros: v6.leadingZeros };
-  }
-  const v4 = parseIPv4(text);
-  return (
-    v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, hasLeadingZeros: v4.leadingZeros }
-  );
+  const strictBytes = tryParseAddress(text);
+  const bytes = strictBytes ?? (text.includes("0") && tryParseAddress(text.replace(LEADING_ZEROS, "")));
+  if (!bytes) return undefined;
+  const hasLeadingZeros = !strictBytes;
+  if (bytes.length === 4)
+    return { bytes: [...IPV4_MAPPED_PREFIX, ...bytes], is4: true, is4In6: false, hasLeadingZeros };
+  const isMapped = isIPv4Mapped(bytes);
+  return { bytes, is4: isMapped, is4In6: isMapped, hasLeadingZeros };
 }
 
 /** Finds the longest run of zeros. The first run wins a tie. */
