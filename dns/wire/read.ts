@@ -4,9 +4,7 @@ import { readRecordData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
 import { CLASS_IN, type DnsQuestion, joinLabels, type ResourceRecord, TYPE } from "./records.js";
 
-// Parses DNS messages (RFC 1035, section 4). The dns2 library's parser is not used, because it does not report details
-// such as a truncated question or a missing record. Those decide whether a query gets FORMERR, REFUSED or no answer.
-// dns2 is also slow, and compresses SRV targets, which RFC 2782 forbids.
+// Parses DNS messages (RFC 1035, section 4). dns/README.md explains why the parser of dns2 is not used.
 
 /** A message header. `flags` is the entire second 16-bit word, including the opcode and response code. */
 export interface DnsHeader {

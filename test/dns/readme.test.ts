@@ -16,8 +16,8 @@ const zone = put(
   service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
   slice("nginx-a", "nginx", ["10.244.0.5 web-0", "10.244.0.6 web-1", "10.244.0.7 web-2 notready"], ["web:80/TCP"]),
   service("api", {
-    clusterIP: "10.96.0.10",
-    clusterIPs: ["10.96.0.10"],
+    clusterIP: "10.96.42.7",
+    clusterIPs: ["10.96.42.7"],
     ports: [{ name: "http", port: 80, protocol: "TCP" }],
   }),
   slice("api-a", "api", ["10.244.0.9"], ["http:80/TCP"]),
