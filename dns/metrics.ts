@@ -6,6 +6,7 @@ import {
   type MetricLabels,
   type MetricSample,
 } from "../api/kinds/prometheus.js";
+import { byEntryKey } from "../api/machinery/compare.js";
 import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {
@@ -92,7 +93,7 @@ class DnsMetric<T extends Counter | Histogram> implements MetricFamily {
   }
 
   get samples(): readonly MetricSample[] {
-    const sorted = [...this.#series].sort(([a], [b]) => (a < b ? -1 : 1));
+    const sorted = [...this.#series].sort(byEntryKey);
     return sorted.map(([, { labels, collector }]) => ({
       labels,
       value: collector instanceof Histogram ? collector : collector.value,

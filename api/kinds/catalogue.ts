@@ -1,3 +1,4 @@
+import { compareValues } from "../machinery/compare.js";
 import { type ApiGroup, compareVersions, sortGroups } from "./groups.js";
 import { type Kind, storedKind } from "./kind.js";
 import type { ApiObject } from "./object.js";
@@ -198,11 +199,6 @@ interface DerivedLists {
   readonly multiVersion: ReadonlySet<Kind>;
 }
 
-function compareNames(a: string, b: string): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
-
 function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
   const builtIn = new Set<string>();
@@ -219,7 +215,7 @@ function buildLists(kinds: readonly Kind[]): DerivedLists {
   const custom = kinds.filter((kind) => !kind.schema.builtIn);
   custom.sort(
     (a, b) =>
-      compareNames(a.group, b.group) || compareVersions(a.version, b.version) || compareNames(a.resource, b.resource),
+      compareValues(a.group, b.group) || compareVersions(a.version, b.version) || compareValues(a.resource, b.resource),
   );
   const orderedKinds = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
 

@@ -1,15 +1,11 @@
 /** Formats JSON values like Go's fmt package, for error messages about patches and custom objects. */
 
-import { NumberText, RawJson } from "../machinery/exact.js";
+import { isRecord, NumberText, RawJson } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";
 
-/** `RawJson` and `NumberText` hold JSON values as their source text, and do not count as maps. */
-const isMap = (value: unknown): value is Record<string, unknown> =>
-  typeof value === "object" &&
-  value !== null &&
-  !Array.isArray(value) &&
-  !(value instanceof RawJson) &&
-  !(value instanceof NumberText);
+/** Whether a value is a JSON object. `RawJson` and `NumberText`, which hold source text, do not count. */
+export const isObject = (value: unknown): value is Record<string, unknown> =>
+  isRecord(value) && !(value instanceof RawJson) && !(value instanceof NumberText);
 
 /** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
 export function isInt(value: unknown): boolean {
@@ -39,7 +35,7 @@ function goScalar(value: unknown): string {
 export function formatGoValue(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
   if (Array.isArray(value)) return `[${value.map(formatGoValue).join(" ")}]`;
-  if (isMap(value)) {
+  if (isObject(value)) {
     const keys = Object.keys(value).sort();
     const entries = keys.map((key) => `${key}:${formatGoValue(value[key])}`);
     return `map[${entries.join(" ")}]`;
@@ -51,7 +47,7 @@ export function formatGoValue(value: unknown): string {
 export function formatGoSyntax(value: unknown): string {
   if (value === null || value === undefined) return "interface {}(nil)";
   if (Array.isArray(value)) return `[]interface {}{${value.map(formatGoSyntax).join(", ")}}`;
-  if (isMap(value)) {
+  if (isObject(value)) {
     const keys = Object.keys(value).sort();
     const entries = keys.map((key) => `${quote(key)}:${formatGoSyntax(value[key])}`);
     return `map[string]interface {}{${entries.join(", ")}}`;
@@ -77,9 +73,6 @@ export function jsonKind(value: unknown): string {
   return typeof value === "bigint" || value instanceof NumberText ? "number" : typeof value;
 }
 
-/** A JSON object: not null, not an array. */
-export const isObject = isMap;
-
 /** Whether both values are held as source text of the same kind, and that text is equal. */
 function haveSameSourceText(a: unknown, b: unknown): boolean {
   if (a instanceof RawJson) return b instanceof RawJson && a.text === b.text;
@@ -102,7 +95,7 @@ export function sameJson(a: unknown, b: unknown): boolean {
     for (let i = 0; i < a.length; i++) if (!sameJson(a[i], b[i])) return false;
     return true;
   }
-  if (!isMap(a) || !isMap(b)) return haveSameSourceText(a, b);
+  if (!isObject(a) || !isObject(b)) return haveSameSourceText(a, b);
 
   let matchedKeyCount = 0;
   for (const key in a) {

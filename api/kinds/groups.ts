@@ -1,3 +1,4 @@
+import { compareValues } from "../machinery/compare.js";
 import { builtInPriority, CUSTOM_PRIORITY } from "./apiregistration/priorities.js";
 
 /** A group and its versions, the preferred one first. */
@@ -32,8 +33,7 @@ export function compareVersions(a: string, b: string): number {
   // Names that are not Kubernetes-style versions come last, in alphabetical order.
   if (versionA) return -1;
   if (versionB) return 1;
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
+  return compareValues(a, b);
 }
 
 /**

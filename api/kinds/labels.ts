@@ -2,6 +2,8 @@
  * Label selectors: parsing of query strings, the object form, and matching. Sources: apimachinery pkg/labels,
  * pkg/apis/meta/v1/helpers.go.
  */
+
+import { compareValues } from "../machinery/compare.js";
 import { type FieldError, invalid, notSupported, quote } from "../machinery/field.js";
 import { parseBoundedBigInt } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
@@ -79,10 +81,7 @@ function requirementText(requirement: LabelRequirement): string {
   return `${requirement.key}${requirement.operator}${values}`;
 }
 
-function byKey(a: LabelRequirement, b: LabelRequirement): number {
-  if (a.key < b.key) return -1;
-  return a.key > b.key ? 1 : 0;
-}
+const byKey = (a: LabelRequirement, b: LabelRequirement): number => compareValues(a.key, b.key);
 
 function createSelector(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
   const sorted = [...requirements].sort(byKey);

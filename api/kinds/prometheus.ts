@@ -1,4 +1,6 @@
 /** Metrics in the text format of Prometheus. Source: prometheus/common expfmt text_create.go. */
+
+import { byEntryKey } from "../machinery/compare.js";
 import { goFloat } from "./go-fmt.js";
 
 export class Histogram {
@@ -62,7 +64,7 @@ const escapeLabelValue = (text: string): string => text.replace(/[\\"\n]/g, (cha
 /** Formats labels in the same order as the Prometheus client library. */
 export const labelText = (labels: MetricLabels): string =>
   Object.entries(labels)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byEntryKey)
     .map(([key, text]) => `${key}="${escapeLabelValue(text)}"`)
     .join(",");
 

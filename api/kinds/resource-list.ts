@@ -2,6 +2,8 @@
  * Resource lists: quantities by name, each in Go's text form. These functions never change their arguments.
  * Sources: apiserver pkg/quota/v1/resources.go, component-helpers/resource.
  */
+
+import { byEntryKey } from "../machinery/compare.js";
 import {
   addQuantity,
   canonicalQuantity,
@@ -28,7 +30,7 @@ export function quantityOf(list: ResourceListLike, name: string): string | undef
 export const sortedQuantities = (list: ResourceListLike): [string, string][] =>
   Object.entries(list ?? {})
     .map(([name, value]): [string, string] => [name, String(value)])
-    .sort(([a], [b]) => (a < b ? -1 : 1));
+    .sort(byEntryKey);
 
 /** Returns the list with all quantities in canonical form. */
 export const canonicalResourceList = (list: ResourceListLike): ResourceList =>

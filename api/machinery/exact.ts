@@ -1,5 +1,7 @@
 /** Types for JSON that JavaScript's own values cannot represent exactly, and the functions that write it. */
 
+import { byEntryKey } from "./compare.js";
+
 /**
  * Preserves the source text of a number with a fraction, an exponent or more digits than a double holds. Only lossless
  * parsing creates it.
@@ -49,21 +51,18 @@ export class RawJson {
   }
 }
 
+/** Whether a value is an object other than null or an array. Instances of the classes above count too. */
+export const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
 /** Whether the content of a free-form field is a JSON object. */
 export const isRawObject = (value: unknown): boolean =>
-  value instanceof RawJson
-    ? value.text.startsWith("{")
-    : typeof value === "object" && value !== null && !Array.isArray(value);
+  value instanceof RawJson ? value.text.startsWith("{") : isRecord(value);
 
 /** Thrown to abort JSON.stringify when a value needs lossless serialization. */
 const INEXACT = new Error("must be written exactly");
 /** True while `serializeJson` runs JSON.stringify. */
 let isStringifying = false;
-
-function byBytes(a: string, b: string): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
 
 const isIntegerLike = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
@@ -80,8 +79,7 @@ export function stringifyLossless(value: unknown): string {
   const allEntries = value instanceof ExactEntries ? value.list : Object.entries(value);
   const entries = allEntries.filter(([, item]) => item !== undefined);
   // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
-  if (!(value instanceof ExactEntries) && entries.some(([key]) => isIntegerLike(key)))
-    entries.sort(([a], [b]) => byBytes(a, b));
+  if (!(value instanceof ExactEntries) && entries.some(([key]) => isIntegerLike(key))) entries.sort(byEntryKey);
   return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }
 

@@ -38,12 +38,6 @@ export function parseInt64(text: string): Int64 | undefined {
 export const incrementInt64 = (value: Int64): Int64 =>
   typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 
-/** Compares two integers and returns -1, 0 or 1. */
-export function compareInt64(a: Int64, b: Int64): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
-
 /** The most seconds that Go's time.Duration, an int64 of nanoseconds, can hold. */
 const MAX_SECONDS = 9_223_372_036;
 

@@ -3,6 +3,8 @@
  * pkg/api/resource, which preserves some input strings ("1500Mi", "05") and canonicalizes the rest.
  */
 
+import { compareValues } from "./compare.js";
+
 /** The kind of suffix that a quantity was written with; it decides how the quantity is printed. */
 export type QuantityFormat = "DecimalSI" | "BinarySI" | "DecimalExponent";
 
@@ -246,8 +248,7 @@ function compare(a: Quantity, b: Quantity): number {
   const scale = Math.min(a.scale, b.scale);
   const x = a.scale === scale ? a.unscaled : a.unscaled * 10n ** BigInt(a.scale - scale);
   const y = b.scale === scale ? b.unscaled : b.unscaled * 10n ** BigInt(b.scale - scale);
-  if (x < y) return -1;
-  return x > y ? 1 : 0;
+  return compareValues(x, y);
 }
 
 /** Compares two quantities and returns -1, 0 or 1. */
@@ -256,8 +257,7 @@ export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => com
 /** Returns the sign as -1, 0 or 1. */
 export function signQuantity(quantity: QuantityLike): number {
   const { unscaled } = toQuantity(quantity);
-  if (unscaled < 0n) return -1;
-  return unscaled > 0n ? 1 : 0;
+  return compareValues(unscaled, 0n);
 }
 
 export const isZeroQuantity = (quantity: QuantityLike): boolean => toQuantity(quantity).unscaled === 0n;

@@ -2,6 +2,8 @@
  * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, with
  * Go's message. Source: client-go tools/clientcmd/api/v1 types.go.
  */
+
+import { isRecord } from "../../api/machinery/exact.js";
 import { canonicalBase64, jsonTypeName } from "../../server/codec/specials.js";
 import { KubeconfigError } from "./error.js";
 
@@ -54,14 +56,11 @@ const list = <T>(item: FieldReader<T>): FieldReader<readonly T[]> => ({
   },
 });
 
-const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 const map = <T>(item: FieldReader<T>): FieldReader<Readonly<Record<string, T>>> => ({
   goType: `map[string]${item.goType}`,
   read(value, location) {
     if (value === undefined || value === null) return {};
-    if (!isMap(value)) throw typeMismatchError(value, location, this.goType);
+    if (!isRecord(value)) throw typeMismatchError(value, location, this.goType);
     return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, item.read(element, location)]));
   },
 });
@@ -72,7 +71,8 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
 ): FieldReader<{ readonly [K in keyof F]: FieldValue<F[K]> }> => ({
   goType: `v1.${name}`,
   read(value, location) {
-    if (value !== undefined && value !== null && !isMap(value)) throw typeMismatchError(value, location, this.goType);
+    if (value !== undefined && value !== null && !isRecord(value))
+      throw typeMismatchError(value, location, this.goType);
     const input = value ?? {};
     const fieldLocation = (field: string): FieldLocation => ({
       struct: name,
@@ -147,7 +147,7 @@ export type Kubeconfig = FieldValue<typeof CONFIG>;
 
 /** Reads a parsed document as a kubeconfig. Throws KubeconfigError. */
 export function decodeKubeconfig(value: unknown): Kubeconfig {
-  if (value !== null && !isMap(value))
+  if (value !== null && !isRecord(value))
     throw new KubeconfigError(
       `it contains ${jsonTypeName(value) === "array" ? "a list" : "a scalar"}, not a kubeconfig`,
     );

@@ -1,5 +1,6 @@
 /** Runtime validation of options, for callers that TypeScript does not check. */
 import { didYouMean } from "../../api/kinds/nearest.js";
+import { isRecord } from "../../api/machinery/exact.js";
 
 export type OptionPredicate = (value: unknown) => boolean;
 
@@ -22,8 +23,7 @@ export const joinWithOr = (choices: readonly string[]): string =>
   choices.length > 1 ? `${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}` : choices[0];
 export const quoted = (choices: readonly string[]): string[] => choices.map((choice) => JSON.stringify(choice));
 
-export const isObject: OptionPredicate = (value) =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
+export const isObject: OptionPredicate = isRecord;
 export const isNonEmptyString: OptionPredicate = (value) => typeof value === "string" && value !== "";
 /**
  * Whether a value is a non-negative integer. Numeric strings count too, because values may come from environment

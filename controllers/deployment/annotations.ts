@@ -1,7 +1,9 @@
 /**
  * The annotations that a Deployment sets on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go.
  */
-import { compareInt64, type Int64, incrementInt64, parseInt64 } from "../../api/machinery/int64.js";
+
+import { compareValues } from "../../api/machinery/compare.js";
+import { type Int64, incrementInt64, parseInt64 } from "../../api/machinery/int64.js";
 import type { ApiObject, Deployment, ReplicaSet } from "../../client/api.js";
 
 export const REVISION_ANNOTATION = "deployment.kubernetes.io/revision";
@@ -34,7 +36,7 @@ export function revisionOf(object: ApiObject): Int64 | undefined {
 
 /** The valid revisions, highest first. */
 const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] =>
-  sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareInt64(b, a));
+  sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareValues(b, a));
 
 /** Returns the revision for a new ReplicaSet: the highest old revision plus one. */
 export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {

@@ -2,7 +2,8 @@
  * Computes the next sizes of a Deployment's ReplicaSets. Sources: pkg/controller/deployment rolling.go, recreate.go,
  * sync.go.
  */
-import { compareInt64 } from "../../api/machinery/int64.js";
+
+import { compareValues } from "../../api/machinery/compare.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { DESIRED_REPLICAS_ANNOTATION, getIntAnnotation, revisionOf } from "./annotations.js";
@@ -165,7 +166,7 @@ export function planCleanup(deployment: Deployment, sets: DeploymentReplicaSets)
     const revisionB = revisionOf(b);
     return revisionA === undefined || revisionB === undefined || revisionA === revisionB
       ? byAge(a, b)
-      : compareInt64(revisionA, revisionB);
+      : compareValues(revisionA, revisionB);
   };
   return undeletedSets.sort(byRevision).slice(0, surplus).filter(isFullyScaledDown);
 }

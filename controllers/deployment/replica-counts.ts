@@ -2,6 +2,8 @@
  * Computes how many pods a rollout may have, and divides them among the ReplicaSets. Source:
  * pkg/controller/deployment/util/deployment_util.go.
  */
+
+import { compareValues } from "../../api/machinery/compare.js";
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
@@ -47,10 +49,7 @@ export function newSetSize(deployment: Deployment, totalReplicas: number, curren
   return headroom <= 0 ? currentSize : currentSize + Math.min(headroom, desired - currentSize);
 }
 
-function byName(a: ReplicaSet, b: ReplicaSet): number {
-  if (a.metadata.name === b.metadata.name) return 0;
-  return (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
-}
+const byName = (a: ReplicaSet, b: ReplicaSet): number => compareValues(a.metadata.name ?? "", b.metadata.name ?? "");
 
 /** Sorts ReplicaSets oldest first, breaking ties by name. */
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>

@@ -1,7 +1,8 @@
 /** Revisions of a controller's template, as ControllerRevisions. Source: pkg/controller/history. */
 
 import type { Selector } from "../../api/kinds/labels.js";
-import { compareInt64, type Int64, incrementInt64 } from "../../api/machinery/int64.js";
+import { compareValues } from "../../api/machinery/compare.js";
+import { type Int64, incrementInt64 } from "../../api/machinery/int64.js";
 import type { ApiObject, ControllerRevision, Gvk, PodTemplateSpec } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { isAlreadyExists } from "../../client/errors.js";
@@ -56,7 +57,7 @@ export function newRevision(
 export const sortRevisions = (revisions: readonly ControllerRevision[]): ControllerRevision[] =>
   [...revisions].sort(
     (a, b) =>
-      compareInt64(a.revision, b.revision) ||
+      compareValues(a.revision, b.revision) ||
       (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
       ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
   );

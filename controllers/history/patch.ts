@@ -2,6 +2,8 @@
  * Encodes and decodes the data of a ControllerRevision: a patch that replaces a whole pod template. Source: getPatch in
  * pkg/controller/statefulset and pkg/controller/daemon.
  */
+
+import { byEntryKey } from "../../api/machinery/compare.js";
 import { RawJson } from "../../api/machinery/exact.js";
 import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
@@ -13,9 +15,7 @@ function normalizeAsGoMap(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(normalizeAsGoMap);
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).filter(([, item]) => item !== undefined);
-  return Object.fromEntries(
-    entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, item]) => [key, normalizeAsGoMap(item)]),
-  );
+  return Object.fromEntries(entries.sort(byEntryKey).map(([key, item]) => [key, normalizeAsGoMap(item)]));
 }
 
 /** Builds the patch that a revision stores for a pod template. */

@@ -1,10 +1,11 @@
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
+import { byEntryKey } from "../../api/machinery/compare.js";
 
 /** A selector as Go prints it. Source: the generated String method of metav1.LabelSelector. */
 export function formatLabelSelectorAsGo(selector: LabelSelector | null | undefined): string {
   if (!selector) return "nil";
   const labels = Object.entries(selector.matchLabels ?? {})
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byEntryKey)
     .map(([key, value]) => `${key}: ${value},`);
   const expressions = (selector.matchExpressions ?? []).map(
     ({ key, operator, values }) =>

@@ -9,6 +9,7 @@ import type { FieldNames, Release } from "../../api/kinds/releases/types.js";
 import { goType, requireStructFact, unqualifiedTypeName } from "../../api/kinds/schema/index.js";
 import { memoizePerSchema } from "../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
+import { byEntryKey } from "../../api/machinery/compare.js";
 import { parseQuantity, type Quantity } from "../../api/machinery/quantity.js";
 
 type StructFields = Readonly<Record<string, unknown>>;
@@ -81,7 +82,7 @@ function dumpValue(type: TypeRef, value: unknown, absent: FieldNames): string {
       return Array.isArray(value) ? `[${value.map((item) => dumpValue(type.of, item, absent)).join(" ")}]` : NIL;
     case "map": {
       if (value === undefined || value === null) return NIL;
-      const entries = Object.entries(value as StructFields).sort(([a], [b]) => (a < b ? -1 : 1));
+      const entries = Object.entries(value as StructFields).sort(byEntryKey);
       return `map[${entries.map(([key, item]) => `${key}:${dumpValue(type.of, item, absent)}`).join(" ")}]`;
     }
   }

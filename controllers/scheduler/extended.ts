@@ -5,6 +5,7 @@
  */
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
+import { byEntryKey } from "../../api/machinery/compare.js";
 import type { DeviceClass, ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { quantityToNumber } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
@@ -156,9 +157,7 @@ export function buildExtendedClaim(
 ): { readonly claim: ResourceClaim; readonly mappings: ExtendedRequests["mappings"] } | undefined {
   const { initContainers = [], containers } = pod.spec;
   const entries = [...initContainers, ...containers].map((container, index) => ({ container, index }));
-  const wanted = [...state.resources]
-    .filter(([resource]) => comesFromDevices(state, resource, node))
-    .sort(([a], [b]) => (a < b ? -1 : 1));
+  const wanted = [...state.resources].filter(([resource]) => comesFromDevices(state, resource, node)).sort(byEntryKey);
   if (wanted.length === 0) return undefined;
   const requestsPerResource = wanted.map(([resource, className]) =>
     buildResourceRequests(entries, initContainers.length, resource, className),

@@ -1,6 +1,7 @@
 /** The default StorageClasses of each environment, matching `kubectl get sc -o yaml` on the real platform. */
 
 import { DEFAULT_CLASS_ANNOTATION } from "../../api/kinds/storage/storageclass/default-class.js";
+import { byEntryKey } from "../../api/machinery/compare.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import type { StorageClass } from "./api.js";
 
@@ -28,7 +29,7 @@ interface ClassPreset {
 function sortKeysDeep(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeysDeep);
   if (!value || typeof value !== "object") return value;
-  const sortedEntries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  const sortedEntries = Object.entries(value).sort(byEntryKey);
   return Object.fromEntries(sortedEntries.map(([key, child]) => [key, sortKeysDeep(child)]));
 }
 

@@ -1,5 +1,6 @@
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import { compareValues } from "../../api/machinery/compare.js";
 import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
 import { podRestartPolicy, RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
@@ -106,10 +107,7 @@ const toTerminatedState = (exit: ContainerExit): ContainerStateTerminated => ({
   ...(exit.containerID ? { containerID: exit.containerID } : {}),
 });
 
-function byName(a: ContainerRuntime, b: ContainerRuntime): number {
-  if (a.spec.name === b.spec.name) return 0;
-  return a.spec.name < b.spec.name ? -1 : 1;
-}
+const byName = (a: ContainerRuntime, b: ContainerRuntime): number => compareValues(a.spec.name, b.spec.name);
 
 /**
  * Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go

@@ -9,6 +9,7 @@ import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Document, isAlias, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
+import { isRecord } from "../../api/machinery/exact.js";
 import { UserError } from "../../client/user-error.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
 import { mapKeyOf } from "./subjects.js";
@@ -90,8 +91,6 @@ const CHECK_FIELDS = new Set(["name", "get", "holds", "run", "prints", "quiet"])
 
 type LabFields = Readonly<Record<string, unknown>>;
 const isNonEmptyString = (value: unknown): value is string => typeof value === "string" && value !== "";
-const isMapping = (value: unknown): value is LabFields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 const isPositiveNumber = (value: unknown): boolean => Number(value) > 0;
 const isPassPercentage = (value: unknown): boolean => isPositiveNumber(value) && Number(value) <= 100;
 const isCommandList = (value: unknown): boolean => Array.isArray(value) && value.every(isNonEmptyString);
@@ -110,7 +109,7 @@ function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFi
 function* validateLabFields(lab: LabFields): Generator<LabProblem> {
   const { level, minutes, order, exam } = lab;
   yield* unknownFields(lab, LAB_FIELDS, []);
-  if (exam !== undefined && !(isMapping(exam) && isPassPercentage(exam.pass)))
+  if (exam !== undefined && !(isRecord(exam) && isPassPercentage(exam.pass)))
     yield [["exam", "pass"], "must be the percentage of points needed to pass"];
   if (!LEVELS.includes(level as string)) yield [["level"], `must be one of ${LEVELS.join(", ")}`];
   if (!isPositiveNumber(minutes)) yield [["minutes"], "must be a number"];
@@ -157,13 +156,13 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
 
   for (const [i, step] of steps.entries()) {
     const stepPath = ["steps", i];
-    if (!isMapping(step)) return yield [stepPath, "must be a mapping"];
+    if (!isRecord(step)) return yield [stepPath, "must be a mapping"];
     yield* validateStepFields(step, stepPath);
 
     const checks: unknown[] = Array.isArray(step.checks) ? step.checks : [];
     for (const [j, check] of checks.entries()) {
       const checkPath = [...stepPath, "checks", j];
-      if (!isMapping(check)) return yield [checkPath, "must be a mapping"];
+      if (!isRecord(check)) return yield [checkPath, "must be a mapping"];
       yield* validateCheck(check, checkPath);
     }
   }
@@ -225,7 +224,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
 
   keepPrintsAsText(document);
   const fields: unknown = document.toJS();
-  if (!isMapping(fields)) return { mistakes: [withLine(offsetOf(document, []), "must be a mapping")] };
+  if (!isRecord(fields)) return { mistakes: [withLine(offsetOf(document, []), "must be a mapping")] };
   for (const [field, problem] of validateLab(fields))
     mistakes.push(withLine(offsetOf(document, field), `${formatField(field)} ${problem}`));
   return { fields, mistakes };

@@ -1,5 +1,6 @@
 import type { Event } from "../../api/kinds/schema/api/audit.v1.js";
 import type { UserInfo as AuditUser } from "../../api/kinds/schema/api/authentication.v1.js";
+import { byEntryKey } from "../../api/machinery/compare.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
@@ -91,7 +92,7 @@ export function toAuditUser(user: UserInfo): AuditUser {
 
 /** Sorts a map's keys, as Go's JSON encoder does. */
 export const sortMapKeys = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
-  Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
+  Object.fromEntries(Object.entries(map).sort(byEntryKey));
 
 /**
  * Removes managedFields from the JSON of an object, list or Table. Source: pkg/audit request.go

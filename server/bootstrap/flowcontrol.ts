@@ -15,6 +15,7 @@ import type {
   PriorityLevelConfiguration,
   PriorityLevelConfigurationSpec,
 } from "../../api/kinds/schema/api/flowcontrol.v1.js";
+import { isRecord } from "../../api/machinery/exact.js";
 import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 
@@ -46,7 +47,7 @@ export async function ensureFlowControl(services: Services): Promise<void> {
  * a list as a single field.
  */
 function managedFieldPaths(value: unknown, path: string, optionalStructs: readonly string[]): string[] {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];
+  if (!isRecord(value)) return [path];
   const members = Object.entries(value).flatMap(([field, value]) =>
     managedFieldPaths(value, `${path} f:${field}`, optionalStructs),
   );

@@ -11,6 +11,7 @@ import { internalPackage, isRetiredVersion } from "../../api/kinds/retired.js";
 import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { findDefinitionName, schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import { isRecord } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { decodeValue, JsonText } from "./decode.js";
 import { DecodeError } from "./errors.js";
@@ -253,8 +254,7 @@ export function jsonSource(body: Buffer): BodySource {
 export async function yamlSource(body: Buffer): Promise<BodySource> {
   const { yamlToJson, duplicatesMessage } = await loadYaml();
   const { value, duplicateKeyErrors } = await yamlToJson(body);
-  const isObject =
-    typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);
+  const isObject = isRecord(value) && !(value instanceof NumberText);
   const text = {
     value: value as ExactJson,
     entries: () => (isObject ? Object.entries(value as Record<string, ExactJson>) : undefined),
@@ -302,7 +302,7 @@ function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
 export function checkPatchedGvk(value: unknown, expected: ExpectedType): "versioned" | "internal" {
   // A custom object is accepted with any type here, because its validation checks the type.
   if (!expected.schema.builtIn) return "versioned";
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  const isObject = isRecord(value);
   const gvk = interpretTypeMeta({
     value: value as ExactJson,
     entries: () => (isObject ? (Object.entries(value) as [string, ExactJson][]) : undefined),

@@ -5,7 +5,7 @@
  */
 import type { ApiObject } from "../../api/kinds/object.js";
 import { type BuiltInSchema, type KindSchema, memoizePerSchema } from "../../api/kinds/schema/schema.js";
-import { compactJson, RawJson } from "../../api/machinery/exact.js";
+import { compactJson, isRecord, RawJson } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
 import { countJsonKeys, countKeysDeep, type ExactJson, JsonEntries, parseExactly, toPlainJson } from "./json.js";
 import { fastDecodeState, structDecoder } from "./plan.js";
@@ -14,8 +14,6 @@ import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 export type { Decoded } from "./run.js";
 
 const decoderFor = memoizePerSchema((schema: BuiltInSchema) => structDecoder(schema.name));
-
-const isJsonObject = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
  * Decodes an already parsed value, such as the result of a patch, into a canonical object of the schema. `value` is not
@@ -80,7 +78,7 @@ export class JsonText {
 
   /** The entries of the top-level object in order, duplicates included; undefined when it is not an object. */
   entries(): readonly (readonly [string, ExactJson])[] | undefined {
-    if (!isJsonObject(this.value)) return undefined;
+    if (!isRecord(this.value)) return undefined;
     return this.value instanceof JsonEntries
       ? this.value.list
       : Object.entries(this.value as Record<string, ExactJson>);

@@ -10,6 +10,7 @@ import type { FieldNames } from "../../api/kinds/releases/types.js";
 import { goType, isStoredAsJson, requireStructFact, unqualifiedTypeName } from "../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { ZERO_TIME } from "../../api/kinds/time.js";
+import { compareValues } from "../../api/machinery/compare.js";
 import { setOwnProperty } from "../../api/machinery/exact.js";
 import { type ExactJson, JsonEntries, NumberText, RawJson } from "./json.js";
 import { canonicalBase64, InvalidSpecialValue, jsonTypeName, SPECIAL_DECODERS, SPECIAL_ZERO } from "./specials.js";
@@ -342,7 +343,7 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     const keys = distinctKeys(value);
     if (fastDecodeState.countsKeys) fastDecodeState.keyCount += keys.length;
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.isForStorage) return undefined;
-    if (!isSorted(keys)) keys.sort(compareMapKeys);
+    if (!isSorted(keys)) keys.sort(compareValues);
     return tracker ? decodeMapTracked(itemPlan, value, keys, tracker) : decodeMapFast(itemPlan, value, keys);
   };
 }
@@ -394,15 +395,6 @@ function isSorted(keys: readonly string[]): boolean {
     if (keys[i - 1] > keys[i]) return false;
   }
   return true;
-}
-
-/**
- * Compares map keys. Go sorts by bytes, which differs from this UTF-16 order only for surrogates, and real keys have
- * none.
- */
-export function compareMapKeys(a: string, b: string): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
 }
 
 function addToKeyCount(value: unknown): void {

@@ -7,6 +7,7 @@ import { pod } from "../../api/kinds/core/pod/index.js";
 import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { ObjectMeta } from "../../api/kinds/schema/api/meta.v1.js";
+import { compareValues } from "../../api/machinery/compare.js";
 import type { KeyValue } from "../../storage/store.js";
 import { notFound } from "../errors.js";
 import { decodeEntry } from "../pipeline/objects.js";
@@ -21,12 +22,7 @@ import {
 
 const GROUP = "metrics.k8s.io";
 const byName = (a: ObjectMeta, b: ObjectMeta): number =>
-  compareStrings(a.namespace, b.namespace) || compareStrings(a.name, b.name);
-
-function compareStrings(a = "", b = ""): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
+  compareValues(a.namespace ?? "", b.namespace ?? "") || compareValues(a.name ?? "", b.name ?? "");
 
 /** Returns the objects that a request selects. Throws when a named one does not exist. */
 function selectObjects<T extends ApiObject>(

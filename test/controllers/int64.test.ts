@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { compareInt64, incrementInt64, parseInt64, secondsToMs } from "../../api/machinery/int64.js";
+import { compareValues } from "../../api/machinery/compare.js";
+import { incrementInt64, parseInt64, secondsToMs } from "../../api/machinery/int64.js";
 import { deploymentController } from "../../controllers/deployment/index.js";
 import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
 import { until, wire } from "../support/cluster.js";
@@ -19,7 +20,7 @@ describe("int64 values in controllers", () => {
     expect(
       ["1", "+7", "-0", "9007199254740993", String(MAX), "9223372036854775808", "1.0", ""].map(parseInt64),
     ).toEqual([1, 7, 0, 9007199254740993n, MAX, undefined, undefined, undefined]);
-    expect([3, MAX, 1, 9007199254740993n].sort(compareInt64)).toEqual([1, 3, 9007199254740993n, MAX]);
+    expect([3, MAX, 1, 9007199254740993n].sort(compareValues)).toEqual([1, 3, 9007199254740993n, MAX]);
   });
 
   it("overflows the maximum number of seconds to a negative duration, as Go does", () => {

@@ -3,6 +3,7 @@ import path from "node:path";
 import { isKind } from "../../api/kinds/conventions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { parseDuration } from "../../api/kinds/time.js";
+import { isRecord } from "../../api/machinery/exact.js";
 import { prefixError } from "../../client/user-error.js";
 import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
 import { toPortable } from "../../cluster/copies/import-export/portable.js";
@@ -175,8 +176,7 @@ function compile(value: unknown, fieldPath: string): CompiledLoadTemplate {
 
 /** Checks that a value is an object. If `allowedFields` is given, other fields are rejected. */
 function requireObject(value: unknown, fieldPath: string, allowedFields?: readonly string[]): LoadFields {
-  if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new Error(`${fieldPath}: needs fields, such as ${allowedFields?.at(-1) ?? "kind"}`);
+  if (!isRecord(value)) throw new Error(`${fieldPath}: needs fields, such as ${allowedFields?.at(-1) ?? "kind"}`);
   const unknownField = allowedFields && Object.keys(value).find((key) => !allowedFields.includes(key));
   if (unknownField !== undefined)
     throw new Error(`${fieldPath}: unknown field ${unknownField}; valid fields: ${allowedFields?.join(", ")}`);

@@ -1,4 +1,6 @@
 /** Equality and order across types. Source: cel-go common/types: Equal and Compare of each type, compare.go. */
+
+import { compareValues } from "../../machinery/compare.js";
 import { UnorderedList } from "./lists.js";
 import { type AnyMap, CelMap, isMap, mapEntries, mapGet, mapSize } from "./maps.js";
 import { Optional } from "./optional.js";
@@ -63,11 +65,6 @@ function sameObject(a: PlainMap, b: PlainMap): boolean {
   return keys.every((key) => Object.hasOwn(b, key) && equals(a[key], b[key]));
 }
 
-function threeWayCompare(a: number | bigint, b: number | bigint): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
-
 /** Compares two numbers of any numeric types. Returns NaN if either is NaN, or undefined if either is not a number. */
 function compareNumbers(a: CelValue, b: CelValue): number | undefined {
   const x = a instanceof Double || a instanceof Uint ? a.value : a;
@@ -76,7 +73,7 @@ function compareNumbers(a: CelValue, b: CelValue): number | undefined {
     return undefined;
   if (Number.isNaN(x) || Number.isNaN(y)) return Number.NaN;
   // In a comparison with a double, integers are converted to double.
-  return a instanceof Double || b instanceof Double ? threeWayCompare(Number(x), Number(y)) : threeWayCompare(x, y);
+  return a instanceof Double || b instanceof Double ? compareValues(Number(x), Number(y)) : compareValues(x, y);
 }
 
 /** Compares two strings by code point, which matches Go's ordering by UTF-8 bytes. */
@@ -92,9 +89,9 @@ function compareText(a: string, b: string): number {
       x = x >= 0xe000 ? x - 0x800 : x + 0x2000;
       y = y >= 0xe000 ? y - 0x800 : y + 0x2000;
     }
-    return threeWayCompare(x, y);
+    return compareValues(x, y);
   }
-  return threeWayCompare(a.length, b.length);
+  return compareValues(a.length, b.length);
 }
 
 /** Compares two values and returns -1, 0 or 1. Throws if they cannot be ordered. */
@@ -104,6 +101,6 @@ export function compare(a: CelValue, b: CelValue): number {
   if (order !== undefined) return Number.isNaN(order) ? fail("NaN values cannot be ordered") : order;
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);
   if ((a instanceof Timestamp && b instanceof Timestamp) || (a instanceof CelDuration && b instanceof CelDuration))
-    return threeWayCompare(a.ns, b.ns);
+    return compareValues(a.ns, b.ns);
   return a instanceof Uint8Array && b instanceof Uint8Array ? Buffer.compare(a, b) : fail("no such overload");
 }

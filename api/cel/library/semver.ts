@@ -1,4 +1,6 @@
 /** Semantic versions. Sources: apiserver pkg/cel/library/semverlib.go; github.com/blang/semver/v4. */
+
+import { compareValues } from "../../machinery/compare.js";
 import { quote } from "../../machinery/field.js";
 import { invoke, isCelError } from "../evaluate/step.js";
 import { type CelLibrary, fail, intOf, SpecialValue } from "../evaluate/values.js";
@@ -95,8 +97,7 @@ const isSemver = (text: string, normalize = false): boolean => !isCelError(invok
 /** Compares prerelease identifiers. Numeric identifiers sort before alphanumeric ones. */
 function compareIdentifiers(a: Identifier, b: Identifier): number {
   if (typeof a !== typeof b) return typeof a === "bigint" ? -1 : 1;
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
+  return compareValues(a, b);
 }
 
 export function compareVersions(a: Semver, b: Semver): number {

@@ -1,3 +1,5 @@
+import { byEntryKey } from "../../machinery/compare.js";
+
 /**
  * Compares canonical JSON like apiequality.Semantic.DeepEqual. Key order is ignored, and missing, null and empty lists
  * are equal. An empty object differs from a missing one, because it may be a set pointer (`emptyDir: {}`). Use
@@ -36,4 +38,4 @@ const isAbsentOrEmptyList = (value: unknown): boolean =>
 
 /** Sorts a map's keys to match Go's output. A missing map yields undefined, which prints as null. */
 export const sortedMap = <T>(map: Readonly<Record<string, T>> | null | undefined): Record<string, T> | undefined =>
-  map ? Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1))) : undefined;
+  map ? Object.fromEntries(Object.entries(map).sort(byEntryKey)) : undefined;

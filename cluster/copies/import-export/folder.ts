@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { chmod, mkdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { byEntryKey } from "../../../api/machinery/compare.js";
 
 /** The file that lists the exported files with their hashes. A later export removes only these. */
 export const EXPORT_INDEX_FILE = ".mockube-export";
@@ -142,9 +143,7 @@ const isSafeRelativePath = (relativePath: string): boolean =>
   !relativePath.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
 
 async function writeExportIndex(folder: string, entries: ReadonlyMap<string, string>): Promise<void> {
-  const lines = [...entries]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([relativePath, hash]) => `${hash}  ${relativePath}\n`);
+  const lines = [...entries].sort(byEntryKey).map(([relativePath, hash]) => `${hash}  ${relativePath}\n`);
   const text = INDEX_HEADER + lines.join("");
   if ((await readIfExists(folder, EXPORT_INDEX_FILE)) !== text)
     await replaceFile(path.join(folder, EXPORT_INDEX_FILE), text);

@@ -2,6 +2,7 @@ import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { MultilineError, textOfFile } from "../../../api/kinds/text.js";
+import { isRecord } from "../../../api/machinery/exact.js";
 import { readTextFile } from "../../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
 import { findTemplateLine, isTemplate } from "./templates.js";
@@ -95,13 +96,9 @@ const parseManifest = (document: SourceDocument, source: string): Promise<unknow
     throw new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
   });
 
-type ManifestFields = Readonly<Record<string, unknown>>;
-const isFields = (value: unknown): value is ManifestFields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 function extractObjects(value: unknown, source: string): ApiObject[] {
   if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
-  if (!isFields(value)) throw new Error(`${source}: not a Kubernetes object`);
+  if (!isRecord(value)) throw new Error(`${source}: not a Kubernetes object`);
   const { apiVersion, kind, items, metadata } = value;
   const missing = ["apiVersion", "kind"].filter((field) => typeof value[field] !== "string" || value[field] === "");
   if (missing.length > 0) throw new Error(`${source}: not a Kubernetes object: it has no ${missing.join(" and no ")}`);
@@ -109,8 +106,8 @@ function extractObjects(value: unknown, source: string): ApiObject[] {
   if (Array.isArray(items) && String(kind).endsWith("List")) {
     // The items of a list such as ConfigMapList may lack apiVersion and kind.
     const typeMeta = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
-    return items.flatMap((item) => extractObjects(isFields(item) ? { ...typeMeta, ...item } : item, source));
+    return items.flatMap((item) => extractObjects(isRecord(item) ? { ...typeMeta, ...item } : item, source));
   }
-  if (!isFields(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
+  if (!isRecord(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
   return [value as ApiObject];
 }

@@ -10,6 +10,7 @@ import type {
   IngressBackend,
   IngressServiceBackend,
 } from "../../../api/kinds/schema/api/networking.v1.js";
+import { compareValues } from "../../../api/machinery/compare.js";
 
 export interface ServiceBackend extends IngressServiceBackend {
   readonly namespace: string;
@@ -96,9 +97,7 @@ function toLiteralLocations(paths: readonly DeclaredPath[]): IngressPath[] {
 
 /** Sorts longer paths first, and paths of equal length in reverse alphabetical order. */
 function compareLongestFirst({ path: a }: DeclaredPath, { path: b }: DeclaredPath): number {
-  if (a.length !== b.length) return b.length - a.length;
-  if (a === b) return 0;
-  return a < b ? 1 : -1;
+  return b.length - a.length || compareValues(b, a);
 }
 
 /** Makes every path a pattern. A Prefix path that is also declared as Exact gets a trailing slash. */

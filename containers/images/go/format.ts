@@ -1,5 +1,7 @@
 /** Values as Go's standard library prints them. */
 import { parseDuration } from "../../../api/kinds/time.js";
+import { byEntryKey } from "../../../api/machinery/compare.js";
+import { isRecord } from "../../../api/machinery/exact.js";
 import type { Stat } from "../../files/files.js";
 import { formatMode } from "../../shell/modes.js";
 
@@ -30,8 +32,8 @@ export function readDuration(text: string): number | undefined {
 
 /** A replacer for JSON.stringify that sorts the keys of each object. */
 function sortKeys(_key: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  if (!isRecord(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(byEntryKey));
 }
 
 const toUnicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;

@@ -3,14 +3,15 @@
  * as in MongoDB's Extended JSON.
  */
 import { randomBytes } from "node:crypto";
+import { compareValues } from "../../../api/machinery/compare.js";
+import { isRecord } from "../../../api/machinery/exact.js";
 
 export type MongoValue = string | number | boolean | null | undefined | readonly MongoValue[] | MongoDocument;
 export interface MongoDocument {
   readonly [name: string]: MongoValue;
 }
 
-export const isDocument = (value: unknown): value is MongoDocument =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
+export const isDocument = (value: unknown): value is MongoDocument => isRecord(value);
 
 /** The Extended JSON type of a value, if it has one. */
 export const extendedJsonType = (value: MongoValue): string | undefined => {
@@ -49,6 +50,5 @@ export function compare(a: MongoValue, b: MongoValue): number | undefined {
   if (isNumeric(left) && isNumeric(right)) return Number(left) - Number(right);
   if (typeof left !== "string" || typeof right !== "string" || extendedJsonType(a) !== extendedJsonType(b))
     return undefined;
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+  return compareValues(left, right);
 }

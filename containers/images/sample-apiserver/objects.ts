@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { isObject } from "../../../api/kinds/go-fmt.js";
 import { parseLabelSelector } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
+import { byEntryKey } from "../../../api/machinery/compare.js";
 
 export const GROUP = "wardle.example.com";
 
@@ -91,7 +92,7 @@ export class SampleObjectStore {
     const { matches } = parseLabelSelector(selector);
     const items = [...this.objects]
       .filter(([key, { metadata }]) => key.startsWith(prefix) && matches(metadata.labels ?? {}))
-      .sort(([a], [b]) => (a < b ? -1 : 1));
+      .sort(byEntryKey);
     return {
       resourceVersion: String(this.revision),
       items: items.map(([, object]) => this.toVersion(apiPath, object)),

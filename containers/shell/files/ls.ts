@@ -1,4 +1,6 @@
 /** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
+
+import { compareValues } from "../../../api/machinery/compare.js";
 import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
@@ -7,7 +9,6 @@ import { formatMode } from "../modes.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { formatGnuSize, formatHumanSize, formatRoundedSize, roundUpToBlocks } from "../sizes.js";
 import { textWidth } from "../terminal/width.js";
-import { compareValues } from "../text/order.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../users.js";
 import { formatColumns } from "./columns.js";
 import { join } from "./copying.js";

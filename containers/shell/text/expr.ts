@@ -1,10 +1,11 @@
+import { compareValues } from "../../../api/machinery/compare.js";
 import type { Program } from "../../program.js";
 import { withErrorExitCode } from "../complain.js";
 import { OPERATIONS } from "../language/arithmetic.js";
 import { CommandError } from "../options.js";
 import { parseBinaryOperators } from "../precedence.js";
 import { fromBinaryString, toBinaryString } from "./bytes.js";
-import { COMPARISON_OPERATORS, compareValues } from "./order.js";
+import { COMPARISON_OPERATORS } from "./order.js";
 import { Regex } from "./regex.js";
 
 /** Operators, from the lowest precedence to the highest. */

@@ -1,6 +1,7 @@
 /** Sorts ports and subsets in upstream's order, which is by the hash of a text dump of their Go structs. */
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
 import type * as discoveryV1 from "../../../api/kinds/schema/api/discovery.v1.js";
+import { compareValues } from "../../../api/machinery/compare.js";
 
 const FNV_PRIME = (1n << 88n) + 0x13bn;
 const FNV_OFFSET_BASIS = 0x6c62272e07bb014262b821756295c58dn;
@@ -44,16 +45,11 @@ const dumpList = <T>(type: string, items: readonly T[] | undefined, dumpItem: (i
 export const dumpSubset = (subset: EndpointSubset): string =>
   `(v1.EndpointSubset){Addresses:${dumpList("v1.EndpointAddress", subset.addresses, addressFields)} NotReadyAddresses:${dumpList("v1.EndpointAddress", subset.notReadyAddresses, addressFields)} Ports:${dumpList("v1.EndpointPort", subset.ports, subsetPortFields)}}`;
 
-export function compareStrings(a: string, b: string): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
-
 /** Sorts by the hash of each item's dump. */
 export function sortByHash<T>(items: readonly T[], dump: (item: T) => string): T[] {
   if (items.length < 2) return [...items];
   return items
     .map((item) => ({ item, hash: fnv128a(dump(item)) }))
-    .sort((a, b) => compareStrings(a.hash, b.hash))
+    .sort((a, b) => compareValues(a.hash, b.hash))
     .map(({ item }) => item);
 }

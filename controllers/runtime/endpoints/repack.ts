@@ -1,5 +1,6 @@
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
-import { compareStrings, dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
+import { compareValues } from "../../../api/machinery/compare.js";
+import { dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
 
 interface AddressesOfPort {
   /** Undefined for the addresses of subsets without ports. */
@@ -15,7 +16,7 @@ interface SubsetGroup {
 }
 
 const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
-  compareStrings(a.ip, b.ip) || compareStrings(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
+  compareValues(a.ip, b.ip) || compareValues(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
 function collectAddressesByPort(subsets: readonly EndpointSubset[]): Iterable<AddressesOfPort> {
   // Equal addresses share one object, so that they can be map keys.

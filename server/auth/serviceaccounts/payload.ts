@@ -1,4 +1,6 @@
 /** Parses the claims in a token's payload, with Go's error messages. Sources: go-jose jwt/claims.go, encoding/json. */
+
+import { isRecord } from "../../../api/machinery/exact.js";
 import { InvalidCredentialsError } from "../authenticator.js";
 import type { TokenClaims } from "./claims.js";
 import type { SecretClaims } from "./secret-tokens.js";
@@ -44,7 +46,7 @@ function decodeStruct(
   type: string,
   fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>,
 ): TokenPayload {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw mismatch(value, type);
+  if (!isRecord(value)) throw mismatch(value, type);
   const decoded: Record<string, unknown> = {};
   for (const [name, kind] of Object.entries(fields)) {
     const field = (value as TokenPayload)[name];

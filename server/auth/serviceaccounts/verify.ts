@@ -1,5 +1,6 @@
 /** Authenticates service account tokens. Source: pkg/serviceaccount/jwt.go jwtTokenAuthenticator. */
 import { createHash } from "node:crypto";
+import { isRecord } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { loadOnce } from "../../codec/lazy.js";
 import type { UserInfo } from "../../pipeline/types.js";
@@ -65,9 +66,7 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
   if (text === "" || !isBase64Url(text)) return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
-    return typeof value === "object" && value !== null && !Array.isArray(value)
-      ? (value as Record<string, unknown>)
-      : undefined;
+    return isRecord(value) ? value : undefined;
   } catch {
     return undefined;
   }

@@ -4,7 +4,7 @@
  */
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
-import { compareMapKeys } from "../plan.js";
+import { compareValues } from "../../../api/machinery/compare.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
 import type { ProtobufSink } from "./sink.js";
 import { createSpecialEncoder, isAbsent } from "./specials.js";
@@ -179,7 +179,7 @@ function mapWriter(
   const omitsAbsent = valueType.k === "scalar" && valueType.name === "bytes";
   return (writer, map) => {
     if (!map) return;
-    for (const key of Object.keys(map).sort(compareMapKeys)) {
+    for (const key of Object.keys(map).sort(compareValues)) {
       const value = map[key];
       writer.tag(fieldNumber, WireType.LengthDelimited).fork();
       writer.tag(1, WireType.LengthDelimited).string(key);

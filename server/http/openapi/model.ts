@@ -3,6 +3,8 @@
  * from these descriptions.
  */
 
+import { compareValues } from "../../../api/machinery/compare.js";
+
 /** A JSON document, or a part of one. */
 export interface OpenApiDocument {
   [key: string]: unknown;
@@ -45,12 +47,7 @@ export const STATUS_DESCRIPTIONS: Readonly<Record<number, string>> = { 200: "OK"
 /** The order of methods in a path item. */
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];
 
-function compareStrings(a: string, b: string): number {
-  if (a < b) return -1;
-  return a > b ? 1 : 0;
-}
-
-const byNameAndLocation = (a: Param, b: Param): number => compareStrings(a.name, b.name) || compareStrings(a.in, b.in);
+const byNameAndLocation = (a: Param, b: Param): number => compareValues(a.name, b.name) || compareValues(a.in, b.in);
 const keyOf = (param: Param): string => `${param.in} ${param.name}`;
 
 /** Returns the parameters that all of the routes have. */
@@ -76,7 +73,7 @@ export function buildPaths(
   for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
 
   const items: OpenApiDocument = {};
-  for (const [path, pathRoutes] of [...paths].sort(([a], [b]) => compareStrings(a, b))) {
+  for (const [path, pathRoutes] of [...paths].sort(([a], [b]) => compareValues(a, b))) {
     const common = findCommonParams(pathRoutes);
     const commonKeys = new Set(common.map(keyOf));
     const item: OpenApiDocument = {};

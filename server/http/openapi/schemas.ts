@@ -1,6 +1,7 @@
 import { DEFAULT_RELEASE, type Release } from "../../../api/kinds/releases/index.js";
 import type { Descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../api/kinds/schema/index.js";
+import { byEntryKey } from "../../../api/machinery/compare.js";
 import type { OpenApiDocument, Payload } from "./model.js";
 
 /** Descriptions of definitions and their fields. */
@@ -112,7 +113,7 @@ export class OpenApiSchemaBuilder {
 
   /** Returns the definitions that have been added, keyed and sorted by name. */
   toDocument(): OpenApiDocument {
-    return Object.fromEntries([...this.definitions].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries([...this.definitions].sort(byEntryKey));
   }
 
   private addDefinition(name: string): void {

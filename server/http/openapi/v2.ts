@@ -1,3 +1,4 @@
+import { byEntryKey } from "../../../api/machinery/compare.js";
 import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
 import type { OpenApiSchemaBuilder } from "./schemas.js";
 import { buildInfo } from "./v3.js";
@@ -64,7 +65,7 @@ class SharedParameters {
   }
 
   toDocument(): OpenApiDocument {
-    return Object.fromEntries([...this.parametersByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return Object.fromEntries([...this.parametersByKey].sort(byEntryKey));
   }
 }
 

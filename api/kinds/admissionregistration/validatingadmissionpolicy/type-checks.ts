@@ -6,6 +6,7 @@
 import { admissionEnvironment } from "../../../cel/admission.js";
 import type { CelEnvironment, Type } from "../../../cel/index.js";
 import { DYN } from "../../../cel/types.js";
+import { compareValues } from "../../../machinery/compare.js";
 import { TypeNames } from "../../apiextensions/rules/types.js";
 import type { KindCatalogue } from "../../catalogue.js";
 import type { Kind } from "../../kind.js";
@@ -54,10 +55,7 @@ function kindsOfRule(
 
 const sortKey = ({ group, version, kind }: Kind): string => [group, version, kind].join("\n");
 
-const byName = (a: Kind, b: Kind): number => {
-  if (sortKey(a) === sortKey(b)) return 0;
-  return sortKey(a) < sortKey(b) ? -1 : 1;
-};
+const byName = (a: Kind, b: Kind): number => compareValues(sortKey(a), sortKey(b));
 
 /** Returns the distinct kinds that a policy's rules name. Stops after the first rule that names too many kinds. */
 function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds: KindCatalogue): readonly Kind[] {

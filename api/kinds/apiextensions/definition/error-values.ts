@@ -2,6 +2,8 @@
  * Formats schemas and versions for error messages. Upstream's internal types have no JSON tags, so every field appears
  * under its Go name. Source: apiextensions-apiserver pkg/apis/apiextensions/types.go, types_jsonschema.go.
  */
+
+import { byEntryKey } from "../../../machinery/compare.js";
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
@@ -35,7 +37,7 @@ const mapOf =
   (value) =>
     Object.fromEntries(
       Object.entries(value as object)
-        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .sort(byEntryKey)
         .map(([key, item]) => [key, formatItem(item)]),
     );
 

@@ -2,6 +2,8 @@
  * Checks that a schema is structural, which means that it declares every value's type outside of value validations such
  * as `anyOf`. Source: apiextensions-apiserver pkg/apiserver/schema/validation.go.
  */
+
+import { compareValues } from "../../../machinery/compare.js";
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { regExpError } from "../../../regexp/index.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
@@ -95,10 +97,7 @@ export function structuralErrors(schema: JSONSchemaProps, path: string): FieldEr
 function sortedByText(errors: FieldError[]): FieldError[] {
   if (errors.length < 2) return errors;
   const entries = errors.map((error) => ({ text: `${error.field}: ${error.message}`, error }));
-  entries.sort((a, b) => {
-    if (a.text === b.text) return 0;
-    return a.text < b.text ? -1 : 1;
-  });
+  entries.sort((a, b) => compareValues(a.text, b.text));
   return entries.map(({ error }) => error);
 }
 

@@ -13,7 +13,7 @@ import {
   type PlainMap,
   Timestamp,
 } from "../../../cel/evaluate/values.js";
-import { ExactEntries, NumberText, RawJson } from "../../../machinery/exact.js";
+import { ExactEntries, isRecord, NumberText, RawJson } from "../../../machinery/exact.js";
 import { int64 } from "../../../machinery/int64.js";
 import type { Structural } from "../structural.js";
 import { withObjectMeta } from "./metadata.js";
@@ -110,7 +110,7 @@ function objectReader(node: Structural, usage: FieldUsage, keepListTypes: boolea
   if (fieldReaders.length === 0) return undefined;
 
   return (value) => {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+    if (!isRecord(value)) return value;
     let copy: Record<string, unknown> | undefined;
     for (const [name, read] of fieldReaders) {
       const before = (value as PlainMap)[name];
@@ -128,7 +128,7 @@ function mapReader(values: Structural, keepListTypes: boolean): ValueReader | un
   const read = createValueReader(values, ENTIRE_VALUE, keepListTypes);
   if (!read) return undefined;
   return (value) =>
-    typeof value === "object" && value !== null && !Array.isArray(value)
+    isRecord(value)
       ? (Object.fromEntries(Object.entries(value as PlainMap).map(([key, item]) => [key, read(item)])) as PlainMap)
       : value;
 }

@@ -2,6 +2,8 @@
  * Reads typed values from JSON that a user may have written by hand. As in Go's encoding/json, field names are
  * case-insensitive, null counts as absent, and a value of the wrong type is an error.
  */
+
+import { isRecord } from "../../../machinery/exact.js";
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import { canonicalTime } from "../../time.js";
 
@@ -10,12 +12,10 @@ class UnmarshalTypeError extends Error {}
 
 type JsonFields = Readonly<Record<string, unknown>>;
 
-const isFields = (value: unknown): value is JsonFields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 const isInt32 = (value: unknown): value is number => typeof value === "number" && value === (value | 0);
 const isStringList = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((item) => typeof item === "string");
-const isStringMap = (value: unknown): boolean => isFields(value) && isStringList(Object.values(value));
+const isStringMap = (value: unknown): boolean => isRecord(value) && isStringList(Object.values(value));
 
 /** Reads typed fields from a JSON object. Absent and null fields both yield undefined. */
 export class JsonObjectReader {
@@ -103,7 +103,7 @@ function convertOrThrow<T>(name: string, read: () => T): T {
 }
 
 function expectObject(value: unknown): JsonFields {
-  if (!isFields(value)) throw new UnmarshalTypeError();
+  if (!isRecord(value)) throw new UnmarshalTypeError();
   return value;
 }
 

@@ -2,6 +2,8 @@
  * Validates the legacy Node annotations for taints and `preferAvoidPods`. Source: pkg/apis/core/validation
  * ValidateNodeSpecificAnnotations.
  */
+
+import { isRecord } from "../../../machinery/exact.js";
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import type { Taint } from "../../schema/api/core.v1.js";
 import { goJSONError, readGoStructs } from "../../validation/go-json-text.js";
@@ -21,8 +23,6 @@ function lowercaseKeys(value: unknown): unknown {
   );
 }
 
-const isJsonObject = (value: unknown): value is AnnotationFields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 const jsonTypeName = (value: unknown): string => {
   if (Array.isArray(value)) return "array";
   return typeof value === "boolean" ? "bool" : typeof value;
@@ -45,8 +45,8 @@ function parseTaints(text: string): Taint[] | string {
 
 function validateAvoidPodsEntry(entry: unknown, i: number): FieldError[] {
   const fieldPath = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
-  const signature = isJsonObject(entry) && isJsonObject(entry.podSignature) ? entry.podSignature : {};
-  if (!isJsonObject(signature.podController)) return [required(fieldPath)];
+  const signature = isRecord(entry) && isRecord(entry.podSignature) ? entry.podSignature : {};
+  if (!isRecord(signature.podController)) return [required(fieldPath)];
   return signature.podController.controller === false
     ? [invalid(`${fieldPath}.PodController.Controller`, false, "must point to a controller")]
     : [];

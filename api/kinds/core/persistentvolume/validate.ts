@@ -1,6 +1,7 @@
 /** Source: pkg/apis/core/validation ValidatePersistentVolume(Update), pkg/volume/validation. */
 
 import { posix } from "node:path";
+import { byEntryKey } from "../../../machinery/compare.js";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -47,7 +48,7 @@ const MOUNTABLE: readonly (keyof PersistentVolumeSpec)[] = [
 
 function validateCapacity(resources: Record<string, string> | undefined): FieldError[] {
   const capacity = resources ?? {};
-  const entries = Object.entries(capacity).sort(([a], [b]) => (a < b ? -1 : 1));
+  const entries = Object.entries(capacity).sort(byEntryKey);
   const errors: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
   if (capacity.storage === undefined || entries.length > 1) {
     const badValue = resources

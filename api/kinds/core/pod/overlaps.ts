@@ -2,6 +2,8 @@
  * Finds files of one volume that overwrite each other. Source: pkg/api/pod/warnings.go
  * warningsForOverlappingVirtualPaths.
  */
+
+import { compareValues } from "../../../machinery/compare.js";
 import { quote } from "../../../machinery/field.js";
 import type { Volume, VolumeProjection } from "../../schema/api/core.v1.js";
 
@@ -34,10 +36,7 @@ interface NumberedPath {
 /** Sorts the paths, which puts each directly before its descendants. Empty paths are dropped. */
 function sortPaths(paths: readonly string[]): NumberedPath[] {
   const numbered = paths.map((path, index) => ({ index, path: `${path}/` })).filter(({ path }) => path !== "/");
-  return numbered.sort((a, b) => {
-    if (a.path < b.path) return -1;
-    return a.path > b.path ? 1 : a.index - b.index;
-  });
+  return numbered.sort((a, b) => compareValues(a.path, b.path) || a.index - b.index);
 }
 
 /** Visits each of the volume's first `limit` paths, with the preceding sorted paths that equal or contain it. */

@@ -2,6 +2,8 @@
  * ReplicationController. Sources: pkg/registry/core/replicationcontroller, pkg/apis/core/validation
  * ValidateReplicationController.
  */
+
+import { byEntryKey } from "../../../machinery/compare.js";
 import { type FieldError, invalid, notFound, required } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { workloadScale } from "../../apps/scale.js";
@@ -104,7 +106,7 @@ const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
 /** Rejects changes to fields that an annotation `non-convertible.kubernetes.io/FIELD` marks. */
 function validateNonConvertible(object: ReplicationController, old: ReplicationController): FieldError[] {
   const errors: FieldError[] = [];
-  const annotations = Object.entries(old.metadata.annotations ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  const annotations = Object.entries(old.metadata.annotations ?? {}).sort(byEntryKey);
   for (const [key, value] of annotations) {
     const parts = key.split("/");
     if (!key.startsWith(NON_CONVERTIBLE) || parts.length !== 2) continue;

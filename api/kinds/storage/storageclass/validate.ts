@@ -2,6 +2,8 @@
  * Validates new and updated StorageClasses, and warns about deprecated topology labels. Source:
  * pkg/apis/storage/validation ValidateStorageClass(Update), pkg/api/storage.
  */
+
+import { byEntryKey } from "../../../machinery/compare.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../../machinery/field.js";
 import { flagDuplicates } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -56,7 +58,7 @@ function validateTopologyTerm(term: TopologySelectorTerm, path: string): FieldEr
 function canonicalTerm(term: TopologySelectorTerm): string {
   const valuesByKey = new Map<string, string[]>();
   for (const { key, values } of term.matchLabelExpressions ?? []) valuesByKey.set(key, [...new Set(values)].sort());
-  return JSON.stringify([...valuesByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify([...valuesByKey].sort(byEntryKey));
 }
 
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {

@@ -1,8 +1,8 @@
+import { compareValues } from "../../../../api/machinery/compare.js";
 import { memoize } from "../../memoize.js";
 import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { formatNumber } from "../format.js";
-import { compareValues } from "../order.js";
 import { Regex } from "../regex.js";
 
 /** A string that comes from input. It compares numerically if it looks like a number. */

@@ -1,5 +1,5 @@
+import { compareValues } from "../../../../api/machinery/compare.js";
 import { CommandError } from "../../options.js";
-import { compareValues } from "../order.js";
 
 /** A fixed-point number, with the value `digits` / 10 ** `scale`. */
 export interface Decimal {

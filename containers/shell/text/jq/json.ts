@@ -2,7 +2,8 @@
  * jq's JSON values, with parsing, formatting and ordering. Objects are Maps, because a plain object would reorder
  * integer keys.
  */
-import { compareValues } from "../order.js";
+
+import { compareValues } from "../../../../api/machinery/compare.js";
 import { TextScanner } from "../scanner.js";
 
 export type JqJson = null | boolean | number | string | readonly JqJson[] | JsonObject;

@@ -1,6 +1,7 @@
 /** The MutatingAdmissionWebhook admission plugin. Source: apiserver pkg/admission/plugin/webhook/mutating. */
 import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
+import { byEntryKey } from "../../../../api/machinery/compare.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
 import { PendingDecision } from "../../deciding.js";
@@ -160,4 +161,4 @@ class WebhookDispatch {
 
 /** Sorts a patch operation's keys, as Go does after decoding it into a map. */
 const sortKeys = (operation: object | null): object | null =>
-  operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));
+  operation && Object.fromEntries(Object.entries(operation).sort(byEntryKey));

@@ -4,6 +4,8 @@
  * once built, and share their unchanged parts. An operation that changes nothing returns the same set, so callers can
  * detect that with `===`. Source: structured-merge-diff fieldpath/set.go.
  */
+
+import { byEntryKey } from "../../../../api/machinery/compare.js";
 import { parseJson } from "../../../codec/json.js";
 import type { MergeType } from "./types.js";
 
@@ -306,7 +308,7 @@ export function keyFields(element: string): KeyFields {
   const fields = parseJson(element.slice("k:".length));
   if (typeof fields !== "object" || fields === null || Array.isArray(fields))
     throw new Error(`expect { or n in ${element}`);
-  const result = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
+  const result = Object.entries(fields).sort(byEntryKey);
   if (parsedKeys.size >= MAX_CACHED_KEYS) parsedKeys.clear();
   parsedKeys.set(element, result);
   return result;

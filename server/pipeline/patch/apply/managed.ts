@@ -4,6 +4,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import { compareValues } from "../../../../api/machinery/compare.js";
 import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { type FieldSet, unionOf } from "./field-set.js";
@@ -86,17 +87,12 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | n
 
 const epochSeconds = (time: string | undefined): number => (time ? Math.floor(Date.parse(time) / 1000) : 0);
 
-function compareStrings(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
-}
-
 const compareTimes = (left: string | undefined, right: string | undefined): number =>
   left === right ? 0 : epochSeconds(left) - epochSeconds(right);
 
 function compareEntries(left: ManagedFieldsEntry, right: ManagedFieldsEntry): number {
   const compareField = (key: "operation" | "manager" | "apiVersion" | "subresource"): number =>
-    compareStrings(left[key] ?? "", right[key] ?? "");
+    compareValues(left[key] ?? "", right[key] ?? "");
   return (
     compareField("operation") ||
     compareTimes(left.time, right.time) ||

@@ -1,6 +1,7 @@
 /** Helpers for classifying, identifying and comparing typed values. */
 
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
+import { byEntryKey } from "../../../../api/machinery/compare.js";
 import { RawJson, setOwnProperty } from "../../../../api/machinery/exact.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { getOwnValue } from "../../../codec/specials.js";
@@ -69,7 +70,7 @@ function keyedItemElement(list: ListType, item: unknown): string {
       `associative list with keys has an element that omits all key fields [${list.keys.map(quote).join(" ")}] (and doesn't have default values for any key fields)`,
     );
   }
-  if (fields.length > 1) fields.sort(([a], [b]) => (a < b ? -1 : 1));
+  if (fields.length > 1) fields.sort(byEntryKey);
   return keyElement(fields);
 }
 

@@ -1,4 +1,6 @@
 /** Source: pkg/quota/v1/evaluator/core/pods.go. */
+
+import { byEntryKey } from "../../../../machinery/compare.js";
 import { secondsToMs } from "../../../../machinery/int64.js";
 import {
   addResourceLists,
@@ -93,7 +95,7 @@ function describeMissing(required: readonly string[], pod: Pod): string | undefi
   if (containersByMissingResource.size === 0) return undefined;
 
   const texts = [...containersByMissingResource]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(byEntryKey)
     .map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
   return `must specify ${texts.join("; ")}`;
 }
