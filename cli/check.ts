@@ -6,6 +6,7 @@ import { UserError } from "../client/user-error.js";
 import { type Finding, formatFinding, formatList, NOT_RUN } from "../cluster/check/finding.js";
 import type { CheckReport } from "../cluster/check/index.js";
 import { green, print, printJson, printProgress, red } from "./print.js";
+import { targetSuggestedCommands } from "./suggested-commands.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
 
 interface CheckFlags extends ListFlags {
@@ -98,7 +99,8 @@ function formatReport({ workloads, findings }: CheckReport, passed: boolean): st
 
 async function check(flags: CheckFlags, command: Command): Promise<void> {
   if (flags.namespace === "") throw new UserError("--namespace may not be empty");
-  const api = await connect(resolveKubeconfig(command, flags));
+  const kubeconfigs = resolveKubeconfig(command, flags);
+  const api = await connect(kubeconfigs);
   const query = new URLSearchParams({
     namespace: flags.namespace ?? "",
     within: flags.timeout,
@@ -107,9 +109,10 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
 
   printProgress(`Waiting up to ${flags.timeout} for rollouts`);
   const clearProgress = (): void => printProgress();
-  const report: CheckReport = await requireSuccess(api.request("POST", `/mockube/check?${query}`)).finally(
+  const response: CheckReport = await requireSuccess(api.request("POST", `/mockube/check?${query}`)).finally(
     clearProgress,
   );
+  const report = targetSuggestedCommands(response, kubeconfigs);
 
   const passed = !report.findings.some(
     ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),

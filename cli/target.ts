@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Command } from "commander";
 import { decodeText } from "../api/kinds/text.js";
 import { clusterNameOf, namedClusterFolder } from "../client/named-clusters.js";
@@ -32,12 +33,16 @@ export const addTargetFlags = (command: Command): Command =>
 /** The refusals that `resolveKubeconfig` throws. The hook does not, because some flags make a command need no cluster. */
 const refusals = new WeakMap<Command, string>();
 
-/** If a state folder selects the cluster, checks that the server in its kubeconfig owns it. */
+/** If a state folder selects the cluster, checks that the server in its kubeconfig, or in `--kubeconfig`, owns it. */
 async function verifyStateFolder(command: Command): Promise<void> {
   const { kubeconfig, state = DEFAULT_STATE_FOLDER } = command.opts<TargetFlags>();
-  if (candidateKubeconfigs(command, kubeconfig).length > 0) return;
-  const { describeForeignServer } = await import("./lifecycle/ownership.js");
-  const refusal = await describeForeignServer(path.resolve(state));
+  const isExplicit = command.getOptionValueSource("state") === "cli";
+  if (!isExplicit && candidateKubeconfigs(command, kubeconfig).length > 0) return;
+  const { describeForeignKubeconfig, describeForeignServer } = await import("./lifecycle/ownership.js");
+  const folder = path.resolve(state);
+  const refusal = await (kubeconfig === undefined
+    ? describeForeignServer(folder)
+    : describeForeignKubeconfig(folder, kubeconfig));
   if (refusal) refusals.set(command, refusal);
 }
 
@@ -68,7 +73,10 @@ function defaultKubeconfigIfMockube(): string[] {
 /** Returns the file from `--kubeconfig`, or else kubectl's files. An empty list means to use the state folder. */
 function candidateKubeconfigs(command: Command, kubeconfig: string | undefined): string[] {
   if (kubeconfig !== undefined) return [kubeconfig];
-  if (command.getOptionValueSource("state") === "cli") return [];
+  return command.getOptionValueSource("state") === "cli" ? [] : kubectlKubeconfigs();
+}
+
+function kubectlKubeconfigs(): string[] {
   const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
   return envFiles.length > 0 ? envFiles : defaultKubeconfigIfMockube();
 }
@@ -99,3 +107,10 @@ export function resolveKubeconfig(
     ),
   );
 }
+
+/** Whether kubectl and mockube both use these resolved files when they get no flags. */
+export const isKubectlDefault = (files: readonly string[]): boolean =>
+  isDeepStrictEqual(
+    files,
+    kubectlKubeconfigs().map((file) => path.resolve(file)),
+  );

@@ -4,6 +4,7 @@ import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
 import type { Explanation } from "../cluster/index.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
+import { targetSuggestedCommands } from "./suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface WhyFlags extends TargetFlags {
@@ -51,7 +52,8 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
-    explanations.push((await requireSuccess(api.request("GET", `/mockube/why?${query}`))) as Explanation);
+    const explanation = (await requireSuccess(api.request("GET", `/mockube/why?${query}`))) as Explanation;
+    explanations.push(targetSuggestedCommands(explanation, file));
   }
 
   if (flags.output === "text") {

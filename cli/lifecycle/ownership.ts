@@ -31,12 +31,14 @@ function isLockHolder(url: string, state: string): boolean {
   return actual.port === recorded.port && [recorded.hostname, "localhost"].includes(actual.hostname);
 }
 
+const readFolderUrl = async (state: string): Promise<string | undefined> =>
+  (await readKubeconfig(path.join(state, "kubeconfig")).catch(() => undefined))?.url;
+
 /**
- * Returns a message if the kubeconfig in a state folder leads to a server that does not own the folder. An unreadable
- * kubeconfig or a closed port leads nowhere, and is left for the command to report.
+ * Returns the server of a kubeconfig if it does not own the state folder. An unreadable kubeconfig or a closed port
+ * leads nowhere, and is left for the command to report.
  */
-export async function describeForeignServer(state: string): Promise<string | undefined> {
-  const file = path.join(state, "kubeconfig");
+async function findForeignServer(state: string, file: string): Promise<{ url: string; state?: string } | undefined> {
   const access = await readKubeconfig(file).catch(() => undefined);
   if (!access || !URL.canParse(access.url)) return undefined;
   const { code, body } = await controlRequest(access, "GET", "status", STATUS_TIMEOUT_MS).catch(
@@ -48,12 +50,28 @@ export async function describeForeignServer(state: string): Promise<string | und
 
   // Labs, the library and older releases report no folder, and a server in a container knows it by another path. A
   // folder without a store may just hold the kubeconfig of a cluster in memory.
-  const isOwner = hasCluster(state) ? isLockHolder(access.url, state) : !hasCluster(reported?.state);
-  if (isOwner) return undefined;
+  const isOwner = hasCluster(state)
+    ? isLockHolder(access.url, state)
+    : !hasCluster(reported?.state) && (await readFolderUrl(state)) === access.url;
+  return isOwner ? undefined : { url: access.url, state: reported?.state };
+}
 
-  const other = reported?.state === undefined ? "" : ` but the one in ${reported.state}`;
+/** Returns a message if a command was given a state folder and a kubeconfig of different clusters. */
+export async function describeForeignKubeconfig(state: string, file: string): Promise<string | undefined> {
+  const server = await findForeignServer(state, file);
+  if (!server) return undefined;
+  return `the server in ${file}, ${server.url}, is not the cluster in ${state}: pass either --kubeconfig or ${formatStateFlag(state)}`;
+}
+
+/** Returns a message if the kubeconfig in a state folder leads to a server that does not own the folder. */
+export async function describeForeignServer(state: string): Promise<string | undefined> {
+  const file = path.join(state, "kubeconfig");
+  const server = await findForeignServer(state, file);
+  if (!server) return undefined;
+
+  const other = server.state === undefined ? "" : ` but the one in ${server.state}`;
   const advice = isFolderInUse(state)
     ? `wait until the cluster is ready, or switch the current context of ${file}`
     : `start the cluster with \`mockube up ${formatStateFlag(state)}\``;
-  return `the server in the folder's kubeconfig, ${access.url}, is not the cluster in ${state}${other}: ${advice}`;
+  return `the server in the folder's kubeconfig, ${server.url}, is not the cluster in ${state}${other}: ${advice}`;
 }

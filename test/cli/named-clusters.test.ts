@@ -137,6 +137,12 @@ describe("a copied state folder", () => {
     expect(await cli("kubeconfig --state copy --path")).toMatchObject({ code: 0, stderr: refusal });
 
     await up(`--state copy ${FREE_PORTS}`);
+    for (const flag of ["--state copy", "--name absent"])
+      expect(await cli(`snapshot remove a ${flag} --kubeconfig live/kubeconfig`)).toMatchObject({
+        code: 1,
+        stderr: refusal,
+      });
+    await succeed("snapshot list --state link --kubeconfig live/kubeconfig");
     await succeed("snapshot remove a --state copy");
     fs.copyFileSync(inHome("live/kubeconfig"), inHome("copy/kubeconfig"));
     expect(await cli("snapshot remove a --state copy")).toMatchObject({ code: 1, stderr: refusal });

@@ -78,10 +78,12 @@ describe("mockube why", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout.split("\n")).toEqual([
       "container nginx of web-0 exited with code 1 (Error)",
-      expect.stringMatching(/^ {2}fix: correct the error .*`kubectl logs pod\/web-0 -n default -c nginx`/),
+      expect.stringMatching(
+        /^ {2}fix: correct the error .*`kubectl --kubeconfig \S+ logs pod\/web-0 -n default -c nginx`/,
+      ),
       "  effect: web-1 is not created: web-0 is not Ready (OrderedReady)",
       "  effect: web-0 is not Ready: its container is in CrashLoopBackOff, next try in 5 s (restartPolicy Always)",
-      "  time is paused in this cluster (--clock manual): mockube clock advance 5s",
+      `  time is paused in this cluster (--clock manual): mockube clock advance --kubeconfig ${path.join(home, "state/kubeconfig")} 5s`,
       "",
     ]);
   });
