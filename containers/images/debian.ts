@@ -79,4 +79,6 @@ export function debianSystem(
   return mergeLayers(base, DEBIAN_SKEL, createPackageLayer(preinstalled), APT);
 }
 
-export const DEBIAN: ImageCatalogue = { "library/debian": (tag) => ({ command: ["bash"], layer: debianSystem(tag) }) };
+export const DEBIAN: ImageCatalogue = {
+  "library/debian": (tag) => ({ command: ["bash"], hasCompleteEnv: true, layer: debianSystem(tag) }),
+};

@@ -59,6 +59,8 @@ export interface Image {
    * unknown program is assumed to exist.
    */
   readonly isComplete?: true;
+  /** Set if the real image defines no further environment variables. `isComplete` implies it. */
+  readonly hasCompleteEnv?: true;
   /**
    * Set if mockube has no description of the image. The real image may then contain any file, user account or
    * environment variable.

@@ -52,6 +52,10 @@ export const UBUNTU: ImageCatalogue = {
       groups,
       etc,
     });
-    return { command: ["/bin/bash"], layer: mergeLayers(baseSystem, UBUNTU_SKEL, createPackageLayer(["procps"]), APT) };
+    return {
+      command: ["/bin/bash"],
+      hasCompleteEnv: true,
+      layer: mergeLayers(baseSystem, UBUNTU_SKEL, createPackageLayer(["procps"]), APT),
+    };
   },
 };

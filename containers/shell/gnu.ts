@@ -74,7 +74,11 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
   id: rules(["unknown user (.*)$", "'$1': no such user"]),
   rm: rules(["'(.*)' is a directory$", "cannot remove '$1': Is a directory"]),
   rmdir: rules(["'", "failed to remove '"]),
-  sed: rules([/^can't open '(.*)': (.*)$/s, "couldn't open file $1: $2"], [PATH_AND_REASON, "can't read $1: $2"]),
+  sed: rules(
+    [/^can't open '(.*)': (.*)$/s, "couldn't open file $1: $2"],
+    ["can't create temp file '(.*/)?[^/]*': (.*)$", "couldn't open temporary file $1sedXXXXXX: $2"],
+    [PATH_AND_REASON, "can't read $1: $2"],
+  ),
   seq: rules([INVALID_NUMBER, "invalid floating point argument: '$1'"]),
   sleep: DURATION_RULES,
   sort: rules([PATH_AND_REASON, "cannot read: $1: $2"]),

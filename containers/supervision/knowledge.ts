@@ -70,6 +70,11 @@ export class ContainerKnowledge {
     return this.isUnknownImage && this.config.uid === undefined;
   }
 
+  /** Whether the real image may define environment variables that the simulated image lacks. */
+  get mayHaveMoreVariables(): boolean {
+    return !this.image.isComplete && !this.image.hasCompleteEnv && !this.hasOwnProgram;
+  }
+
   get isRootReadOnly(): boolean {
     return this.config.isRootReadOnly === true;
   }

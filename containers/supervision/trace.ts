@@ -14,6 +14,8 @@ import { judgeRefusal, spellsOutPath } from "./refusals.js";
 import type { Gap, Supervisor } from "./supervisor.js";
 
 const MAX_MISSING_FILES = 16;
+/** By convention, images define only upper-case variables. */
+const IMAGE_VARIABLE = /^[A-Z]/;
 const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 
 export class ProcessTrace implements FileObserver {
@@ -156,9 +158,22 @@ export class ProcessTrace implements FileObserver {
 
   /** `hasDefault` is set for expansions such as `${NAME:-default}`, which expect that the variable may be unset. */
   onVariableMissing(name: string, hasDefault = false): void {
-    if (!this.knowledge.isUnknownImage || !/^[A-Z]/.test(name)) return;
+    if (!this.knowledge.isUnknownImage || !IMAGE_VARIABLE.test(name)) return;
     this.supervisor.recordGuessedValue();
     if (!hasDefault) this.missingAccountOrVariable = `$${name}`;
+  }
+
+  /**
+   * Called when `set -u` ends a script. In a built-in image, only this failure is blamed on a variable: it is reported
+   * when it is overridden, whereas a command that fails with an empty argument would pass silently.
+   */
+  onUnboundVariable(name: string): void {
+    if (this.knowledge.mayHaveMoreVariables && IMAGE_VARIABLE.test(name)) this.missingAccountOrVariable = `$${name}`;
+  }
+
+  /** Whether the real image may have users and groups that the simulated image lacks. */
+  get mayHaveMoreAccounts(): boolean {
+    return this.knowledge.isUnknownImage;
   }
 
   /** Called when a shell has printed an error in the script itself: invalid syntax, or an unbound variable. */

@@ -1,4 +1,6 @@
 /** Commands that change a file's mode or owner. */
+
+import { mayChangeOwners } from "../../files/capabilities.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
@@ -83,8 +85,17 @@ async function changeOwner(
   const [users, groups] = hasNames ? readAccounts() : runUnobserved(files, readAccounts);
   const uid = owner ? lookUpId(users, owner) : undefined;
   const gid = group ? lookUpId(groups, group) : undefined;
-  if ((owner && uid === undefined) || (group && gid === undefined))
+  if ((owner && uid === undefined) || (group && gid === undefined)) {
+    // The real image may know the name, but chown(2) refuses another user's file whatever ID the name stands for.
+    if (process.trace?.mayHaveMoreAccounts && !mayChangeOwners(files)) {
+      const code = await forEachPath(process, paths, options, (path) => {
+        const current = files.stat(path);
+        files.setOwner(path, current.uid, current.gid);
+      });
+      if (code !== 0) return code;
+    }
     throw new CommandError(describeUnknownOwner(owner, group));
+  }
 
   /** Formats `user:group`, with only the parts that the command sets. */
   const describeOwner = (userId: number, groupId: number): string =>

@@ -75,8 +75,9 @@ export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
         ? variable.items.get(variable.isAssociative ? index.text : String(index.number()))
         : shell.get(name);
     if (value === undefined) shell.process.trace?.onVariableMissing(name);
-    if (value === undefined && shell.options.has("nounset")) throw unsetVariableError(name);
-    return value;
+    if (value !== undefined || !shell.options.has("nounset")) return value;
+    shell.process.trace?.onUnboundVariable(name);
+    throw unsetVariableError(name);
   },
   set(name, value, index) {
     if (index)

@@ -230,6 +230,7 @@ function* reportUnset(shell: Shell, parameter: Parameter): Steps<void> {
   const { name, index } = parameter;
   shell.process.trace?.onVariableMissing(name);
   if (!shell.options.has("nounset") || isWholeList(parameter)) return;
+  shell.process.trace?.onUnboundVariable(name);
   if (!index) throw unsetVariableError(name);
   const subscript = index.plain ?? (yield* expandToString(shell, index));
   throw unsetVariableError(`${name}[${subscript}]`);
