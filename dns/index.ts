@@ -32,6 +32,8 @@ export interface DnsResponder {
   /** Handles wire-format messages directly, bypassing the sockets. */
   readonly exchange: DnsExchange;
   readonly metrics: { text(): string };
+  /** Why the Corefile in the ConfigMap was rejected, if it was. */
+  corefileError(): string | undefined;
   /** Creates a server for a pod that runs CoreDNS with a Corefile of its own. Throws CorefileError. */
   createPodServer(options: PodDnsOptions): Promise<PodDnsServer>;
   stop(): Promise<void>;
@@ -90,11 +92,12 @@ interface DnsServerSet {
   readonly main: CorefileServer;
   /** Each of these runs the same Corefile with another `pods` mode of the `kubernetes` plugin. */
   readonly extra: ReadonlyMap<PodsMode, CorefileServer>;
+  corefileError(): string | undefined;
 }
 
 /**
  * Starts the cluster's DNS server on UDP and TCP, and resolves when it is ready. Throws, leaving nothing running, if
- * the `corefile` file is invalid or a port cannot be opened. An invalid ConfigMap is only logged, and the default is
+ * the `corefile` file is invalid or a port cannot be opened. An invalid ConfigMap is reported, and the default is
  * used.
  */
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
@@ -190,6 +193,7 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
     exchange: createServerExchange(servers.main),
     metrics,
     createPodServer,
+    corefileError: servers.corefileError,
   };
 }
 
@@ -214,8 +218,12 @@ async function startServers(
   const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
     for (const instance of servers) await instance.applyBlocks(blocks, file);
   };
-  cleanups.push(await applyAndWatchCorefile(options, applyBlocks));
-  return { main, extra };
+  let corefileError: string | undefined;
+  const setError = (message: string | undefined): void => {
+    corefileError = message;
+  };
+  cleanups.push(await applyAndWatchCorefile(options, applyBlocks, setError));
+  return { main, extra, corefileError: () => corefileError };
 }
 
 /** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */
@@ -309,6 +317,7 @@ async function applyAndPollFile(
 async function applyAndWatchCorefile(
   options: DnsOptions,
   applyBlocks: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
+  setConfigMapError: (message: string | undefined) => void,
 ): Promise<() => void> {
   const { informers, log, print, corefile, upstream, domain = DEFAULT_CLUSTER_DOMAIN } = options;
   const env = isSandboxed(options) ? {} : process.env;
@@ -333,12 +342,12 @@ async function applyAndWatchCorefile(
   const tryApplyCorefile = async (text: string): Promise<boolean> => {
     try {
       await applyBlocks(parseBlocks(text));
+      setConfigMapError(undefined);
       return true;
     } catch (error) {
-      report(
-        "error",
-        `the Corefile of the ConfigMap kube-system/coredns is not used: ${error instanceof Error ? error.message : error}`,
-      );
+      const message = error instanceof Error ? error.message : String(error);
+      setConfigMapError(message);
+      report("error", `the Corefile of the ConfigMap kube-system/coredns is not used: ${message}`);
       return false;
     }
   };

@@ -59,6 +59,7 @@ export function formatDnsQuery({
   plugin,
   rule,
   objects,
+  corefileError,
 }: DnsQueryResult): readonly string[] {
   const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string => {
     if (records > 0) return `${records} record${records === 1 ? "" : "s"}`;
@@ -76,5 +77,11 @@ export function formatDnsQuery({
     ...labeledLines("with", additionals),
     ...labeledLines("why", [`${rule}${plugin ? ` (${plugin})` : ""}`]),
     ...labeledLines("objects", objects),
+    ...labeledLines(
+      "warning",
+      corefileError
+        ? ["the Corefile in ConfigMap kube-system/coredns was rejected, and is not in use:", corefileError]
+        : [],
+    ),
   ];
 }

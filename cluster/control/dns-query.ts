@@ -30,6 +30,8 @@ export interface DnsQueryResult {
   readonly rule: string;
   /** The objects that the answer was built from, such as `Service default/nginx (headless)`. */
   readonly objects: readonly string[];
+  /** Why the Corefile in the ConfigMap was rejected. If set, the answer comes from an earlier or the default Corefile. */
+  readonly corefileError?: string | undefined;
 }
 
 const RECURSION_DESIRED = 0x0100;
@@ -168,6 +170,7 @@ export async function runDnsQuery(
     plugin: reported.answer.answeredBy,
     rule: whyExternal ? `${whyExternal}; as an external name, ${rule}` : rule,
     objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
+    corefileError: dns.corefileError(),
   };
 }
 

@@ -123,6 +123,8 @@ export function explainAnswer(
         ? "nothing in the Corefile answers or forwards it"
         : (answer.error ?? "no plugin had an answer"),
     );
+  if (answer.answeredBy === "hosts" && answer.rcode === RCODE.SERVFAIL)
+    return withoutTarget("the hosts block lacks this name; add fallthrough to it, so that later plugins can answer");
   if (answer.answeredBy !== "kubernetes")
     return withoutTarget(`the plugin ${answer.answeredBy} answered${answer.error ? `: ${answer.error}` : ""}`);
 

@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { formatDnsQuery } from "../../../cli/dns/query.js";
 import type { runDnsQuery } from "../../../cluster/control/dns-query.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { defaultCorefile } from "../../../dns/corefile/default.js";
 
 let cluster: Cluster;
 beforeAll(async () => {
@@ -116,5 +117,20 @@ describe("DNS: mockube dns query", () => {
     ["a missing client pod", { name: "nginx", from: "default/gone" }, 404, 'pods "gone" not found'],
   ])("rejects %s", async (_name, query, code, message) => {
     expect(await ask(query as never)).toMatchObject({ code, message });
+  });
+});
+
+describe("DNS: mockube dns query with an edited Corefile", () => {
+  it("reports a rejected Corefile until it is corrected, and a missing fallthrough", async () => {
+    const setCorefile = (Corefile: string) =>
+      cluster.patch("configmap/coredns", { data: { Corefile } }, { namespace: "kube-system" });
+    const output = async () => formatDnsQuery(await ask({ name: "kubernetes" })).join("\n");
+    onTestFinished(async () => void (await setCorefile(defaultCorefile("cluster.local"))));
+
+    await setCorefile(".:53 {\n rewrit name a b\n}");
+    await expect.poll(output).toMatch(/10\.96\.0\.1.*was rejected.*Corefile:2: .*rewrit/s);
+    await setCorefile(".:53 {\n hosts {\n 10.0.0.1 db.test\n }\n kubernetes cluster.local\n}");
+    await expect.poll(output).toContain("add fallthrough");
+    await expect.poll(output).not.toContain("rejected");
   });
 });
