@@ -10,6 +10,7 @@ import type { Client } from "../../client/index.js";
 import { changePodSpec } from "./causes/spec-change.js";
 import type { CheckContext } from "./context.js";
 import type { RawFinding } from "./finding.js";
+import { maskSecrets } from "./secret-masking.js";
 import { type CheckSubject, podSpecField, podsOf, topWorkloadOf } from "./workloads.js";
 
 const hasLivenessProbe = ({ spec }: Pod): boolean => spec.containers.some(({ livenessProbe }) => livenessProbe);
@@ -50,7 +51,7 @@ const toFinding = (
   code: "LivenessProbeFails",
   object: ref,
   field: podSpecField(ref, `containers[${containerName}].livenessProbe`),
-  message: verbatim(trimTrailingColon(message)),
+  message: verbatim(trimTrailingColon(maskSecrets(informers, pod, message))),
   fix: changePodSpec(informers, pod, say`correct the probe, or add a startupProbe if the container starts slowly`).fix,
 });
 

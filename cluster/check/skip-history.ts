@@ -19,6 +19,7 @@ import type { Authorizer } from "../../server/auth/authorizer.js";
 import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
 import { ignoredCodesOf } from "./ignored.js";
 import { findMissingScripts, type MissingScript } from "./missing-scripts.js";
+import { maskSecretsInSkip } from "./secret-masking.js";
 import { type CheckSubject, containerFieldPath, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
 
 export interface SkippedContainer {
@@ -129,12 +130,13 @@ export class SkipHistory implements SecretCreators, Controller {
     );
     // A container's first skip stands for all. Later ones only add the failures that they have hidden.
     if (earlier && !skip.failure && newScripts.length === 0) return;
+    const masked = maskSecretsInSkip(this.deps.informers, pod, skip);
     const hook = {
       workload,
       pod: name,
       container,
       field: containerFieldPath(pod.spec, container),
-      skip: { ...(earlier?.skip ?? skip), ...(skip.failure ? { failure: toRecordField(skip.failure) } : {}) },
+      skip: { ...(earlier?.skip ?? masked), ...(masked.failure ? { failure: toRecordField(masked.failure) } : {}) },
       missingScripts: [...(earlier?.missingScripts ?? []), ...newScripts],
       isTest: isHelmTest(object),
       ignoredCodes: ignoredCodesOf(object),

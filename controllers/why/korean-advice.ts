@@ -89,6 +89,8 @@ export const KOREAN_ADVICE: Readonly<Record<string, string>> = {
     "--placeholder-secrets 옵션으로 mockube를 시작하거나 시크릿을 직접 만드세요: {0}",
   "change the mount at {0}: it cannot be inside a read-only volume, or put a file in place of a directory":
     "{0}의 마운트를 바꾸세요. 읽기 전용 볼륨 안에 마운트하거나 디렉터리 자리에 파일을 마운트할 수 없습니다",
+  "make the script executable: set defaultMode: 0755 (493 in JSON) in volume {0}, or the mode of its item":
+    "스크립트에 실행 권한을 주세요: {0} 볼륨에 defaultMode: 0755 (JSON에서는 493) 값을 지정하거나 해당 항목의 mode를 지정하세요",
   "set the command to an executable that the image or a volume has":
     "command를 이미지나 볼륨에 있는 실행 파일로 지정하세요",
   "give the container a command that keeps running, or run it as a Job":

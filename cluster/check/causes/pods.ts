@@ -1,4 +1,6 @@
 /** Finds the cause and the fix for a scheduled pod that is not ready. */
+
+import { posix } from "node:path";
 import type { Container, ContainerStateTerminated, ContainerStatus } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
 import { command, kubectl, kubectlPatch } from "../../../client/component/commands.js";
@@ -15,6 +17,7 @@ import type { ConfigObject } from "../../../kubelet/config.js";
 import { ROOT_CA_CONFIG_MAP } from "../../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
+import { maskSecrets } from "../secret-masking.js";
 import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
 import { type Advice, objectRef } from "./advice.js";
@@ -85,18 +88,40 @@ export function findContainer(pod: Pod, name: string | undefined): InspectedCont
 const logsCommand = ({ pod, container }: InspectedContainer, ...args: string[]): string =>
   kubectl("logs", podRef(pod), "-c", container.name, ...args);
 
+/** Names the volume that holds a file, if the pod's spec sets the modes of that volume's files. */
+function findVolumeWithModes(
+  { spec }: Pod,
+  { volumeMounts = [], workingDir = "" }: Container,
+  file: string,
+): string | undefined {
+  const path = posix.resolve("/", workingDir, file);
+  const [innermost] = volumeMounts
+    .filter(({ mountPath }) => `${path}/`.startsWith(posix.join("/", mountPath, "/")))
+    .sort((a, b) => b.mountPath.length - a.mountPath.length);
+  const volume = spec.volumes?.find(({ name }) => name === innermost?.name);
+  return volume?.configMap || volume?.secret || volume?.projected ? volume.name : undefined;
+}
+
 function adviseOnStartError(
   informers: Informers,
   { pod, container, field }: InspectedContainer,
   message: string,
 ): Advice {
+  const cause = say`container ${container.name} of ${pod.metadata.name} cannot start: ${maskSecrets(informers, pod, message)}`;
+  const [, deniedFile] = /exec: "([^"]*)": permission denied/.exec(message) ?? [];
+  const volume = deniedFile && findVolumeWithModes(pod, container, deniedFile);
+  if (volume) {
+    const setMode = say`make the script executable: set defaultMode: 0755 (493 in JSON) in volume ${volume}, or the mode of its item`;
+    return { field: `volumes[${volume}]`, cause, ...changePodSpec(informers, pod, setMode) };
+  }
+
   const [, path] = /error mounting .* to rootfs at "([^"]*)"/.exec(message) ?? [];
   const change = path
     ? say`change the mount at ${path}: it cannot be inside a read-only volume, or put a file in place of a directory`
     : say`set the command to an executable that the image or a volume has`;
   return {
     field: `${field}.${path ? "volumeMounts" : "command"}`,
-    cause: say`container ${container.name} of ${pod.metadata.name} cannot start: ${message}`,
+    cause,
     ...changePodSpec(informers, pod, change),
   };
 }

@@ -8,12 +8,15 @@ import type { CheckContext, CheckRule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
 import { isIgnored } from "../ignored.js";
 import { findMissingScripts } from "../missing-scripts.js";
+import { maskSecretsInSkip } from "../secret-masking.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
 import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
 import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
 function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
   if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
+  if (skip.missing?.startsWith("$"))
+    return say`container ${container} of pod ${pod} uses ${skip.missing}, which is unset unless the real image defines it`;
   const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);
   return say`${what} in container ${container} of pod ${pod} was not really run: it is not simulated by mockube`;
 }
@@ -71,7 +74,7 @@ function findSkippedCommands(context: CheckContext, subject: CheckSubject): Skip
           pod: metadata.name ?? "",
           container: name,
           field: containerFieldPath(spec, name),
-          skip,
+          skip: maskSecretsInSkip(context.informers, pod, skip),
           // After an upgrade, a terminating pod may refer to scripts of the previous ConfigMap.
           missingScripts: metadata.deletionTimestamp ? [] : findMissingScripts(context.informers, pod, name, skip),
         });

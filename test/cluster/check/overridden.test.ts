@@ -57,6 +57,13 @@ describe("failures that a skip has hidden", () => {
     expect((await problems(cluster)).map(({ severity, code }) => `${severity} ${code}`)).toEqual(expected);
   });
 
+  it("describes a missing variable as unset", async () => {
+    const cluster = await start();
+    await cluster.apply(job("migrate", UNBOUND));
+    await problems(cluster);
+    expect((await cluster.why("job/migrate")).text).toContain("uses $DB_URL, which is unset unless");
+  });
+
   it("stops reporting a script once the ConfigMap has it", async () => {
     const cluster = await start();
     const readinessProbe = exec(["sh", "/scripts/ping.sh"]);

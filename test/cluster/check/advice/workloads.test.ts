@@ -46,6 +46,11 @@ const cronJob = (command: string) =>
   manifest("batch/v1", "CronJob", "shop", {
     spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec(script(command)) } },
   });
+const runningScriptWithMode = (defaultMode: number) =>
+  deployment(
+    { command: ["/scripts/run.sh"], volumeMounts: [{ name: "scripts", mountPath: "/scripts" }] },
+    { volumes: [{ name: "scripts", configMap: { name: "scripts", defaultMode } }] },
+  );
 const mountingFileAt = (mountPath: string) =>
   deployment(
     {
@@ -187,6 +192,18 @@ const CONTAINERS: Failure[] = [
     object: DEPLOYMENT,
     cause: /cannot start: .*error mounting/,
     follow: [says("change the mount at /init/b"), apply(mountingFileAt("/b"))],
+  },
+  {
+    name: "a ConfigMap's script without the execute bit",
+    breakWith: [
+      apply(
+        manifest("v1", "ConfigMap", "scripts", { data: { "run.sh": "#!/bin/sh\nsleep 9999" } }),
+        runningScriptWithMode(0o644),
+      ),
+    ],
+    object: DEPLOYMENT,
+    cause: /cannot start: .*permission denied/,
+    follow: [says("set defaultMode: 0755"), apply(runningScriptWithMode(0o755))],
   },
   {
     name: "a root image under runAsNonRoot",
