@@ -11,6 +11,7 @@ import { type Finding, type RawFinding, translateFinding } from "./finding.js";
 import { isSilenced, listSubjects, runCheckRules } from "./inspect.js";
 import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
+import { maskSecrets } from "./secret-masking.js";
 import { type CheckOptions, settle } from "./settle.js";
 import { containerStatusesOf, WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
@@ -51,7 +52,7 @@ async function readLogTail(
   const text = await logs(`pod/${failedContainer.pod}`, { namespace, container, previous, tail: LOG_LINES }).catch(
     () => "",
   );
-  return text
+  return maskSecrets(informers, pod, text)
     .split("\n")
     .filter(Boolean)
     .map((line) => line.slice(0, MAX_LOG_LINE_LENGTH));
