@@ -413,7 +413,11 @@ describe("fault options", () => {
   });
 
   it.each([
-    ["a fault without an effect", {}, "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim or node"],
+    [
+      "a fault without an effect",
+      {},
+      "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim or node",
+    ],
     ["both error and reset", { error: 500, reset: true }, "error and reset cannot be used together"],
     ["a success status code", { error: 200 }, "error must be a whole number, from 400 to 599"],
     [
