@@ -80,7 +80,6 @@ export const SYSTEM_TESTS = [
   "test/controllers/statefulset/invariants/random.test.ts",
   "test/controllers/statefulset/invariants/restart.test.ts",
   "test/crash/first-start.test.ts",
-  "test/crash/first-start.test.ts",
   "test/crash/restore.test.ts",
   "test/crash/server.test.ts",
   "test/crash/sql.test.ts",

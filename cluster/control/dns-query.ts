@@ -7,7 +7,7 @@ import { explainAnswer, type ServiceTarget } from "../../dns/explain/rule.js";
 import { expandSearchPath, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
-import { CLASS_IN, type DnsAnswer, joinLabels, splitLabels } from "../../dns/wire/records.js";
+import { CLASS_IN, type DnsAnswer, joinLabels, RCODE, splitLabels } from "../../dns/wire/records.js";
 import { formatRecord } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
 import { badRequest } from "../../server/errors.js";
@@ -164,7 +164,8 @@ export async function runDnsQuery(
     tried,
     name: reported.name,
     type: typeName(type),
-    rcode: rcodeName(reported.answer.rcode),
+    // A pod's resolver skips a refused name, and reports the result of the search path.
+    rcode: reported.answer.rcode === RCODE.REFUSED ? tried[0].rcode : rcodeName(reported.answer.rcode),
     answers: reported.answer.answers.map(formatRecord),
     additionals: reported.answer.additionals.map(formatRecord),
     plugin: reported.answer.answeredBy,

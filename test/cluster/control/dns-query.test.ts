@@ -104,6 +104,13 @@ describe("DNS: mockube dns query", () => {
     expect((await ask({ name })).rule).toContain(reason);
   });
 
+  it.each([
+    ["orders.shop", "NXDOMAIN"],
+    ["orders.shop.", "REFUSED"],
+  ])("reports the external name %s, which nothing forwards, as %s", async (name, rcode) => {
+    expect(await ask({ name })).toMatchObject({ name: "orders.shop", rcode });
+  });
+
   it("does not query cluster DNS for a pod with dnsPolicy Default", async () => {
     const found = await ask({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
