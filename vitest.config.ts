@@ -99,7 +99,7 @@ export default defineConfig({
       { find: /^mockube\/(.+)$/, replacement: path.join(import.meta.dirname, "testing/runners/$1.ts") },
     ],
   },
-  esbuild: { jsx: "automatic", jsxImportSource: "preact" },
+  oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   test: {
     // timeouts only end tests that hang: no test may fail because the machine is busy
     testTimeout: 120_000,

@@ -35,15 +35,7 @@ type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T],
  * complete. `condition=TYPE` and `condition=TYPE=STATUS` work as in `kubectl wait`.
  */
 export type WaitCondition =
-  | "ready"
-  | "available"
-  | "complete"
-  | "failed"
-  | "running"
-  | "bound"
-  | "created"
-  | "deleted"
-  | `condition=${string}`;
+  "ready" | "available" | "complete" | "failed" | "running" | "bound" | "created" | "deleted" | `condition=${string}`;
 
 const notYet = (because: string): WaitVerdict => ({ because });
 

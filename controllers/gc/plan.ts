@@ -8,9 +8,7 @@ export const FOREGROUND_FINALIZER = "foregroundDeletion";
  * served in that version; the dependent is then kept.
  */
 export type OwnerState =
-  | { readonly kind: "unknown" }
-  | { readonly kind: "absent" }
-  | { readonly kind: "there"; readonly object: ApiObject };
+  { readonly kind: "unknown" } | { readonly kind: "absent" } | { readonly kind: "there"; readonly object: ApiObject };
 
 type Propagation = "Background" | "Foreground" | "Orphan";
 

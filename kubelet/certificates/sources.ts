@@ -3,8 +3,7 @@ import type { Pod } from "../../client/api.js";
 
 /** The content of a clusterTrustBundle or podCertificate source, or why it has none. */
 export type ProjectedPem =
-  | { readonly pem: string; readonly error?: never }
-  | { readonly error: string; readonly pem?: never };
+  { readonly pem: string; readonly error?: never } | { readonly error: string; readonly pem?: never };
 
 /** A source of a projected volume, with an ID that is unique within its pod. */
 export type ProjectionEntry = readonly [id: string, source: VolumeProjection];

@@ -76,9 +76,7 @@ export interface StopOutcome {
 
 /** "busy" means that a program is still handling the signal, and "ignored" that it has no handler for it. */
 type SignalReaction =
-  | "busy"
-  | "ignored"
-  | { readonly exitCode: number; readonly reason?: string; readonly at?: number };
+  "busy" | "ignored" | { readonly exitCode: number; readonly reason?: string; readonly at?: number };
 
 function reactionToSignal({ program, prediction }: ContainerRuntime): SignalReaction {
   if (program?.exit) return program.exit;

@@ -45,10 +45,7 @@ function renderListing(folder: Folder): string {
 }
 
 type LogFileResponse =
-  | { readonly page: string }
-  | { readonly file: LogChunks }
-  | { readonly redirect: string }
-  | undefined;
+  { readonly page: string } | { readonly file: LogChunks } | { readonly redirect: string } | undefined;
 
 /** Resolves a log request. `path` is the part of the URL after `/logs/`. */
 export function findLog(host: KubeletHost, path: string): LogFileResponse {

@@ -23,8 +23,7 @@ export interface RequestAuditConfig {
  * authentication.
  */
 export type AuditAttributes =
-  | AuthorizationAttributes
-  | (Omit<AuthorizationAttributes, "user"> & { readonly user: undefined });
+  AuthorizationAttributes | (Omit<AuthorizationAttributes, "user"> & { readonly user: undefined });
 
 /** The default policy: one event for each request, except for the frequent heartbeats of nodes. */
 export const DEFAULT_POLICY: Policy = {

@@ -4,14 +4,7 @@ import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
 
 export type Relation =
-  | "managedBy"
-  | "manages"
-  | "runsOn"
-  | "runs"
-  | "reachedThrough"
-  | "leadsTo"
-  | "usedBy"
-  | "storesIn";
+  "managedBy" | "manages" | "runsOn" | "runs" | "reachedThrough" | "leadsTo" | "usedBy" | "storesIn";
 
 /** The relations in the order that the details panel lists them. */
 const RELATIONS: readonly Relation[] = [

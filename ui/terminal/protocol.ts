@@ -3,6 +3,4 @@ export const SOCKET_PROTOCOL = "mockube";
 
 /** A message from the page to the terminal server. `read` acknowledges the number of output characters displayed. */
 export type TerminalMessage =
-  | { readonly keys: string }
-  | { readonly columns: number; readonly rows: number }
-  | { readonly read: number };
+  { readonly keys: string } | { readonly columns: number; readonly rows: number } | { readonly read: number };

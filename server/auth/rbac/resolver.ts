@@ -22,8 +22,7 @@ export interface MissingRole {
  * a `MissingRole` instead.
  */
 export type ResolvedRule =
-  | { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject }
-  | MissingRole;
+  { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject } | MissingRole;
 
 const SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
 

@@ -78,8 +78,7 @@ const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
  * `groupVersion` is undefined for the v3 documents of a whole group or a root path.
  */
 export type OpenApiScope =
-  | { readonly version: 2 }
-  | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
+  { readonly version: 2 } | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
 
 /** Builds OpenAPI definitions and their dependencies from the generated schema. */
 export class OpenApiSchemaBuilder {

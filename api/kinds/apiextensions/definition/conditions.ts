@@ -3,11 +3,7 @@ import type { CustomResourceDefinition, CustomResourceDefinitionCondition } from
 import { formatTime } from "../../time.js";
 
 export type ConditionType =
-  | "NamesAccepted"
-  | "Established"
-  | "NonStructuralSchema"
-  | "KubernetesAPIApprovalPolicyConformant"
-  | "Terminating";
+  "NamesAccepted" | "Established" | "NonStructuralSchema" | "KubernetesAPIApprovalPolicyConformant" | "Terminating";
 
 /** A condition without its times. */
 export interface DefinitionCondition {

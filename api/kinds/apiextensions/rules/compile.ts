@@ -15,8 +15,7 @@ import { type DeclType, TypeNames } from "./types.js";
 export type ProgramOrError = { readonly program: CelProgram } | { readonly error: string };
 /** A `ProgramOrError` that also keeps the result of the type check. */
 export type RuleExpression =
-  | { readonly program: CelProgram; readonly checked: CheckedExpression }
-  | { readonly error: string };
+  { readonly program: CelProgram; readonly checked: CheckedExpression } | { readonly error: string };
 
 export interface CompiledRule<E extends ProgramOrError = ProgramOrError> {
   readonly source: ValidationRule;

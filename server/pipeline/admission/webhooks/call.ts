@@ -45,8 +45,7 @@ export interface WebhookCaller {
 
 /** The webhook's verdict, or why the call failed. */
 export type WebhookOutcome =
-  | { readonly verdict: AdmissionWebhookResult }
-  | { readonly failure: string; readonly warning?: string };
+  { readonly verdict: AdmissionWebhookResult } | { readonly failure: string; readonly warning?: string };
 
 const DEFAULT_TIMEOUT_SECONDS = 10;
 const REVIEW = builtInSchema("io.k8s.api.admission.v1.AdmissionReview");
