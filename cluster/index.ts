@@ -8,6 +8,8 @@ export type { PodProgram, ProgramContext, Programs, WebProgram } from "../contai
 export type { Process as PodProcess } from "../containers/program.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
+export type { FaultFrequency } from "../server/faults/check.js";
+export type { DnsFaultOptions } from "../server/faults/dns-and-claims.js";
 export type { RequestSelection } from "../server/faults/selection.js";
 export type { AuditSettings } from "./audit/log.js";
 export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";

@@ -14,7 +14,7 @@ import {
   type ClaimReference,
   compileClaimFault,
   compileDnsFault,
-  type NameFaultOptions,
+  type DnsFaultOptions,
 } from "../../server/faults/dns-and-claims.js";
 import { Faults, type HitCount } from "../../server/faults/faults.js";
 import { checkFault, type OnlyFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
@@ -43,7 +43,7 @@ export interface Fault {
  * A fault in API requests (`error`, `reset`, `delay`, `hold`, `lag`, `watch`, `stale`), DNS (`dns`) or a volume driver
  * (`claim`).
  */
-export type FaultOptions = RequestFault | NameFaultOptions<NameFault> | ClaimFaultOptions;
+export type FaultOptions = RequestFault | DnsFaultOptions<NameFault> | ClaimFaultOptions;
 
 /** Stops the kubelet on a simulated node, like `mockube node stop`. */
 export interface NodeFault extends OnlyFault<"node"> {

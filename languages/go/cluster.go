@@ -27,7 +27,7 @@ type Cluster struct {
 	wire      *wire
 	namespace string
 	container string
-	patience  time.Duration
+	timeout   time.Duration
 	// failure is the message with which a method ended the test. All views of a cluster share it.
 	failure *string
 }
@@ -39,12 +39,19 @@ func (c *Cluster) In(namespace string) *Cluster {
 	return &other
 }
 
-// Patient returns a view of the cluster in which [Cluster.Wait] and [Cluster.Delete] use the given timeout instead of
-// the default of 4 seconds.
-func (c *Cluster) Patient(within time.Duration) *Cluster {
+// WithTimeout returns a view of the cluster in which [Cluster.Wait] and [Cluster.Delete] use the given timeout instead
+// of the default of 4 seconds.
+func (c *Cluster) WithTimeout(timeout time.Duration) *Cluster {
 	other := *c
-	other.patience = within
+	other.timeout = timeout
 	return &other
+}
+
+// Patient is the former name of [Cluster.WithTimeout].
+//
+// Deprecated: Use [Cluster.WithTimeout].
+func (c *Cluster) Patient(timeout time.Duration) *Cluster {
+	return c.WithTimeout(timeout)
 }
 
 // Applied identifies an object that [Cluster.Apply] created or updated.
@@ -83,7 +90,7 @@ func (c *Cluster) Apply(manifests ...string) []Applied {
 func (c *Cluster) Wait(object, until string) json.RawMessage {
 	c.t.Helper()
 	var found json.RawMessage
-	c.ask(http.MethodPost, "wait", &found, "object", object, "for", until, "namespace", c.namespace, "within", length(c.patience))
+	c.ask(http.MethodPost, "wait", &found, "object", object, "for", until, "namespace", c.namespace, "within", length(c.timeout))
 	return found
 }
 
@@ -190,7 +197,7 @@ func (f *Fault) Hits() int {
 // WaitForHits waits until the fault has triggered count times. It has the same timeout as [Cluster.Wait].
 func (f *Fault) WaitForHits(count int) {
 	f.cluster.t.Helper()
-	f.cluster.ask(http.MethodPost, "faults/wait", nil, "id", f.id, "hits", number(count), "within", length(f.cluster.patience))
+	f.cluster.ask(http.MethodPost, "faults/wait", nil, "id", f.id, "hits", number(count), "within", length(f.cluster.timeout))
 }
 
 // End removes the fault.

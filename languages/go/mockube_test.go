@@ -48,7 +48,7 @@ func TestAnOriginHasManifestsAndTime(t *testing.T) {
 	cluster.Advance(10 * time.Minute)
 	expect(t, cluster.Now().Sub(before), 10*time.Minute)
 	var web struct{ Status struct{ ReadyReplicas int } }
-	if err := json.Unmarshal(cluster.Patient(10*time.Second).Wait("deployment/web", "ready"), &web); err != nil {
+	if err := json.Unmarshal(cluster.WithTimeout(10*time.Second).Wait("deployment/web", "ready"), &web); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, web.Status.ReadyReplicas, 2)

@@ -33,7 +33,7 @@ func (c *Cluster) WaitAll(kind, until string, count int, labels ...string) []jso
 	c.t.Helper()
 	var found struct{ Items []json.RawMessage }
 	c.ask(http.MethodPost, "wait/all", &found, "kind", kind, "for", until, "count", number(count),
-		"labels", strings.Join(labels, ","), "namespace", c.namespace, "within", length(c.patience))
+		"labels", strings.Join(labels, ","), "namespace", c.namespace, "within", length(c.timeout))
 	return found.Items
 }
 
@@ -70,7 +70,7 @@ func (c *Cluster) PortForward(object string, port int) int {
 // what is blocking the deletion.
 func (c *Cluster) Delete(object string) {
 	c.t.Helper()
-	c.ask(http.MethodPost, "objects/delete", nil, "object", object, "namespace", c.namespace, "within", length(c.patience))
+	c.ask(http.MethodPost, "objects/delete", nil, "object", object, "namespace", c.namespace, "within", length(c.timeout))
 }
 
 // StartDelete deletes an object without waiting for its finalizers or its grace period.

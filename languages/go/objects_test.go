@@ -9,7 +9,7 @@ import (
 )
 
 func TestObjectsAreReadAndDeleted(t *testing.T) {
-	cluster := Fork(t).In("shop").Patient(30 * time.Second)
+	cluster := Fork(t).In("shop").WithTimeout(30 * time.Second)
 	cluster.Apply("testdata/shop")
 	cluster.Wait("deployment/web", "ready")
 	expect(t, strings.Contains(string(cluster.Get("deploy/web")), `"readyReplicas": 2`), true)
@@ -24,7 +24,7 @@ func TestObjectsAreReadAndDeleted(t *testing.T) {
 }
 
 func TestPatchScaleAndWaitByLabels(t *testing.T) {
-	cluster := Fork(t).In("shop").Patient(time.Minute)
+	cluster := Fork(t).In("shop").WithTimeout(time.Minute)
 	cluster.Apply("testdata/shop")
 	cluster.Patch("deploy/web", `{"spec":{"replicas":3}}`)
 	expect(t, len(cluster.WaitAll("pods", "ready", 3, "app=web")), 3)
@@ -34,7 +34,7 @@ func TestPatchScaleAndWaitByLabels(t *testing.T) {
 }
 
 func TestPortForwardInAClusterWithAClientCertificate(t *testing.T) {
-	cluster := Start(t, "--environment", "kind-full").In("shop").Patient(time.Minute)
+	cluster := Start(t, "--environment", "kind-full").In("shop").WithTimeout(time.Minute)
 	expect(t, cluster.Token != "", true)
 	cluster.Apply("testdata/shop")
 	cluster.Wait("deploy/web", "ready")
@@ -60,7 +60,7 @@ func TestAFailedTestSaysWhatIsWrongInItsCluster(t *testing.T) {
 	t.Run("fails", func(t *testing.T) {
 		cluster := Fork(failedTest{t, &log})
 		cluster.Apply(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web"},"spec":{"nodeSelector":{"disk":"none"},"containers":[{"name":"web","image":"nginx"}]}}`)
-		cluster.Patient(30*time.Second).Wait("pod/web", "condition=PodScheduled=False")
+		cluster.WithTimeout(30*time.Second).Wait("pod/web", "condition=PodScheduled=False")
 	})
 	if !strings.HasPrefix(log, "Not ready in this test's cluster:\n  web is not scheduled") {
 		t.Fatal(log)

@@ -12,8 +12,8 @@ const SECTIONS: Readonly<Record<string, string>> = {
     PatchCallOptions DeleteCallOptions DiagnoseOptions SelectorInput ListOptions LogOptions FetchOptions
     ExecOptions ExecResult WhyOptions Explanation Reason Finding NamedObject UserOptions User Snapshot EtcdPort ContextChange`,
   Errors: "ApiError WaitError",
-  "Faults and recorded requests": `Fault FaultOptions RequestFault RequestSelection HowOften ErrorFault ResetFault
-    DelayFault WatchFault StaleFault NameFaultOptions ClaimFaultOptions NodeFault OneOrMore RequestRecordingOptions`,
+  "Faults and recorded requests": `Fault FaultOptions RequestFault RequestSelection FaultFrequency ErrorFault ResetFault
+    DelayFault WatchFault StaleFault DnsFaultOptions ClaimFaultOptions NodeFault OneOrMore RequestRecordingOptions`,
   Time: "ManualTime SettleResult Clock ManualClock manualClock systemClock",
   "Cluster settings": `NodePool DnsSettings IngressSettings AdmissionSettings PodSecuritySettings AuditSettings Logger
     AuthorizationMode AUTHORIZATION_MODES ENVIRONMENTS IMAGE_MODES PACES`,

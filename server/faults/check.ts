@@ -3,7 +3,7 @@ import { didYouMean } from "../../api/kinds/nearest.js";
 import { badRequest } from "../errors.js";
 
 /** Limits how often a fault applies. */
-export interface HowOften {
+export interface FaultFrequency {
   /** Ends the fault after it has been triggered this many times. Default: no limit. */
   readonly times?: number;
   /** Lets this many matching requests through first. */
@@ -50,7 +50,7 @@ export function checkStrings(input: Readonly<Record<string, unknown>>, names: re
   }
 }
 
-export function checkFrequency({ times, skip, chance }: HowOften): void {
+export function checkFrequency({ times, skip, chance }: FaultFrequency): void {
   checkInteger("times", times, 1);
   checkInteger("skip", skip, 0);
   if (chance !== undefined && !(typeof chance === "number" && chance >= 0 && chance <= 1))

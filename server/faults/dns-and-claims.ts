@@ -3,9 +3,9 @@ import {
   checkFrequency,
   checkOptionNames,
   checkStrings,
+  type FaultFrequency,
   FREQUENCY_OPTIONS,
   formatAlternatives,
-  type HowOften,
   invalidFault,
 } from "./check.js";
 import type { FaultRule } from "./faults.js";
@@ -14,7 +14,7 @@ import { compilePattern } from "./pattern.js";
 import type { OneOrMore } from "./selection.js";
 
 /** Makes queries to the cluster's DNS server fail. */
-export interface NameFaultOptions<How extends string = string> extends HowOften, OnlyFault<"dns"> {
+export interface DnsFaultOptions<How extends string = string> extends FaultFrequency, OnlyFault<"dns"> {
   /** `"SERVFAIL"`, `"NXDOMAIN"`, `"REFUSED"`, or `"silent"` for no response. */
   readonly dns: How;
   /** The names to match, such as `db.shop.svc.cluster.local`. A name may start or end with `*`. Default: all names. */
@@ -33,7 +33,7 @@ export type ClaimOperation = keyof typeof CLAIM_ERRORS;
  * Makes the driver fail to provision, attach or resize a claim's volume. The claim gets an Event (for `attach`, its pod
  * does), and the operation is retried with backoff.
  */
-export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
+export interface ClaimFaultOptions extends FaultFrequency, OnlyFault<"claim"> {
   /** The claims to match. A name may end with `*`, as in `data-db-*`. */
   readonly claim: OneOrMore<string>;
   /** The namespaces of the claims. Default: all namespaces. */
@@ -66,7 +66,7 @@ function compileDnsPattern(text: string): (name: string) => boolean {
 
 /** Compiles a DNS fault. Throws a 400 if the fault is invalid. */
 export function compileDnsFault<How extends string>(
-  fault: NameFaultOptions<How>,
+  fault: DnsFaultOptions<How>,
   allowedModes: readonly How[],
 ): FaultRule<string, How> {
   const input = checkOptionNames(fault, ["dns", "name", ...FREQUENCY_OPTIONS]);

@@ -4,9 +4,9 @@ import {
   checkFrequency,
   checkInteger,
   checkOptionNames,
+  type FaultFrequency,
   FREQUENCY_OPTIONS,
   formatAlternatives,
-  type HowOften,
   invalidFault,
 } from "./check.js";
 import type { ServedKinds } from "./resources.js";
@@ -171,7 +171,7 @@ interface StaleFault extends NoError, Without<"committed">, OnlyFault<"stale"> {
 
 /** A fault in API requests: which requests it matches, how often it applies, and what happens to them. */
 export type RequestFault = RequestSelection &
-  HowOften &
+  FaultFrequency &
   (ErrorFault | ResetFault | DelayFault | HoldFault | LagFault | WatchFault | StaleFault);
 
 const ERROR_OPTIONS = ["reason", "message", "retryAfter"] as const;
