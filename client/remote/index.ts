@@ -5,8 +5,8 @@
  *     const server = createTransport(await readKubeconfig(file));
  *     const informers = createRemoteInformers(server, {
  *       selections: [
- *         { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },
- *         { ref: SECRETS, beside: { ref: PODS } },
+ *         { ref: PODS, fieldSelector: "spec.nodeName!=", dropsFieldsV1: true },
+ *         { ref: SECRETS, inNamespacesOf: { ref: PODS } },
  *       ],
  *     });
  *     const client = createRemoteClient(server, { informers });

@@ -178,8 +178,8 @@ const createHandler = (
 };
 
 /**
- * Listens on all ports of the configuration, and returns a function that closes them. Throws AddressesTaken if a port
- * is in use.
+ * Listens on all ports of the configuration, and returns a function that closes them. Throws AddressesInUseError if a
+ * port is in use.
  */
 function listen(process: Process, setup: NginxSetup, serverVersion: string): () => void {
   const closeFunctions: (() => void)[] = [];

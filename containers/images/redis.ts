@@ -1,6 +1,6 @@
 /**
  * The Redis images, and the startup and shutdown of `redis-server`. Log levels are Redis's own marks: `*` is a notice
- * and `#` a warning. `isSince(7, 2)` tests for version 7.2 or later.
+ * and `#` a warning.
  */
 import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";

@@ -39,7 +39,7 @@ export function uncompressedPart(bytes: Buffer, last = false): GzipPart {
 /** The gzip header: magic number, deflate, no flags, no mtime, fastest compression, unknown OS. */
 const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 255]);
 
-/** Joins parts into a gzip stream. The last part must be `storedPart(…, true)`. */
+/** Joins parts into a gzip stream. The last part must be `uncompressedPart(…, true)`. */
 export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
   let crc = 0;
   let length = 0;

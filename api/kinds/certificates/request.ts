@@ -24,8 +24,8 @@ export interface CertificateRequest extends SignedContent {
 type SignedRequest = CertificateRequest & { readonly key: KeyObject };
 
 /**
- * Parses a certificate request from the first PEM block in the base64-encoded `data`. Throws RequestError if it is
- * invalid.
+ * Parses a certificate request from the first PEM block in the base64-encoded `data`. Throws CertificateRequestError
+ * if it is invalid.
  */
 export function parseCertificateRequest(data: string | undefined): CertificateRequest {
   const [block] = pemBlocks(data);
@@ -80,7 +80,7 @@ function parse(bytes: Buffer): CertificateRequest {
   };
 }
 
-/** Throws RequestError unless the request is signed with its own key. */
+/** Throws CertificateRequestError unless the request is signed with its own key. */
 export function checkSignature(request: CertificateRequest): asserts request is SignedRequest {
   const error = verifySignature(request, request.key, "sha1");
   if (error !== undefined) throw new CertificateRequestError(error);

@@ -88,7 +88,7 @@ const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it f
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
-    // A LinesError is about duplicate keys, and is passed on unchanged.
+    // A MultilineError is about duplicate keys, and is passed on unchanged.
     if (error instanceof MultilineError) throw error;
     // If a document with `{{` fails to parse, report it as an unrendered template.
     const templateLineNumber = findTemplateLine(document.text);

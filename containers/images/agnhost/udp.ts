@@ -64,7 +64,7 @@ export async function exchangeByUdp(
   }
 }
 
-/** Sends a UDP request to a host and returns the reply. Throws NameError or UdpError. */
+/** Sends a UDP request to a host and returns the reply. Throws NameResolutionError or UdpError. */
 export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new NameResolutionError(host);

@@ -18,7 +18,7 @@ export class MongoNetworkError extends Error {}
 export class MongoClient {
   private constructor(private readonly connection: ClientConnection) {}
 
-  /** Connects to a server. Throws NameError or MongoNetworkError. */
+  /** Connects to a server. Throws NameResolutionError or MongoNetworkError. */
   static async connect(process: Process, host: string, port: number): Promise<MongoClient> {
     return new MongoClient(await connect(process, host, port));
   }

@@ -18,7 +18,7 @@ export async function readResponseBody({ body }: HttpResponse): Promise<Buffer> 
   return Buffer.concat(chunks);
 }
 
-/** Fetches a response body as text. Throws NameError, SystemError or HttpProtocolError. */
+/** Fetches a response body as text. Throws NameResolutionError, SystemError or HttpProtocolError. */
 export async function fetchText(process: Process, host: string, port: number, target: string): Promise<string> {
   const name = host.includes(":") ? `[${host}]` : host;
   return (await fetchPage(process, new URL(`http://${name}:${port}${target}`))).text;
@@ -29,7 +29,7 @@ export interface WebPage {
   readonly text: string;
 }
 
-/** Fetches a URL. Throws NameError, SystemError, HttpProtocolError or TlsError. */
+/** Fetches a URL. Throws NameResolutionError, SystemError, HttpProtocolError or TlsError. */
 export async function fetchPage(
   process: Process,
   url: URL,

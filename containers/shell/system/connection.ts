@@ -83,7 +83,7 @@ interface DialResult {
   readonly address: string;
 }
 
-/** Connects to the first address of a host that answers. Throws NameError or Unreachable. */
+/** Connects to the first address of a host that answers. Throws NameResolutionError or HostUnreachableError. */
 export async function dialHost(
   process: Process,
   host: string,

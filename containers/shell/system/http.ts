@@ -133,8 +133,8 @@ function openBody(
 }
 
 /**
- * Sends an HTTP request, calling `onAttempt` before connecting and `onConnect` afterwards. Throws NameError,
- * Unreachable, TlsError, HttpProtocolError, or SystemError if the connection is lost.
+ * Sends an HTTP request, calling `onAttempt` before connecting and `onConnect` afterwards. Throws NameResolutionError,
+ * HostUnreachableError, TlsError, HttpProtocolError, or SystemError if the connection is lost.
  */
 export async function sendRequest(
   process: Process,

@@ -332,7 +332,7 @@ function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snaps
     if (deleteContentFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
   }
 
-  // BOUND_PROTECTION keeps the snapshot until its content is gone.
+  // BOUND_PROTECTION_FINALIZER keeps the snapshot until its content is gone.
   const removable = deleteContentFirst ? [AS_SOURCE_PROTECTION] : [AS_SOURCE_PROTECTION, BOUND_PROTECTION_FINALIZER];
   const remaining = finalizers.filter((finalizer) => !removable.includes(finalizer));
   return remaining.length === finalizers.length ? { do: "nothing" } : { do: "set-finalizers", finalizers: remaining };

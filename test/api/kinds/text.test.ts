@@ -17,7 +17,7 @@ describe("escaping untrusted text for a terminal", () => {
     expect(json).not.toMatch(/[\p{Cc}\u2028\u202e]/u);
     expect(JSON.parse(json)).toEqual(value);
   });
-  it("escapes line breaks inside the lines of a LinesError", () => {
+  it("escapes line breaks inside the lines of a MultilineError", () => {
     expect(new MultilineError(["two refused:", "a\nb"]).message).toBe("two refused:\na\\nb");
   });
 });

@@ -49,7 +49,7 @@ async function connectThrough(process: Process, host: string, isSet: boolean): P
   }
 }
 
-/** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
+/** Connects to a server, or to the primary of a replica set. Throws NameResolutionError or MongoNetworkError. */
 async function connectToPrimary(process: Process, { hosts, isReplicaSet }: MongoshOptions): Promise<MongoClient> {
   let lastError: unknown;
   for (const host of hosts) {
