@@ -1,14 +1,22 @@
 // Generates a self-signed certificate. Webhook configurations can name such a certificate as their caBundle.
 import { execFileSync } from "node:child_process";
-
-const PEM = /-----BEGIN (PRIVATE KEY|CERTIFICATE)-----.*?-----END \1-----\n/gs;
+import { generateKeyPairSync } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 
 export function makeCertificate(name: string): { key: string; cert: string } {
-  const kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "365"];
-  const options = [...kind, "-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:${name}`, "-keyout", "-"];
-  const [key = "", cert = ""] =
-    execFileSync("openssl", ["req", ...options], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).match(
-      PEM,
-    ) ?? [];
-  return { key, cert };
+  // Node generates the key, because the options for that differ between OpenSSL and macOS's LibreSSL.
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  const folder = mkdtempSync(path.join(tmpdir(), "webhook-"));
+  try {
+    const keyFile = path.join(folder, "tls.key");
+    writeFileSync(keyFile, key);
+    const subject = ["-subj", `/CN=${name}`, "-addext", `subjectAltName=DNS:${name}`];
+    const args = ["req", "-new", "-x509", "-sha256", "-days", "365", "-key", keyFile, ...subject];
+    return { key, cert: execFileSync("openssl", args, { encoding: "utf8" }) };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }

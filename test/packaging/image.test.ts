@@ -63,8 +63,8 @@ function copyBuilt(from: string, to: string): void {
   }
 }
 
-// chroot needs root
-if (process.getuid?.() === 0)
+// chroot needs root, and the image is built from the programs of a Linux host
+if (process.platform === "linux" && process.getuid?.() === 0)
   describe("the Docker image, rebuilt in a chroot", () => {
     it("is made by the steps of the Dockerfile, starts as the user node, and answers its health check", async () => {
       const root = baseImage();

@@ -149,7 +149,9 @@ describe("the release", () => {
     release(again, REPOSITORY);
     const sums = readFileSync(path.join(packages, "SHA256SUMS"), "utf8");
     expect(readFileSync(path.join(again, "SHA256SUMS"), "utf8")).toBe(sums);
-    expect(shell("sha256sum --check --strict --quiet SHA256SUMS", packages, process.env)).toBe("");
+    // macOS has only shasum
+    const checker = works("sha256sum", "--version") ? "sha256sum" : "shasum -a 256";
+    expect(shell(`${checker} -c SHA256SUMS`, packages, process.env)).toContain(".tgz: OK");
     expect(sums.match(/\S+\.(tgz|whl|zip)$/gm)).toHaveLength(3);
   });
   it("prints the publish command for each package", () => {

@@ -19,11 +19,7 @@ describe("the comparison with CoreDNS", () => {
 
   it.each([
     ["a missing binary", "/nowhere/coredns", "/nowhere/coredns is not there, or no program"],
-    [
-      "a binary that is not CoreDNS",
-      process.platform === "win32" ? "C:\\Windows\\System32\\where.exe" : "/bin/false",
-      /does not answer with "pods insecure"$/,
-    ],
+    ["a binary that is not CoreDNS", process.execPath, /does not answer with "pods insecure"$/],
   ])("fails with a clear error for %s", async (_name, program, message) => {
     await expect(compareWithCoreDns({ program, questions: 1, seed: 1 })).rejects.toThrow(message);
   });
