@@ -20,7 +20,7 @@ export default {
   title: "Helm",
   does: `Install, upgrade, rollback, test and uninstall, each with \`--wait\`, for ten charts: ${Object.keys(CHARTS).join(", ")}.`,
   differs:
-    "Hooks and tests that need the chart's real program fail against a simulated one. podinfo is tested under `mockube run`, and ingress-nginx's Secret is [created manually](operators.md#webhooks-installed-by-charts).",
+    "A hook or test that needs the chart's real program is skipped and passes, which [`mockube check`](helm.md#read-the-report) reports. podinfo is tested under `mockube run`, and ingress-nginx's Secret is [created manually](operators.md#webhooks-installed-by-charts).",
   cluster: ["--environment=kind"],
   needs: ["helm", "podinfo", ...Object.keys(CHARTS).map((chart) => `charts/${chart}`)],
   version: async (harness) => versionIn(await harness.run("helm version --short")),
