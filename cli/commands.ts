@@ -4,6 +4,7 @@
  */
 import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
+import manifest from "../package.json" with { type: "json" };
 import { HELP_LAYOUT } from "./help.js";
 import { addJsonAlias } from "./json-flags.js";
 import { warn } from "./print.js";
@@ -135,7 +136,7 @@ export async function createProgram(commandName?: string): Promise<Command> {
     .description(
       "A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.",
     )
-    .version(process.env.MOCKUBE_VERSION ?? "0.1.0")
+    .version(manifest.version)
     .addHelpText("after", EXAMPLES);
   for (const command of await commandsFor(commandName)) program.addCommand(command);
   program.commandsGroup("Other commands:").helpCommand(true);

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import * as esbuild from "esbuild";
 import { writeThirdPartyNotices } from "./bundled.mjs";
-import { stamp } from "./current.mjs";
+import { commitOf, stamp } from "./current.mjs";
 import { runners, writeTypes } from "./types.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -17,6 +17,7 @@ const { values: flags } = parseArgs({
   options: { outdir: { type: "string" }, "no-types": { type: "boolean" }, sourcemap: { type: "boolean" } },
 });
 const target = path.resolve(flags.outdir ?? fromRoot("dist"));
+const commit = commitOf(root);
 // The old files stay in place until the end, for a mockube that runs during the build.
 const outdir = `${target}.new`;
 rmSync(outdir, { recursive: true, force: true });
@@ -90,6 +91,7 @@ await build({
   entryPoints: { "bundle/mockube": "entry/bundle.ts" },
   banner: { js: `${EXPORT_FACTORY}(function (module, require, __moduleUrl, __import) {` },
   footer: { js: "});" },
+  define: { ...cjs.define, MOCKUBE_COMMIT: JSON.stringify(commit) ?? "undefined" },
   supported: { "dynamic-import": false },
   plugins: [
     ...realTime.plugins,
@@ -199,7 +201,7 @@ try {
 }
 if (types) {
   await types;
-  stamp(outdir);
+  stamp(outdir, commit);
 }
 rmSync(target, { recursive: true, force: true });
 renameSync(outdir, target);

@@ -1,9 +1,13 @@
 // Checks whether dist/ is newer than its sources. npm runs `prepare` whenever a package is installed in a project that
 // uses this clone, and a build takes half a minute.
-import { lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-/** Written at the end of a build. The code that V8 compiled for dist/ only fits one version of Node. */
+/**
+ * Written at the end of a build, with Node's version and the commit. The code that V8 compiled for dist/ only fits one
+ * version of Node, and `mockube version` shows the commit.
+ */
 const STAMP = "node-version";
 /** The sources of dist/. Other files are ignored, because users run examples in a clone and leave files there. */
 export const MADE_OF = [
@@ -28,7 +32,17 @@ export const MADE_OF = [
   ...["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"],
 ];
 
-export const stamp = (dist) => writeFileSync(path.join(dist, STAMP), process.version);
+/** The commit that is checked out in `root`, with `-dirty` if tracked files differ from it. Undefined without Git. */
+export function commitOf(root) {
+  // Git would otherwise find the repository of a project that contains a copy of these sources
+  if (!existsSync(path.join(root, ".git"))) return undefined;
+  const args = ["describe", "--always", "--dirty", "--abbrev=12", "--exclude=*"];
+  const { status, stdout } = spawnSync("git", args, { cwd: root, encoding: "utf8" });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+const stampText = (commit = "") => `${process.version} ${commit}`;
+export const stamp = (dist, commit) => writeFileSync(path.join(dist, STAMP), stampText(commit));
 
 /** The time of the last change, including that of a folder from which a file was deleted. */
 function lastModified(file) {
@@ -41,7 +55,7 @@ function lastModified(file) {
 export function isCurrent(root) {
   const file = path.join(root, "dist", STAMP);
   try {
-    if (readFileSync(file, "utf8") !== process.version) return false;
+    if (readFileSync(file, "utf8") !== stampText(commitOf(root))) return false;
   } catch {
     return false;
   }

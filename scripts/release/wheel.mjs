@@ -10,11 +10,11 @@ function setting(project, key) {
   return JSON.parse(found[1]);
 }
 
-function metadata(project, readme) {
+function metadata(project, readme, version) {
   const lines = [
     "Metadata-Version: 2.1",
     `Name: ${setting(project, "name")}`,
-    `Version: ${setting(project, "version")}`,
+    `Version: ${version}`,
     `Summary: ${setting(project, "description")}`,
     "License: Apache-2.0",
     ...setting(project, "classifiers").map((value) => `Classifier: ${value}`),
@@ -32,14 +32,13 @@ const isServerFile = (name) =>
 /** `python`: the files of languages/python; `server`: those of the npm package. */
 export function makeWheel({ python, server, version }) {
   const project = python.get("pyproject.toml").toString();
-  if (setting(project, "version") !== version) throw new Error(`pyproject.toml is not of version ${version}`);
   const files = new Map();
   for (const [name, content] of python) if (name.startsWith("src/")) files.set(name.slice("src/".length), content);
   for (const [name, content] of server) if (isServerFile(name)) files.set(`pytest_mockube/mockube/${name}`, content);
 
   const distribution = `pytest_mockube-${version}`;
   const info = `${distribution}.dist-info`;
-  files.set(`${info}/METADATA`, metadata(project, python.get("README.md")));
+  files.set(`${info}/METADATA`, metadata(project, python.get("README.md"), version));
   files.set(`${info}/WHEEL`, "Wheel-Version: 1.0\nGenerator: mockube\nRoot-Is-Purelib: true\nTag: py3-none-any\n");
   files.set(`${info}/entry_points.txt`, `[pytest11]\nmockube = ${setting(project, "mockube")}\n`);
   files.set(`${info}/LICENSE`, server.get("LICENSE"));

@@ -13,6 +13,7 @@ import {
 import net from "node:net";
 import os from "node:os";
 import path from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { hasTool } from "../support/tools.js";
@@ -94,6 +95,12 @@ describe("CLI: help", () => {
     expect(await run(["--version"])).toMatchObject({ code: 0, stdout: `${version}\n` });
     expect((await run(["version"])).stdout).toContain(`mockube ${version} (Kubernetes 1.36, Node `);
     expect(JSON.parse((await run(["version", "--json"])).stdout)).toMatchObject({ version, kubernetesVersion: "1.36" });
+  });
+  it("prints the commit that it was built from, if Git knows it", async () => {
+    const { commitOf } = await import(new URL("../../scripts/current.mjs", import.meta.url).href);
+    const commit = commitOf(fileURLToPath(new URL("../..", import.meta.url)));
+    expect(JSON.parse((await run(["version", "--json"])).stdout).commit).toBe(commit);
+    expect(/, commit (.*)\)$/m.exec((await run(["version"])).stdout)?.[1]).toBe(commit);
   });
 });
 

@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -7,7 +7,9 @@ import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { isNodeTooOld, unsupportedNodeMessage } from "../../cluster/options/node-version.js";
 import { projectFiles, ROOT, read } from "./files.js";
 
-const { isCurrent, MADE_OF, stamp } = await import(pathToFileURL(path.join(ROOT, "scripts/current.mjs")).href);
+const { commitOf, isCurrent, MADE_OF, stamp } = await import(
+  pathToFileURL(path.join(ROOT, "scripts/current.mjs")).href
+);
 
 interface Lock {
   readonly packages: Readonly<
@@ -130,6 +132,25 @@ describe("the incremental build", () => {
   });
   it.each(["cli/lab/a.ts", "cli/lab", "package.json"])("is stale after %s changes", (name) => {
     at(name, 3000);
+    expect(isCurrent(folder)).toBe(false);
+  });
+  it("records the commit, and is stale after the next one", () => {
+    const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"];
+    const git = (...args: string[]) => execFileSync("git", [...identity, ...args], { cwd: folder, encoding: "utf8" });
+    expect(commitOf(folder)).toBeUndefined();
+    git("init", "--quiet");
+    git("add", "test");
+    git("commit", "--quiet", "--message=first");
+    git("tag", "--message=a release", "release");
+    expect(commitOf(folder)).toBe(git("rev-parse", "HEAD").slice(0, 12));
+    // sources that were unpacked inside another repository
+    expect(commitOf(path.join(folder, "cli"))).toBeUndefined();
+
+    stamp(path.join(folder, "dist"), commitOf(folder));
+    expect(isCurrent(folder)).toBe(true);
+    writeFileSync(path.join(folder, "test/a.ts"), "changed");
+    expect(commitOf(folder)).toMatch(/^[0-9a-f]{12}-dirty$/);
+    git("commit", "--quiet", "--all", "--message=second");
     expect(isCurrent(folder)).toBe(false);
   });
   it("ignores unrelated files in the root folder", () => {
