@@ -94,9 +94,6 @@ describe("credentials of a state folder", () => {
     const { cert, key } = JSON.parse(readFileSync(fileIn(state), "utf8")).certificates.ca;
     expect(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))).toBe(true);
   });
-});
-
-describe("credentials of a state folder", () => {
   it("reuses valid credentials without rewriting the file", async () => {
     const state = folder();
     const made = await loadCredentials(state, loopback, NOW);
