@@ -5,13 +5,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { StoredUpdate, UpdateObserver } from "../../server/pipeline/types.js";
 
-/** The threshold is five changes per second, which a loop reaches even at client-go's default rate limit. */
+/**
+ * The threshold is just over two changes per second. A heartbeat every 500 ms stays below it. A loop exceeds it even if
+ * it reads before each write, at client-go's default limit of five requests per second (rest.DefaultQPS).
+ */
 const LOOP_CHANGES = 20;
-const LOOP_WINDOW_MS = 4000;
+const LOOP_WINDOW_MS = 9000;
 /** A longer pause ends a series of changes. */
 const MAX_PAUSE_MS = 2000;
-/** A burst has this long to end, and a loop then has this long to write again. */
+/** A burst has this long to end. A series that continues afterwards is a loop. */
 const OBSERVATION_MS = 500;
+const POLL_INTERVAL_MS = 50;
 /** How long a series must have lasted to count as a loop without being observed. */
 const SUSTAINED_MS = 1000;
 const MAX_OBJECTS = 1000;
@@ -129,8 +133,8 @@ export class WriteLoopDetector {
   }
 
   /**
-   * Returns the loops that are running. If there is a candidate, it takes a second to tell it from a burst. The cleanup
-   * of a failed test may have stopped its operator already, so `afterFailure` includes long loops that have just ended.
+   * Returns the loops that are running. If there is a candidate, it waits until that continues or ends. The cleanup of
+   * a failed test may have stopped its operator already, so `afterFailure` includes long loops that have just ended.
    */
   async find(afterFailure = false): Promise<WriteLoop[]> {
     const cutoff = this.now() - MAX_PAUSE_MS;
@@ -138,9 +142,12 @@ export class WriteLoopDetector {
     if (this.loopsWhere(isRecent).length === 0) return [];
     await this.pause(OBSERVATION_MS);
     const observedFrom = this.now();
-    await this.pause(OBSERVATION_MS);
-    const wasSustained = (series: ChangeSeries): boolean =>
-      isRecent(series) && lastChangeOf(series) - series.startedAt >= SUSTAINED_MS;
-    return this.loopsWhere((series) => lastChangeOf(series) > observedFrom || (afterFailure && wasSustained(series)));
+    const isLoop = (series: ChangeSeries): boolean =>
+      lastChangeOf(series) > observedFrom ||
+      (afterFailure && isRecent(series) && lastChangeOf(series) - series.startedAt >= SUSTAINED_MS);
+    const isUndecided = (series: ChangeSeries): boolean =>
+      !isLoop(series) && this.now() - lastChangeOf(series) <= MAX_PAUSE_MS;
+    while (this.loopsWhere(isUndecided).length > 0) await this.pause(POLL_INTERVAL_MS);
+    return this.loopsWhere(isLoop);
   }
 }

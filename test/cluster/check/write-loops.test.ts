@@ -19,12 +19,18 @@ describe("WriteLoopDetector", () => {
   };
   const BUILT_IN = { isInProcess: true, user: "system:kube-controller-manager" };
 
-  /** Repeats the updates every `periodMs` from 0 until `untilMs`, and looks for loops at 10 seconds. */
-  async function simulate(updates: Partial<StoredUpdate>[], periodMs: number, untilMs = 20_000, afterFailure = false) {
+  /** Repeats the updates every `periodMs` until `untilMs`, except during the stall, and looks for loops at 10 seconds. */
+  async function simulate(
+    updates: Partial<StoredUpdate>[],
+    periodMs: number,
+    untilMs = 20_000,
+    afterFailure = false,
+    [stallStart, stallEnd] = [0, 0],
+  ) {
     let now = 0;
     const run = async (ms: number) => {
       for (const end = now + ms; now < end; now++) {
-        if (now % periodMs === 0 && now < untilMs)
+        if (now % periodMs === 0 && now < untilMs && (now < stallStart || now >= stallEnd))
           for (const update of updates) detector.observe({ ...UPDATE, ...update }, () => ["status.time"]);
       }
     };
@@ -33,12 +39,16 @@ describe("WriteLoopDetector", () => {
     return detector.find(afterFailure);
   }
 
-  it("reports five changes per second", async () => {
-    expect(await simulate([{}], 200)).toMatchObject([{ clients: ["shop (admin)"], fields: ["status.time"] }]);
+  it("reports a loop that client-go's rate limit slows to a read and a write every 400 ms", async () => {
+    expect(await simulate([{}], 400)).toMatchObject([{ clients: ["shop (admin)"], fields: ["status.time"] }]);
+  });
+
+  it("reports a loop that a busy machine stalls while it is observed", async () => {
+    expect(await simulate([{}], 5, 20_000, false, [9900, 11_500])).toHaveLength(1);
   });
 
   it.each<[string, Parameters<typeof simulate>]>([
-    ["a heartbeat", [[{}], 250]],
+    ["a heartbeat", [[{}], 500]],
     ["a burst that has just ended", [[{}], 5, 10_100]],
     ["a Lease", [[{ group: "coordination.k8s.io", kind: "Lease" }], 5]],
     ["an Event", [[{ group: "", kind: "Event" }], 5]],
