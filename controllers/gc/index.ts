@@ -45,10 +45,10 @@ const isIgnored = (resource: ResourceRef): boolean =>
 const resourceKindKey = ({ group, kind }: WatchedResource["resource"]): string => `${group}/${kind}`;
 const ownerKindKey = (ref: OwnerReference): string => `${groupOf(ref.apiVersion)}/${ref.kind}`;
 
-/** Whether the object is being deleted, and has a finalizer that the collector must remove. */
-function needsFinalizing({ metadata }: ApiObject): boolean {
-  if (!metadata.deletionTimestamp) return false;
-  return metadata.finalizers?.some((name) => name === ORPHAN_FINALIZER || name === FOREGROUND_FINALIZER) ?? false;
+/** If the object is being deleted, returns the finalizer that the collector must remove. */
+function pendingFinalizer({ metadata }: ApiObject): string | undefined {
+  if (!metadata.deletionTimestamp) return undefined;
+  return metadata.finalizers?.find((name) => name === ORPHAN_FINALIZER || name === FOREGROUND_FINALIZER);
 }
 
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
@@ -160,7 +160,9 @@ class GarbageCollector implements RunningController {
       const dependent = this.getObject(graphKey);
       return dependent !== undefined && blocksDeletionOf(dependent, object);
     });
-    const dependentRefs = blocking.map(
+    // The others are deleted as soon as a terminating one is gone, so they are not the cause.
+    const terminating = blocking.filter((graphKey) => this.getObject(graphKey)?.metadata.deletionTimestamp);
+    const dependentRefs = (terminating.length > 0 ? terminating : blocking).map(
       (graphKey): NamedObject => ({
         kind: this.monitors.get(graphKey.resource)?.resource.kind ?? graphKey.resource,
         ...(graphKey.namespace ? { namespace: graphKey.namespace } : {}),
@@ -199,14 +201,13 @@ class GarbageCollector implements RunningController {
     const refs = object.metadata.ownerReferences;
     if (refs?.length) {
       this.graph.link(graphKey, refs);
-      const isOwnerGoneOrDeleting = refs.some((ref) => {
-        const { owner } = this.resolveOwner(ref, graphKey.namespace);
-        return owner.kind === "absent" || (owner.kind === "there" && isInForegroundDeletion(owner.object));
-      });
-      if (isOwnerGoneOrDeleting) this.enqueue(graphKey);
+      // A new dependent of an owner in foreground deletion, such as a StatefulSet's recreated ControllerRevision,
+      // stays until another dependent is gone. Source: graph_builder.go addDependentToOwners.
+      const isOwnerGone = refs.some((ref) => this.resolveOwner(ref, graphKey.namespace).owner.kind === "absent");
+      if (isOwnerGone) this.enqueue(graphKey);
       if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, refs);
     }
-    if (needsFinalizing(object)) this.enqueue(graphKey);
+    if (pendingFinalizer(object)) this.enqueue(graphKey);
   }
 
   private onUpdate(resource: string, object: ApiObject, old: ApiObject): void {
@@ -219,7 +220,9 @@ class GarbageCollector implements RunningController {
       this.enqueueWaitingOwners(old);
       this.enqueue(graphKey);
     }
-    if (needsFinalizing(object)) this.enqueue(this.graphKey(resource, object));
+    // Only the start of the deletion counts. Source: graph_builder.go deletionStartsWithFinalizer.
+    const finalizer = pendingFinalizer(object);
+    if (finalizer && finalizer !== pendingFinalizer(old)) this.enqueue(this.graphKey(resource, object));
   }
 
   private onDelete(resource: string, object: ApiObject): void {

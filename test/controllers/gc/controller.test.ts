@@ -110,6 +110,24 @@ describe("garbage collector", () => {
     expect(cm(w, "front")).toBeUndefined();
   });
 
+  it("keeps a dependent that is created during a foreground deletion until another one is gone", async () => {
+    const w = world();
+    const configMaps = w.ctx.client.resource(CM);
+    const blocking = owner(await make(w, CM, "front"), { blockOwnerDeletion: true });
+    await make(w, CM, "blocker", [blocking], { finalizers: ["example.com/hold"] });
+    await configMaps.delete("a", "front", { propagationPolicy: "Foreground" });
+    await w.settle();
+
+    await make(w, CM, "late", [blocking]);
+    await configMaps.modify("a", "front", (front) => ({ ...front, data: { changed: "true" } }));
+    await w.settle();
+    expect(cm(w, "late")).toBeDefined();
+
+    await configMaps.modify("a", "blocker", (b) => ({ ...b, metadata: { ...b.metadata, finalizers: [] } }));
+    await w.settle();
+    expect([cm(w, "late"), cm(w, "front")]).toEqual([undefined, undefined]);
+  });
+
   it("completes a foreground deletion when blockOwnerDeletion is removed", async () => {
     const w = world();
     const o = await make(w, CM, "front");
