@@ -45,7 +45,9 @@ export class ReplicaChannel {
     // Clear the shared flag, then sleep until it is set again. The main thread sets it after posting the result.
     Atomics.store(this.#signal, 0, 0);
     this.#port.postMessage({ id: NO_CALL_ID, name, args, isNow: true } satisfies ReplicaCall);
-    Atomics.wait(this.#signal, 0, 0);
+    // The main thread sets the flag and notifies in two steps, so a late notification for the previous call can end a
+    // wait.
+    while (Atomics.load(this.#signal, 0) === 0) Atomics.wait(this.#signal, 0, 0);
     const { value, error } = (receiveMessageOnPort(this.#syncPort) as { message: ReplicaResult }).message;
     if (error) throw deserializeError(error);
     return value as OriginResult<N>;
