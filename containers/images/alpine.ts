@@ -108,5 +108,5 @@ export function alpineSystem(
 }
 
 export const ALPINE: ImageCatalogue = {
-  "library/alpine": (tag) => ({ command: ["/bin/sh"], hasCompleteEnv: true, layer: alpineSystem(tag) }),
+  "library/alpine": (tag) => ({ command: ["/bin/sh"], omittedEnv: [], layer: alpineSystem(tag) }),
 };

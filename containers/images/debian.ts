@@ -80,5 +80,5 @@ export function debianSystem(
 }
 
 export const DEBIAN: ImageCatalogue = {
-  "library/debian": (tag) => ({ command: ["bash"], hasCompleteEnv: true, layer: debianSystem(tag) }),
+  "library/debian": (tag) => ({ command: ["bash"], omittedEnv: [], layer: debianSystem(tag) }),
 };

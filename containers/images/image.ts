@@ -59,8 +59,11 @@ export interface Image {
    * unknown program is assumed to exist.
    */
   readonly isComplete?: true;
-  /** Set if the real image defines no further environment variables. `isComplete` implies it. */
-  readonly hasCompleteEnv?: true;
+  /**
+   * All variables that some tag of the real image, or its entry point, defines in addition to `env`. Without this list
+   * or `isComplete`, it may define any.
+   */
+  readonly omittedEnv?: readonly string[];
   /**
    * Set if mockube has no description of the image. The real image may then contain any file, user account or
    * environment variable.

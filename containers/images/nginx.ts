@@ -116,6 +116,15 @@ function accessLogEntry({ request, process }: NginxRequest, status: number, body
   return `${accessLine(request, process.now(), status, bytesSent)} ${clientFields}\n`;
 }
 
+/** Lists the files that log a request. Entries for a syslog server are dropped. Source: ngx_http_log_set_log. */
+function accessLogFiles({ site, request }: NginxRequest): string[] {
+  const targets = effectiveDirectives(site, selectLocation(site, request.path), "access_log").map(
+    ({ args }) => args[0],
+  );
+  if (targets.length === 0) return ["/var/log/nginx/access.log"];
+  return targets.includes("off") ? [] : targets.filter((target) => !target.startsWith("syslog:"));
+}
+
 function errorLogEntry(
   { site, request, process }: NginxRequest,
   connectionNumber: number,
@@ -161,10 +170,9 @@ const createHandler = (
 
     if (errorLogMessage)
       await appendToLogFile(process, ERROR_LOG, errorLogEntry(context, connections, errorLogMessage, result.upstream));
-    const [accessLog] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
-    const accessLogPath = accessLog?.args[0] ?? "/var/log/nginx/access.log";
-    if (accessLogPath !== "off") await appendToLogFile(process, accessLogPath, accessLogEntry(context, status, size));
+    for (const path of accessLogFiles(context))
+      await appendToLogFile(process, path, accessLogEntry(context, status, size));
 
     const { "Content-Type": type, ...otherHeaders } = headers ?? {};
     const defaultHeaders = {
@@ -472,11 +480,14 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
 const FRONTEND_SITE =
   "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";
 
+/** Source: the Dockerfiles in github.com/nginx/docker-nginx. */
+const omittedEnv = ["ACME_VERSION", "DYNPKG_RELEASE", "NJS_RELEASE", "NJS_VERSION", "OTEL_VERSION", "PKG_RELEASE"];
+
 export const NGINX: ImageCatalogue = {
   "e2e-test-images/nginx": (tag) => buildImage(`${tag}-alpine`),
   // Start this image immediately, because nginx must fail if the `hello` Service does not exist.
   "google-samples/hello-frontend": () => ({ ...buildImage("1.14", { ownSite: FRONTEND_SITE }), idleServer: undefined }),
-  "library/nginx": (tag) => buildImage(tag),
+  "library/nginx": (tag) => ({ ...buildImage(tag), omittedEnv }),
   "nginx-slim": (tag) => buildImage(tag.replace(/^0\./, "1."), { isPlain: true }),
-  "nginxinc/nginx-unprivileged": (tag) => buildImage(tag, { isUnprivileged: true }),
+  "nginxinc/nginx-unprivileged": (tag) => ({ ...buildImage(tag, { isUnprivileged: true }), omittedEnv }),
 };

@@ -207,6 +207,10 @@ function buildPostgresImage(tag: string): Image {
       PG_VERSION: version,
       PGDATA: Number(major) < 18 ? "/var/lib/postgresql/data" : `/var/lib/postgresql/${major}/docker`,
     },
+    // Source: the Dockerfiles and docker-entrypoint.sh in github.com/docker-library/postgres.
+    omittedEnv:
+      `DOCKER_PG_LLVM_DEPS GOSU_VERSION LANG OSSP_UUID_SHA256 OSSP_UUID_VERSION PG_SHA256 DATABASE_ALREADY_EXISTS \
+OLD_DATABASES PGPASSWORD POSTGRES_HOST_AUTH_METHOD POSTGRES_INITDB_ARGS POSTGRES_PASSWORD`.split(" "),
     stopSignal: "INT",
     layer: mergeLayers(system, createProgramLayer(programs), layer),
   };

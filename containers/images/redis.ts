@@ -223,7 +223,11 @@ const bitnamiImage = (tag: string): Image => {
 };
 
 export const REDIS: ImageCatalogue = {
-  "library/redis": redisImage,
+  "library/redis": (tag) => ({
+    ...redisImage(tag),
+    // Source: the Dockerfiles in github.com/docker-library/redis.
+    omittedEnv: ["GOSU_VERSION", "REDIS_DOWNLOAD_SHA", "REDIS_DOWNLOAD_SHA1", "REDIS_DOWNLOAD_URL"],
+  }),
   "bitnami/redis": bitnamiImage,
   "bitnamilegacy/redis": bitnamiImage,
   "gb-redis-follower": followerImage("redis-leader"),

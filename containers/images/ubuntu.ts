@@ -54,7 +54,7 @@ export const UBUNTU: ImageCatalogue = {
     });
     return {
       command: ["/bin/bash"],
-      hasCompleteEnv: true,
+      omittedEnv: [],
       layer: mergeLayers(baseSystem, UBUNTU_SKEL, createPackageLayer(["procps"]), APT),
     };
   },

@@ -70,9 +70,9 @@ export class ContainerKnowledge {
     return this.isUnknownImage && this.config.uid === undefined;
   }
 
-  /** Whether the real image may define environment variables that the simulated image lacks. */
-  get mayHaveMoreVariables(): boolean {
-    return !this.image.isComplete && !this.image.hasCompleteEnv && !this.hasOwnProgram;
+  /** Whether the real image may define an environment variable that the simulated image lacks. */
+  mayHaveVariable(name: string): boolean {
+    return !this.image.isComplete && !this.hasOwnProgram && (this.image.omittedEnv?.includes(name) ?? true);
   }
 
   get isRootReadOnly(): boolean {

@@ -168,7 +168,7 @@ export class ProcessTrace implements FileObserver {
    * when it is overridden, whereas a command that fails with an empty argument would pass silently.
    */
   onUnboundVariable(name: string): void {
-    if (this.knowledge.mayHaveMoreVariables && IMAGE_VARIABLE.test(name)) this.missingAccountOrVariable = `$${name}`;
+    if (this.knowledge.mayHaveVariable(name) && IMAGE_VARIABLE.test(name)) this.missingAccountOrVariable = `$${name}`;
   }
 
   /** Whether the real image may have users and groups that the simulated image lacks. */

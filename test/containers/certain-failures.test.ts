@@ -60,6 +60,9 @@ describe("a failure that the spec or the script's text causes", () => {
     ["set -u; echo $GOPATH", { image: "docker.io/library/debian:12" }],
     ["set -u; echo $GOPATH", { image: "docker.io/library/busybox:1.37" }],
     ["set -u; echo $typo", NGINX],
+    ["set -u; echo $BACKEND_ULR", NGINX],
+    ["set -u; echo $POSTGRES_PASWORD", { image: "docker.io/library/postgres:17" }],
+    ["set -u; echo $REDIS_PASSWORD", { image: "docker.io/library/redis:7" }],
     ["mkdir $TYPO", NGINX],
     ["tool; chown -R 1001:1001 /data", USER],
     ["tool; chmod 700 /data", USER],
@@ -74,6 +77,7 @@ describe("a failure that the spec or the script's text causes", () => {
   it.each<[string, string, Settings?]>([
     ["set -u; tool $DB_URL", "DB_URL: parameter not set"],
     ["set -u; echo $GOPATH", "GOPATH", { image: "docker.io/library/golang:1.23" }],
+    ["set -u; echo $NJS_VERSION", "NJS_VERSION", NGINX],
     ["set -eu; exec $JAVA_HOME/bin/java", "JAVA_HOME", { image: "docker.io/library/eclipse-temurin:21" }],
     ["tool; if true; then sed -i s/a/b/ /conf/a; fi", "sed: couldn't open temporary file /conf/sedXXXXXX: Read-only"],
     ["set -u; tool; echo $typo", "typo: parameter not set"],

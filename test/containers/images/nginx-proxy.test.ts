@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { cluster } from "../containers.js";
+import { cluster, execute } from "../containers.js";
 
 const BACKEND = `server {
   listen 8080;
@@ -109,5 +109,15 @@ describe("nginx proxy_pass", () => {
     const { front } = await pair(config, more);
     expect(await front.container.exited).toBe(1);
     expect(front.error.text).toContain(`nginx: [emerg] ${text}\n`);
+  });
+});
+
+describe("nginx access_log", () => {
+  it("writes to each file, and takes no syslog target for one", async () => {
+    const logs = "access_log syslog:server=127.0.0.1:8514; access_log /tmp/a.log; access_log /tmp/b.log;";
+    const { front, get } = await pair(`${logs} location / { return 200; }`);
+    await get("/");
+    const { out } = await execute(front.container, ["sh", "-c", "grep -c GET /tmp/?.log; ls / | grep syslog"]);
+    expect(out).toBe("/tmp/a.log:1\n/tmp/b.log:1\n");
   });
 });
