@@ -15,6 +15,7 @@ interface AddNodeFlags extends TargetFlags {
   readonly count: number;
   readonly pool?: string;
   readonly nodePools?: string;
+  readonly zone?: string;
   readonly capacity?: Readonly<Record<string, string>>;
 }
 
@@ -35,6 +36,7 @@ export const nodeAddCommand = (): Command =>
       "--node-pools <file>",
       "read the pool from this file, as `mockube up --node-pools` does; the pool does not need to have nodes yet",
     )
+    .option("--zone <name>", "zone of the nodes (default: the zone with the fewest nodes)")
     .addOption(
       new Option(
         "--capacity <resources>",
@@ -110,7 +112,7 @@ function templateFromCluster(
 }
 
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
-  const { count, pool, nodePools, capacity } = flags;
+  const { count, pool, nodePools, zone, capacity } = flags;
   if (capacity) {
     const { validateCapacity } = await import("../cluster/options/node-pools.js");
     const problems = [...validateCapacity(capacity, "--capacity ")];
@@ -129,7 +131,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   let nextIndex = 0;
   for (let i = 0; i < count; i++) {
     while (usedNames.has(nodeName(nextIndex)) || (await hasPods(api, nodeName(nextIndex)))) nextIndex++;
-    const node = buildNode(nodeName(nextIndex), emptiestZone(zones, poolNodes), nodeSpec);
+    const node = buildNode(nodeName(nextIndex), zone ?? emptiestZone(zones, poolNodes), nodeSpec);
     nextIndex++;
     await requireSuccess(api.request("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);

@@ -335,6 +335,7 @@ export function createControlPlane(
     skipHistory,
     clusterDomain: config.clusterDomain,
     now: () => clock.now(),
+    corefileError: () => plane.dns?.corefileError(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };

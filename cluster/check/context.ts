@@ -21,6 +21,8 @@ export interface CheckContext {
   readonly skipHistory: SkipHistory;
   readonly clusterDomain: string;
   now(): number;
+  /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
+  corefileError(): string | undefined;
   /** Finds ConfigMaps and Secrets as a running container read them at its start. */
   configAtStart(podUid: string, container: string): ConfigLookup | undefined;
   /** Lists the commands of a container that mockube skipped instead of running. */

@@ -1,9 +1,17 @@
 /** The rules for each kind. `why` applies them to one object, and `check` to all. */
-import { INGRESSES, PERSISTENT_VOLUME_CLAIMS, POD_DISRUPTION_BUDGETS, SECRETS, SERVICES } from "../../client/api.js";
+import {
+  CONFIG_MAPS,
+  INGRESSES,
+  PERSISTENT_VOLUME_CLAIMS,
+  POD_DISRUPTION_BUDGETS,
+  SECRETS,
+  SERVICES,
+} from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
 import type { CheckRule } from "./context.js";
 import type { RawFinding } from "./finding.js";
 import { ignoredCodesOf, isIgnored } from "./ignored.js";
+import { checkCorefile } from "./rules/corefile.js";
 import { checkDataDirectories } from "./rules/data-directories.js";
 import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
 import { checkIngressBackends } from "./rules/ingresses.js";
@@ -40,6 +48,7 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ["Service", { resource: SERVICES, rules: [checkTargetPorts, checkServiceSelector] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressBackends] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
+  ["ConfigMap", { resource: CONFIG_MAPS, rules: [checkCorefile] }],
   ["Secret", { resource: SECRETS, rules: [checkPlaceholder] }],
   ["RoleBinding", { resource: rbac("rolebindings"), rules: [checkRoleBinding] }],
   ["ClusterRoleBinding", { resource: rbac("clusterrolebindings"), rules: [checkRoleBinding] }],

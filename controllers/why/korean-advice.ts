@@ -110,6 +110,8 @@ export const KOREAN_ADVICE: Readonly<Record<string, string>> = {
   "set securityContext.runAsUser to a number other than 0": "securityContext.runAsUser를 0이 아닌 숫자로 지정하세요",
   "correct what the message names in {0}": "메시지에 따라 {0} 필드를 고치세요",
   "make the postStart hook exit with code 0": "postStart 훅이 코드 0으로 끝나게 하세요",
+  "DNS has rejected this Corefile, and does not use it: {0}": "DNS가 이 Corefile을 거부하여 사용하지 않습니다: {0}",
+  "correct the Corefile": "Corefile을 수정하세요",
 
   // scheduling and nodes
   "start node {0}: {1}": "노드 {0}을(를) 시작하세요: {1}",

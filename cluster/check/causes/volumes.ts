@@ -42,6 +42,16 @@ const formatTopology = ({ spec }: PersistentVolume): string =>
       .map(({ key, operator, values = [] }) => `${key}${operator === "In" ? "=" : ` ${operator} `}${values.join("|")}`),
   );
 
+/** Says how to replace the lost nodes of a volume. A new node can attach a zonal disk, but not a local one. */
+function replaceNodes(volume: PersistentVolume): Phrase {
+  const required = volume.spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions ?? [];
+  // CSI drivers have their own labels, such as topology.gke.io/zone.
+  const isZonal = required.every(({ key, operator }) => /\/(?:zone|region)$/.test(key) && operator === "In");
+  const zone = isZonal ? required.find(({ key }) => key.endsWith("/zone"))?.values?.[0] : undefined;
+  if (zone) return say`add a node: ${command("mockube", "node", "add", "--zone", zone)}`;
+  return say`bring back a node with ${formatTopology(volume)}`;
+}
+
 /** Finds the pod's volumes that are tied to a node or zone in which no node accepts pods. */
 export function adviseOnPinnedVolumes(informers: Informers, pod: Pod, nodes: readonly Node[]): Advice | undefined {
   const fits = (volume: PersistentVolume, node: Node): boolean => volumeFitsNode(volume, node.metadata.labels ?? {});
@@ -54,7 +64,7 @@ export function adviseOnPinnedVolumes(informers: Informers, pod: Pod, nodes: rea
   const topology = formatTopology(volume);
   const tie = say`claim ${claimNameOf(volume)} ties ${pod.metadata.name} to ${topology} through volume ${volume.metadata.name}`;
   const node = nodes.find((candidate) => fits(volume, candidate));
-  const restore = node ? restoreNode(node) : say`bring back a node with ${topology}`;
+  const restore = node ? restoreNode(node) : replaceNodes(volume);
   const startEmpty = startWithEmptyVolumes(informers, pinned.map(claimNameOf), pod);
   return {
     field: "volumes",

@@ -9,7 +9,7 @@ import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { settingsOf, withoutComments } from "../settings.js";
 import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
-import { selectedPodSpecs } from "./services.js";
+import { isMisspelling, selectedPodSpecs } from "./services.js";
 
 /**
  * Lists the ports declared by all containers of a pod, because they share one network namespace. Source:
@@ -144,7 +144,12 @@ export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => 
   const hasEndpoints = ports.some(
     ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),
   );
-  const unknownNameSeverity = isHeadless && hasEndpoints ? "warning" : "error";
+  const unknownNameSeverity = (port: number, name: string): RawFinding["severity"] => {
+    if (!isHeadless || !hasEndpoints) return "error";
+    // A port that the pods have under no name is switched off, such as the peer port of a single replica.
+    const isMisnamed = declared.some((other) => other.containerPort === port || isMisspelling(name, other.name ?? ""));
+    return isMisnamed ? "warning" : "note";
+  };
 
   return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
     if (declares(declared, targetPort, protocol)) return [];
@@ -152,7 +157,7 @@ export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => 
     const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: suggestPortFix(declared) };
     if (typeof targetPort === "string") {
       const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
-      return [{ ...common, severity: unknownNameSeverity, code: "UnknownTargetPort", message }];
+      return [{ ...common, severity: unknownNameSeverity(port, targetPort), code: "UnknownTargetPort", message }];
     }
     if (declared.length === 0 || isHeadless) return [];
     const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;

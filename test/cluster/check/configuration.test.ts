@@ -243,3 +243,24 @@ describe("deliberate configuration", () => {
     expect((await cluster.why("pod/shop-0")).findings).toMatchObject([{ code: "NotReady" }]);
   });
 });
+
+describe("InvalidCorefile", () => {
+  it("reports a rejected Corefile until it is corrected", async () => {
+    const cluster = await start({ dnsPort: 0 });
+    const inSystem = { namespace: "kube-system" };
+    const setCorefile = (plugin: string) =>
+      cluster.apply(manifest("v1", "ConfigMap", "coredns", { data: { Corefile: `.:53 {\n${plugin}\n}\n` } }), inSystem);
+
+    await setCorefile("kubernets cluster.local");
+    await expect
+      .poll(() => problems(cluster))
+      .toMatchObject([
+        { code: "InvalidCorefile", object: { name: "coredns" }, message: expect.stringContaining("kubernets") },
+      ]);
+    expect((await cluster.why("configmap/coredns", inSystem)).text).toContain("kubernets");
+    expect(await problems(cluster, "namespace=default")).toEqual([]);
+
+    await setCorefile("kubernetes cluster.local");
+    await expect.poll(() => problems(cluster)).toEqual([]);
+  });
+});

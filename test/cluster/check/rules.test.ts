@@ -32,6 +32,17 @@ async function forkWith(objects: Manifest[]): Promise<Cluster> {
 const ports = [{ name: "http", containerPort: 80 }];
 const MAIN = "spec.template.spec.containers[main]";
 const HEADLESS = service({}, { clusterIP: "None" });
+const headlessWith = (port: object) =>
+  service(
+    {},
+    {
+      clusterIP: "None",
+      ports: [
+        { name: "a", port: 80 },
+        { name: "b", ...port },
+      ],
+    },
+  );
 const budget = (spec: object, name = "shop") =>
   manifest("policy/v1", "PodDisruptionBudget", name, { spec: { selector: { matchLabels: { app: "shop" } }, ...spec } });
 
@@ -97,22 +108,19 @@ describe("the rules of `mockube check`", () => {
       "80 (http)",
     ],
     [
-      "an unknown targetPort name of a headless Service that has a working port",
-      [
-        deployment({ ports }),
-        service(
-          {},
-          {
-            clusterIP: "None",
-            ports: [
-              { name: "a", port: 80 },
-              { name: "b", port: 81, targetPort: "peer" },
-            ],
-          },
-        ),
-      ],
+      "a misspelt targetPort name of a headless Service that has a working port",
+      [deployment({ ports }), headlessWith({ port: 81, targetPort: "htttp" })],
       "warning UnknownTargetPort spec.ports[b].targetPort",
       "80 (http)",
+    ],
+    [
+      "a headless Service's port that the pod declares under another name",
+      [
+        deployment({ ports: [...ports, { name: "gossip", containerPort: 81 }] }),
+        headlessWith({ port: 81, targetPort: "peer" }),
+      ],
+      "warning UnknownTargetPort spec.ports[b].targetPort",
+      "81 (gossip)",
     ],
     [
       "an undeclared targetPort number",
@@ -172,6 +180,10 @@ describe("the rules of `mockube check`", () => {
     [
       "a StatefulSet with its Service and a budget",
       [statefulSet({ ports }), HEADLESS, budget({ maxUnavailable: "1%" })],
+    ],
+    [
+      "a headless Service's port that the pod does not have under any name",
+      [deployment({ ports }), headlessWith({ port: 81, targetPort: "peer" })],
     ],
     ["a governing Service with a cluster IP", [statefulSet(), service()]],
     [

@@ -74,6 +74,14 @@ const FAILURES: Failure[] = [
     cause: /^claim data-shop-0 ties shop-0 to \S+zone=/,
     follow: [says("loses the data"), run("kubectl delete")],
   },
+  ...(["gke", "eks", "aks"] as const).map((environment) => ({
+    name: `a volume in a lost zone of ${environment}, by adding a node there`,
+    options: { environment, nodes: 3 },
+    breakWith: [apply(environment === "eks" ? setOfClass("gp2") : statefulSet(MOUNT)), removeNode, advance(90)],
+    object: SET,
+    cause: /zone=.*no such node/,
+    follow: [run("mockube node add --zone"), advance(400)],
+  })),
   {
     name: "a volume on a cordoned node",
     options: { nodes: 2 },

@@ -236,6 +236,25 @@ const CONTAINERS: Failure[] = [
     follow: [says("correct the probe"), apply(deployment(probed("livenessProbe", "/")))],
   },
   {
+    name: "a probe script that its ConfigMap lacks",
+    breakWith: [
+      apply(
+        manifest("v1", "ConfigMap", "scripts", { data: { "start.sh": "true" } }),
+        deployment(
+          {
+            readinessProbe: { exec: { command: ["sh", "/scripts/ping.sh"] } },
+            volumeMounts: [{ name: "scripts", mountPath: "/scripts" }],
+          },
+          { volumes: [{ name: "scripts", configMap: { name: "scripts" } }] },
+        ),
+      ),
+    ],
+    object: DEPLOYMENT,
+    code: "MissingScript",
+    cause: /runs \/scripts\/ping.sh, but the volume of ConfigMap scripts has no such file/,
+    follow: [says("add the file to ConfigMap scripts"), patch("configmap/scripts", { data: { "ping.sh": "true" } })],
+  },
+  {
     name: "a readiness gate",
     breakWith: [apply(deployment({}, { readinessGates: [{ conditionType: "example.com/ok" }] }))],
     object: DEPLOYMENT,
