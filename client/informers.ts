@@ -82,7 +82,7 @@ function mayMention(entry: KeyValue, texts: readonly string[] | undefined): bool
 
 const gvrKey = (ref: ResourceRef): string => `${ref.group}/${ref.version}/${ref.resource}`;
 
-class StoreInformer extends IndexedInformer {
+export class StoreInformer extends IndexedInformer {
   private readonly watcher: Watcher;
 
   constructor(

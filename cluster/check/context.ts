@@ -11,6 +11,8 @@ import type { SkipHistory } from "./skip-history.js";
 import type { CheckSubject } from "./workloads.js";
 import type { WriteLoopDetector } from "./write-loops.js";
 
+export type SimilarNameSearch = (wanted: string) => string[];
+
 /** The cluster state that the rules of `mockube check` read. */
 export interface CheckContext {
   readonly kinds: KindCatalogue;
@@ -20,6 +22,8 @@ export interface CheckContext {
   readonly writeLoops: WriteLoopDetector;
   readonly skipHistory: SkipHistory;
   readonly clusterDomain: string;
+  /** Set only during a pass over many objects: see `withNameCache`. */
+  readonly nameSearches?: Map<string, SimilarNameSearch>;
   now(): number;
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;

@@ -13,6 +13,7 @@ import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { maskSecrets } from "./secret-masking.js";
 import { type CheckOptions, settle } from "./settle.js";
+import { withNameCache } from "./similar-names.js";
 import { containerStatusesOf, WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
 
@@ -59,7 +60,8 @@ async function readLogTail(
 }
 
 export async function checkCluster(plane: ControlPlane, logs: LogsCall, options: CheckOptions): Promise<CheckReport> {
-  const { informers, client, checkContext } = plane;
+  const { informers, client } = plane;
+  const checkContext = withNameCache(plane.checkContext);
   const { namespace } = options;
   // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
   if (namespace) await client.resource(NAMESPACES).get("", namespace);

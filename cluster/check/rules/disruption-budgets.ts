@@ -5,7 +5,7 @@ import { type Phrase, say, verbatim } from "../../../client/component/phrase.js"
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
 import { scaledValueFromIntOrPercent } from "../../../controllers/runtime/int-or-percent.js";
-import { listByLabels } from "../../../controllers/runtime/label-index.js";
+import { byName, indexBySelector, listByLabels } from "../../../controllers/runtime/label-index.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { templateOf, topWorkloadOf } from "../workloads.js";
@@ -33,10 +33,12 @@ function findOverlappingBudget(
   budget: RawFinding["object"],
   pods: readonly Pod[],
 ): PodDisruptionBudget | undefined {
-  const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS).list(budget.namespace);
-  return budgets.find(
-    (other) => other.metadata.name !== budget.name && pods.some(({ metadata }) => selects(other, metadata.labels)),
-  );
+  const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
+  const budgetsNear = indexBySelector(budgets, ({ spec }) => spec?.selector?.matchLabels);
+  return pods
+    .flatMap((pod) => budgetsNear(pod).filter((other) => selects(other, pod.metadata.labels)))
+    .sort(byName)
+    .find((other) => other.metadata.name !== budget.name);
 }
 
 export const checkDisruptionBudget: CheckRule = ({ informers }, { ref, object }) => {

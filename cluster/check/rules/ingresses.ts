@@ -2,8 +2,7 @@
 import type { Ingress, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
 import { SERVICES } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
-import type { Informers } from "../../../client/index.js";
-import type { CheckRule } from "../context.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { nearestService } from "./services.js";
 
@@ -11,14 +10,14 @@ import { nearestService } from "./services.js";
 const ACTION_PORT = "use-annotation";
 
 function findBackendProblem(
-  informers: Informers,
+  context: CheckContext,
   namespace: string,
   { name, port = {} }: IngressServiceBackend,
 ): Pick<RawFinding, "field" | "message" | "fix"> | undefined {
   if (port.name === ACTION_PORT) return undefined;
-  const service = informers.informer(SERVICES).get(namespace, name);
+  const service = context.informers.informer(SERVICES).get(namespace, name);
   if (!service) {
-    const nearest = nearestService(informers, namespace, name);
+    const nearest = nearestService(context, namespace, name);
     return {
       field: "name",
       message: say`it routes requests to Service ${name}, which does not exist`,
@@ -42,7 +41,7 @@ function findBackendProblem(
   };
 }
 
-export const checkIngressBackends: CheckRule<Ingress> = ({ informers }, { ref, object: { spec } }) => {
+export const checkIngressBackends: CheckRule<Ingress> = (context, { ref, object: { spec } }) => {
   const backends = [
     { backend: spec?.defaultBackend, path: "spec.defaultBackend" },
     ...(spec?.rules ?? []).flatMap(({ http }, i) =>
@@ -54,7 +53,7 @@ export const checkIngressBackends: CheckRule<Ingress> = ({ informers }, { ref, o
     const key = JSON.stringify(backend);
     if (!backend?.service || seen.has(key)) return [];
     seen.add(key);
-    const problem = findBackendProblem(informers, ref.namespace ?? "", backend.service);
+    const problem = findBackendProblem(context, ref.namespace ?? "", backend.service);
     if (!problem) return [];
     return [
       {

@@ -83,7 +83,8 @@ function isVariantOf(a: string, b: string): boolean {
   return isMisspelling(a, b) || longer.startsWith(`${shorter}-`) || longer.endsWith(`-${shorter}`);
 }
 
-function findMissingService(informers: Informers, ownNamespace: string, labels: readonly string[]): NameProblem {
+function findMissingService(context: CheckContext, ownNamespace: string, labels: readonly string[]): NameProblem {
+  const { informers } = context;
   const [namespace, name, ...hosts] = labels;
   const cause = say`namespace ${namespace} has no Service ${name}`;
   for (const candidate of hosts.length > 0 ? [namespace, ownNamespace] : []) {
@@ -93,16 +94,17 @@ function findMissingService(informers: Informers, ownNamespace: string, labels: 
   if (informers.informer(SERVICES).get(ownNamespace, name))
     return { cause, nearest: [ownNamespace, name], isMistake: true };
 
-  const nearest = nearestService(informers, namespace, name);
+  const nearest = nearestService(context, namespace, name);
   if (!nearest) return { cause, nearest: undefined, isMistake: false };
   return { cause, nearest: [namespace, nearest], isMistake: isVariantOf(name, nearest) };
 }
 
 function findProblem(
-  { informers, clusterDomain }: CheckContext,
+  context: CheckContext,
   ownNamespace: string,
   { labels, domain }: ServiceName,
 ): NameProblem | undefined {
+  const { informers, clusterDomain } = context;
   if (domain && domain !== clusterDomain) {
     // Any other domain may be that of another cluster.
     if (domain !== DEFAULT_DOMAIN) return undefined;
@@ -114,7 +116,7 @@ function findProblem(
   const service = informers.informer(SERVICES).get(namespace, name);
   if (service) return findHostProblem(informers, service, labels);
   // A real cluster has Services in kube-system that mockube does not create.
-  return namespace === "kube-system" ? undefined : findMissingService(informers, ownNamespace, labels);
+  return namespace === "kube-system" ? undefined : findMissingService(context, ownNamespace, labels);
 }
 
 /** Lists each name once, with the first setting that has it. Secrets are not searched, because names are printed. */

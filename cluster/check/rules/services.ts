@@ -9,9 +9,10 @@ import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } fro
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { isPodActive } from "../../../client/helpers/pod-util.js";
 import type { Informers } from "../../../client/index.js";
-import { listByLabels } from "../../../controllers/runtime/label-index.js";
-import type { CheckRule } from "../context.js";
+import { byName, indexBySelector, listByLabels } from "../../../controllers/runtime/label-index.js";
+import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
+import { findSimilarNames } from "../similar-names.js";
 import { podsOf, templateOf } from "../workloads.js";
 
 type Labels = Readonly<Record<string, string>>;
@@ -20,16 +21,26 @@ type Labels = Readonly<Record<string, string>>;
 export const selectorOf = ({ spec }: Service): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
+/** Lists the pod templates of workloads that have the label with the fewest matches, or all if there is no label. */
+function listTemplates(informers: Informers, namespace: string, labels: Labels): PodTemplateSpec[] {
+  return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].flatMap((resource) => {
+    const informer = informers.informer<Deployment | StatefulSet | DaemonSet>(resource);
+    informer.addIndex("template-label", ({ metadata, spec }) =>
+      Object.entries(spec.template.metadata?.labels ?? {}).map((label) => `${metadata.namespace}/${label.join("=")}`),
+    );
+    const [fewest = informer.list(namespace)] = Object.entries(labels)
+      .map((label) => informer.byIndex("template-label", `${namespace}/${label.join("=")}`))
+      .sort((a, b) => a.length - b.length);
+    return fewest.toSorted(byName).map(({ spec }) => spec.template);
+  });
+}
+
 /** Finds the active pods with these labels, falling back to the pod templates of workloads. */
 function selectPods(informers: Informers, namespace = "", labels: Labels = {}): PodTemplateSpec[] {
   const selector = selectorFromSet(labels);
   const matches = ({ metadata }: PodTemplateSpec): boolean => selector.matches(metadata?.labels);
   const pods = listByLabels(informers.informer<Pod>(PODS), namespace, labels, matches).filter(isPodActive);
-  if (pods.length > 0) return pods;
-  return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS]
-    .flatMap((resource) => informers.informer<Deployment | StatefulSet | DaemonSet>(resource).list(namespace))
-    .map(({ spec }) => spec.template)
-    .filter(matches);
+  return pods.length > 0 ? pods : listTemplates(informers, namespace, labels).filter(matches);
 }
 
 export function selectedPodSpecs(informers: Informers, service: Service): PodSpec[] {
@@ -51,12 +62,12 @@ function sharedEnds(a: string, b: string): number {
  * Returns the most similar name of a Service in the namespace, if any is similar. Edit distance would not do, because
  * wrong names often have a whole word too many or too few.
  */
-export function nearestService(informers: Informers, namespace: string, wanted: string): string | undefined {
+export function nearestService(context: CheckContext, namespace: string, wanted: string): string | undefined {
+  const services = context.informers.informer(SERVICES);
+  const listNames = (): string[] => services.list(namespace).map(({ metadata }) => metadata.name ?? "");
   let nearest: string | undefined;
   let bestScore = 0;
-  for (const {
-    metadata: { name = "" },
-  } of informers.informer(SERVICES).list(namespace)) {
+  for (const name of findSimilarNames(context, `services/${namespace}`, listNames, wanted)) {
     const shared = sharedEnds(name, wanted);
     const score = shared / (name.length + wanted.length);
     if (2 * shared >= Math.min(name.length, wanted.length) && score > bestScore) [nearest, bestScore] = [name, score];
@@ -64,28 +75,36 @@ export function nearestService(informers: Informers, namespace: string, wanted: 
   return nearest;
 }
 
-/**
- * Returns the selector's key if it is the only one that does not match, and its value looks like a typo of the label.
- */
-function findMisspeltKey(selector: Labels, labels: Labels): string | undefined {
-  const [key, ...otherMismatches] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
-  if (otherMismatches.length > 0 || !Object.hasOwn(labels, key)) return undefined;
-  return isMisspelling(selector[key], labels[key]) ? key : undefined;
+/** Returns a value of a pod's label that the selector seems to misspell, and with which it would select that pod. */
+function findIntendedValue(
+  context: CheckContext,
+  namespace: string,
+  selector: Labels,
+  key: string,
+): string | undefined {
+  const { informers } = context;
+  const listValues = (): string[] =>
+    selectPods(informers, namespace).flatMap(({ metadata }) => {
+      const labels = metadata?.labels ?? {};
+      return Object.hasOwn(labels, key) ? [labels[key]] : [];
+    });
+  return findSimilarNames(context, `labels/${namespace}/${key}`, listValues, selector[key]).find(
+    (value) =>
+      isMisspelling(selector[key], value) && selectPods(informers, namespace, { ...selector, [key]: value }).length > 0,
+  );
 }
 
 /**
  * Warns if a Service selects no pod and one value of its selector looks like a typo of a pod's label. Other Services
  * without pods are not reported, because an operator that mockube did not run might create or label their pods.
  */
-export const checkServiceSelector: CheckRule<Service> = ({ informers }, service) => {
+export const checkServiceSelector: CheckRule<Service> = (context, service) => {
   const selector = selectorOf(service.object);
-  if (!selector || selectedPodSpecs(informers, service.object).length > 0) return [];
+  if (!selector || selectedPodSpecs(context.informers, service.object).length > 0) return [];
 
-  const allPods = selectPods(informers, service.ref.namespace);
-  for (const { metadata } of allPods) {
-    const { labels = {} } = metadata ?? {};
-    const key = findMisspeltKey(selector, labels);
-    if (key === undefined) continue;
+  for (const key of Object.keys(selector)) {
+    const intended = findIntendedValue(context, service.ref.namespace ?? "", selector, key);
+    if (intended === undefined) continue;
     return [
       {
         severity: "warning",
@@ -93,7 +112,7 @@ export const checkServiceSelector: CheckRule<Service> = ({ informers }, service)
         object: service.ref,
         field: "spec.selector",
         message: say`no pod matches its selector: ${`${key}=${selector[key]}`}`,
-        fix: say`use the label of the pods: ${key}=${labels[key]}`,
+        fix: say`use the label of the pods: ${key}=${intended}`,
       },
     ];
   }
@@ -144,8 +163,11 @@ export const checkGoverningService: CheckRule = ({ informers }, subject) => {
     );
   }
 
-  const candidates = services
-    .list(ref.namespace)
+  const servicesNear = indexBySelector(services, (candidate) => candidate.spec?.selector);
+  const { namespace } = ref;
+  const nearby = pods.flatMap((pod) => servicesNear({ metadata: { namespace, labels: pod?.metadata?.labels } }));
+  const candidates = [...new Set(nearby)]
+    .sort(byName)
     .filter((candidate) => candidate.spec.clusterIP === "None" && selectsPods(candidate))
     .map(({ metadata }) => metadata.name ?? "");
   return warning(
