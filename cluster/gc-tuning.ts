@@ -3,8 +3,8 @@
  * it shares its process with the caller. There are two optimisations, and each saves at least 10% of memory:
  * - Compact the heap once the process is idle after heavy load. With 15,000 pods, resident memory falls from 320 MB to
  *   270 MB. Without this, V8 had released no memory after 45 s.
- * - Limit how far a large heap grows between collections. In a benchmark with 310 MB of live objects, the heap peaks at
- *   650 MB instead of 1,300 MB.
+ * - Limit how far the heap grows between collections. In a benchmark with 310 MB of live objects, the heap peaks at
+ *   650 MB instead of 1,300 MB. After 2,000 pods on Node 26, the process peaks at 250 MB instead of 325 MB.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
@@ -99,22 +99,49 @@ const GROWTH_BYTES = 300 * 1024 * 1024;
 /** The heap may always grow by at least this percentage. With less, V8 would spend most of its time collecting. */
 const MIN_GROWTH_PERCENT = 15;
 
-/** Returns the percentage by which the heap may grow before the next full collection, or 0 for V8's default. */
-export const heapGrowth = (live: number): number =>
-  live > LARGE_HEAP_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
+/** Below this live size, a collection is cheap enough to run more often than V8 would. */
+const SMALL_HEAP_BYTES = 100 * 1024 * 1024;
+const SMALL_HEAP_GROWTH_PERCENT = 50;
+/** How long a new worker thread is assumed to be loading code. */
+const WORKER_LOADING_MS = 1000;
 
 /**
- * Limits how far a large heap grows between collections. Call it before starting a cluster, because loading a large
- * state folder already grows the heap.
+ * Returns the percentage by which the heap may grow before the next full collection, or 0 for V8's default. V8 rejects
+ * code caches while the flag has another value, so a small heap keeps the default while code is being loaded.
  */
-export function limitHeapGrowth(): void {
+export function heapGrowth(live: number, isLoadingCode: boolean): number {
+  if (live > LARGE_HEAP_BYTES) return Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live));
+  return live < SMALL_HEAP_BYTES && !isLoadingCode ? SMALL_HEAP_GROWTH_PERCENT : 0;
+}
+
+/**
+ * Limits how far the heap grows between collections. Call it before starting a cluster, because loading a large state
+ * folder already grows the heap. Call the returned function once the cluster has started.
+ */
+export function limitHeapGrowth(): () => void {
+  let live = 0;
+  let loadingThreads = 1;
   let currentGrowth = 0;
-  afterEachCollection((live) => {
-    const growth = heapGrowth(live);
+  const update = (): void => {
+    const growth = heapGrowth(live, loadingThreads > 0);
     if (growth === currentGrowth) return;
     currentGrowth = growth;
     setFlagsFromString(`--heap-growing-percent=${growth}`);
+  };
+  const markLoaded = (): void => {
+    loadingThreads--;
+    update();
+  };
+  process.on("worker", () => {
+    loadingThreads++;
+    update();
+    setTimeout(markLoaded, WORKER_LOADING_MS).unref();
   });
+  afterEachCollection((bytes) => {
+    live = bytes;
+    update();
+  });
+  return markLoaded;
 }
 
 /**

@@ -83,15 +83,17 @@ const realTime = {
 };
 
 // The product, inside the function that entry/instantiate.ts describes. As in a UMD file, the function is exported
-// where there is a `module`, and is the value of the script otherwise.
+// where there is a `module`, and is the value of the script otherwise. The extra parentheses make V8 compile the
+// function at once. Without them and without a code cache, V8 first preparses the whole bundle as one function, which
+// takes 70 MB instead of 20 MB, and the allocator keeps that memory.
 const EXPORT_FACTORY = '((factory) => (typeof module === "object" ? (module.exports = factory) : factory))';
 await build({
   ...cjs,
   ...realTime,
   entryPoints: { "bundle/mockube": "entry/bundle.ts" },
-  banner: { js: `${EXPORT_FACTORY}(function (module, require, __moduleUrl, __import) {` },
-  footer: { js: "});" },
   define: { ...cjs.define, MOCKUBE_COMMIT: JSON.stringify(commit) ?? "undefined" },
+  banner: { js: `${EXPORT_FACTORY}((function (module, require, __moduleUrl, __import) {` },
+  footer: { js: "}));" },
   supported: { "dynamic-import": false },
   plugins: [
     ...realTime.plugins,

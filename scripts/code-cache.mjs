@@ -6,8 +6,14 @@ import https from "node:https";
 import { createRequire } from "node:module";
 import os from "node:os";
 import path from "node:path";
+import { setFlagsFromString } from "node:v8";
 
 const { load, saveCodeCache } = createRequire(import.meta.url)(path.resolve(process.argv[2], "bundle/load.cjs"));
+function save() {
+  // V8 accepts a cache only under the flags that it was saved with, and `up` has changed this one (cluster/gc-tuning.ts).
+  setFlagsFromString("--heap-growing-percent=0");
+  saveCodeCache();
+}
 const home = mkdtempSync(path.join(os.tmpdir(), "mockube-build-"));
 const kubeconfig = path.join(home, "kubeconfig");
 process.argv.splice(
@@ -28,7 +34,7 @@ process.argv.splice(
 process.stdout.write = () => true;
 process.stderr.write = () => true;
 // if no cluster can start, the code that was compiled until then is still useful
-process.on("exit", (code) => code && saveCodeCache());
+process.on("exit", (code) => code && save());
 load().cli();
 
 /** The kubeconfig is written when the cluster is ready. */
@@ -111,6 +117,6 @@ await fork.settle();
 await fork.get("configmap/a");
 await fork.stop();
 await cluster.stop();
-saveCodeCache();
+save();
 process.on("exit", () => rmSync(home, { recursive: true, force: true }));
 process.emit("SIGTERM");

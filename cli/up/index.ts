@@ -165,9 +165,9 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   let cluster: Cluster;
   let page: ClusterPage | undefined;
   const pageAddress = { host: flags.pageHost, port: flags.pagePort };
+  const markCodeLoaded = limitHeapGrowth();
   try {
     if (flags.page) await assertPortFree(pageAddress);
-    limitHeapGrowth();
     cluster = await startCluster({
       ...options,
       dns: { ...options.dns, print: (level, line) => printStderr(`[${level.toUpperCase()}] ${line}`) },
@@ -218,6 +218,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   // An abandoned cluster stops at once, so the next command must not find it running.
   if (!launcher?.isAbandoned()) releaseStartLock();
 
+  markCodeLoaded();
   releaseMemoryWhenIdle();
   probePipe();
   await shutdown.untilTriggered(launcher);

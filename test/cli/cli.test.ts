@@ -66,6 +66,14 @@ it("starts from the code cache that the build has recorded", () => {
   expect(stdout + stderr).toBe("true\n");
 });
 
+it("compiles the bundle with little memory when there is no code cache", () => {
+  const code = `new vm.Script(fs.readFileSync(process.argv[1], "utf8"));
+    console.log(v8.getHeapStatistics().peak_malloced_memory);`;
+  const bundle = path.join(buildOnce(), "../dist/bundle/mockube.cjs");
+  const { stdout } = spawnSync(process.execPath, ["-e", code, bundle], { encoding: "utf8" });
+  expect(Number.parseInt(stdout, 10)).toBeLessThan(40e6);
+});
+
 // esbuild escapes strings but not regular expressions, where the source has to use \u escapes
 it("has an ASCII bundle, because one other character doubles the memory that V8 needs for its text", () => {
   const text = readFileSync(path.join(buildOnce(), "../dist/bundle/mockube.cjs"), "utf8");

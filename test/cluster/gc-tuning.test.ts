@@ -1,5 +1,14 @@
-import { describe, expect, it } from "vitest";
-import { createIdleDetector, heapGrowth, type IdleSample, releaseMemory } from "../../cluster/gc-tuning.js";
+import { once } from "node:events";
+import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
+import { Worker } from "node:worker_threads";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  createIdleDetector,
+  heapGrowth,
+  type IdleSample,
+  limitHeapGrowth,
+  releaseMemory,
+} from "../../cluster/gc-tuning.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
@@ -28,7 +37,30 @@ describe("idle garbage collection", () => {
   });
 
   it("grows a large heap in smaller steps", () => {
-    expect([190, 300, 1200, 4000].map((live) => heapGrowth(live * MB))).toEqual([0, 100, 25, 15]);
+    expect([190, 300, 1200, 4000].map((live) => heapGrowth(live * MB, false))).toEqual([0, 100, 25, 15]);
+  });
+
+  it("limits the growth of a small heap, except while code is being loaded", () => {
+    expect([40, 300].map((live) => heapGrowth(live * MB, false))).toEqual([50, 100]);
+    expect([40, 300].map((live) => heapGrowth(live * MB, true))).toEqual([0, 100]);
+  });
+
+  it("lets V8 accept code caches during the start, and while a new worker thread loads", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => {
+      vi.useRealTimers();
+      setFlagsFromString("--heap-growing-percent=0");
+    });
+    const defaultTag = cachedDataVersionTag();
+    const markCodeLoaded = limitHeapGrowth();
+    expect(cachedDataVersionTag()).toBe(defaultTag);
+    markCodeLoaded();
+    expect(cachedDataVersionTag()).not.toBe(defaultTag);
+
+    await once(new Worker("", { eval: true }), "exit");
+    expect(cachedDataVersionTag()).toBe(defaultTag);
+    vi.runAllTimers();
+    expect(cachedDataVersionTag()).not.toBe(defaultTag);
   });
 
   it("frees unreachable objects and keeps reachable ones", async () => {
