@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { Command, InvalidArgumentError } from "commander";
-import { compareWithUpstream } from "./compare/compare.js";
+import { Command, InvalidArgumentError, Option } from "commander";
+import { COMPARISONS, type Comparison, compareWithUpstream } from "./compare/compare.js";
 import { MEASUREMENTS, run } from "./run.js";
 import { comparisonTable, loadTable, table } from "./table.js";
 
@@ -38,21 +38,16 @@ const program = new Command("bench")
   .option("--workers <count>", "requests in flight", positive, 16)
   .option("--scale <factor>", "factor on the numbers of objects", positive, 1)
   .option(
-    "--minutes <count>",
-    "how long the soak lasts: users come and go while it is measured what remains",
-    positive,
-    1,
-  )
-  .option(
     "--pods <counts>",
-    "with --only scale, which runs only if it is named: how many pods the clusters have, separated by commas",
+    "with --beside, or --only scale, which runs only if it is named: how many pods the clusters have, separated by commas",
     counts,
   )
   .option("--no-ceiling", "leave the ceiling out")
   .option(
     "--beside <folder>",
-    "measure beside kube-apiserver and etcd instead, which lie built in this folder (scripts/bench/go/README.md); needs Go",
+    "compare with the real control plane instead, whose programs are in this folder (scripts/bench/go/README.md)",
   )
+  .addOption(new Option("--compare <name>", "with --beside: run only this comparison").choices(COMPARISONS))
   .option(
     "--coredns <program>",
     "point this CoreDNS at mockube's API and compare its answers with mockube's own, instead of measuring",
@@ -71,10 +66,10 @@ const flags = program.opts<{
   runs: number;
   workers: number;
   scale: number;
-  minutes: number;
   pods?: number[];
   ceiling: boolean;
   beside?: string;
+  compare?: Comparison;
   coredns?: string;
   dnsperf?: string;
   seed: number;

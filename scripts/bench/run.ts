@@ -3,25 +3,21 @@ import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
 import { BenchApi } from "./api.js";
 import { startCeiling } from "./ceiling-process.js";
 import { classroom } from "./measure/class.js";
-import { cold } from "./measure/cold.js";
 import { coldStart } from "./measure/cold-start.js";
 import { customObjects, manyDefinitions } from "./measure/definitions.js";
 import { gone } from "./measure/deployments.js";
 import { forks } from "./measure/forks.js";
 import { execs, logs } from "./measure/inside.js";
-import { idleWatches, large } from "./measure/large.js";
 import { betweenPods } from "./measure/network.js";
-import { page } from "./measure/page.js";
 import { policies } from "./measure/policies.js";
 import { requests } from "./measure/requests.js";
 import { scales } from "./measure/scale.js";
 import { growing, many } from "./measure/sets.js";
-import { soak } from "./measure/soak.js";
 import { corrected, memory, ordered, parallel } from "./measure/statefulset.js";
 import { terminals } from "./measure/terminals.js";
 import { tests } from "./measure/tests.js";
 import { watch } from "./measure/watch.js";
-import { cpuOf, rssOf, startServer } from "./server.js";
+import { cpuOf, rssOf, startServer, sumOf } from "./server.js";
 import type { Bench, BenchReport, BenchSettings, Figure, Measurement } from "./types.js";
 
 /** In the order of the table. */
@@ -34,13 +30,9 @@ export const MEASUREMENTS: readonly Measurement[] = [
   many,
   growing,
   gone,
-  cold,
   requests,
   policies,
   watch,
-  idleWatches,
-  large,
-  soak,
   scales,
   manyDefinitions,
   customObjects,
@@ -51,7 +43,6 @@ export const MEASUREMENTS: readonly Measurement[] = [
   tests,
   classroom,
   terminals,
-  page,
 ];
 
 export interface RunOptions extends BenchSettings {
@@ -74,14 +65,13 @@ export interface RunOptions extends BenchSettings {
  * others still run.
  */
 export async function run(options: RunOptions): Promise<BenchReport> {
-  const { runs, scale, workers, minutes, pods, target } = options;
-  const settings: BenchSettings = { runs, scale, workers, minutes, ...(pods ? { pods } : {}) };
+  const { runs, scale, workers, pods, target } = options;
+  const settings: BenchSettings = { runs, scale, workers, ...(pods ? { pods } : {}) };
   const bench: Bench = {
     ...settings,
     withSubject: (work, nodes) => (target ? withTarget(target, options.pid, work) : withOwn(options.cli, nodes, work)),
     coldStart: target ? undefined : () => timeColdStart(options.cli),
     start: target ? undefined : (nodes, folder) => startServer(options.cli, nodes, [], folder),
-    restarted: target ? undefined : (fill) => restarted(options.cli, fill),
     ceiling: options.ceiling === undefined ? undefined : () => startCeiling(options.ceiling as string),
   };
   const figures: Figure[] = [];
@@ -103,20 +93,6 @@ async function timeColdStart(cli: string): Promise<number> {
   return server.startMs;
 }
 
-async function restarted(cli: string, fill: Parameters<NonNullable<Bench["restarted"]>>[0]): Promise<number> {
-  const first = await startServer(cli, 3, [], "keep");
-  const api = new BenchApi(first.access);
-  try {
-    await fill(api, () => rssOf(first.pid));
-  } finally {
-    api.close();
-    await first.stop();
-  }
-  const second = await startServer(cli, 3, [], first.state);
-  await second.stop();
-  return second.startMs;
-}
-
 const withOwn: (cli: string, nodes: number | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> =
   async (cli, nodes, work) => {
     const server = await startServer(cli, nodes);
@@ -126,26 +102,12 @@ const withOwn: (cli: string, nodes: number | undefined, work: Parameters<Bench["
         api,
         rss: () => rssOf(server.pid),
         cpu: () => cpuOf(server.pid),
-        state: server.state,
       })) as never;
     } finally {
       api.close();
       await server.stop();
     }
   };
-
-async function sum(
-  pids: readonly number[],
-  measure: (pid: number) => Promise<number | undefined>,
-): Promise<number | undefined> {
-  let total = 0;
-  for (const pid of pids) {
-    const value = await measure(pid);
-    if (value === undefined) return undefined;
-    total += value;
-  }
-  return total;
-}
 
 const withTarget: (
   file: string,
@@ -156,8 +118,8 @@ const withTarget: (
   try {
     return (await work({
       api,
-      rss: async () => pids && sum(pids, rssOf),
-      cpu: async () => pids && sum(pids, cpuOf),
+      rss: async () => pids && sumOf(pids, rssOf),
+      cpu: async () => pids && sumOf(pids, cpuOf),
     })) as never;
   } finally {
     api.close();

@@ -12,6 +12,8 @@ export interface BenchServer {
   readonly access: ServerAccess;
   readonly pid: number;
   readonly kubeconfig: string;
+  /** The `performance.now()` at which the process was started. */
+  readonly startedAt: number;
   /** The time from starting the process to the first 200 on /readyz, in milliseconds. */
   readonly startMs: number;
   readonly state: string;
@@ -54,7 +56,7 @@ export async function startServer(
     "instant",
     ...extraFlags,
   ];
-  const started = performance.now();
+  const startedAt = performance.now();
   const child = spawn(process.execPath, [cli, "up", ...flags], { stdio: ["ignore", "ignore", "pipe"] });
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => {
@@ -68,11 +70,19 @@ export async function startServer(
     await waitForReadyz({ url: `https://127.0.0.1:${port}`, insecure: true }, () => {
       if (child.exitCode !== null) throw new Error(`the server ended before it was ready: ${stderr}`);
     });
-    const startMs = performance.now() - started;
+    const startMs = performance.now() - startedAt;
     const kubeconfig = path.join(state, "kubeconfig");
     // The kubeconfig is written after /readyz succeeds. Until then, it is missing or has the previous start's port.
     while (!(await readFile(kubeconfig, "utf8").catch(() => "")).includes(`:${port}`)) await pause(POLL_INTERVAL_MS);
-    return { access: await readKubeconfig(kubeconfig), kubeconfig, pid: child.pid as number, startMs, state, stop };
+    return {
+      access: await readKubeconfig(kubeconfig),
+      kubeconfig,
+      pid: child.pid as number,
+      startedAt,
+      startMs,
+      state,
+      stop,
+    };
   } catch (error) {
     await stop();
     throw error;
@@ -111,6 +121,26 @@ export async function rssOf(pid: number): Promise<number | undefined> {
   if (status) return Number(/VmRSS:\s*(\d+)/.exec(status)?.[1]) * 1024;
   const listed = await promisify(execFile)("ps", ["-o", "rss=", "-p", String(pid)]).catch(() => undefined);
   return listed ? Number(listed.stdout.trim()) * 1024 : undefined;
+}
+
+/** The highest resident memory that a process has had, in bytes; undefined without /proc. */
+export async function peakRssOf(pid: number): Promise<number | undefined> {
+  const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => undefined);
+  return status === undefined ? undefined : Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) * 1024;
+}
+
+/** Adds up a figure of several processes; undefined if it cannot be read for one of them. */
+export async function sumOf(
+  pids: readonly number[],
+  measure: (pid: number) => Promise<number | undefined>,
+): Promise<number | undefined> {
+  let total = 0;
+  for (const pid of pids) {
+    const value = await measure(pid);
+    if (value === undefined) return undefined;
+    total += value;
+  }
+  return total;
 }
 
 /** The number of units in a second in which Linux reports processor time (USER_HZ). */

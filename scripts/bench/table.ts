@@ -38,21 +38,17 @@ export function table(report: BenchReport): string {
   ].join("\n");
 }
 
-/** The comparison of mockube with kube-apiserver and etcd as a text table. */
+/** The comparison of mockube with the real control plane as a text table. */
 export function comparisonTable(ratios: readonly UpstreamRatio[]): string {
-  const rows = ratios.map(({ name, unit, mockube, upstream, times, cpuMs, client }) => [
+  const rows = ratios.map(({ name, unit, mockube, upstream, times, cpuMs }) => [
     name,
     show(mockube, unit),
     show(upstream, unit),
     `${times.toFixed(1)}×`,
     cpuMs ? cpuMs.map((ms) => `${ms.toFixed(ms < 1 ? 3 : 1)} ms`).join(" / ") : "",
-    show(client, unit),
     "",
   ]);
-  return columns([
-    ["", "mockube", "kube-apiserver, etcd", "better", "server CPU each", "client alone", ""],
-    ...rows,
-  ]).join("\n");
+  return columns([["", "mockube", "real", "better", "server CPU each", ""], ...rows]).join("\n");
 }
 
 /** The comparison of mockube's DNS with CoreDNS under load as a text table. */

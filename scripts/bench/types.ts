@@ -34,8 +34,6 @@ export interface MeasuredServer {
   rss(): Promise<number | undefined>;
   /** The processor time that its process has used, in seconds; undefined if it cannot be read. */
   cpu(): Promise<number | undefined>;
-  /** Its state folder, if it was started for the measurement. */
-  readonly state?: string;
 }
 
 export interface BenchSettings {
@@ -45,8 +43,6 @@ export interface BenchSettings {
   readonly scale: number;
   /** The number of parallel requests. */
   readonly workers: number;
-  /** The duration of the soak test. */
-  readonly minutes: number;
   /** The cluster sizes, in pods, that override the defaults of the `scale` measurement. */
   readonly pods?: readonly number[];
 }
@@ -62,13 +58,6 @@ export interface Bench extends BenchSettings {
    * process to the first 200 on /readyz. Undefined for a given API server.
    */
   readonly coldStart: (() => Promise<number>) | undefined;
-  /**
-   * Starts a new mockube, fills it, stops it, and starts it again with the same folder. Resolves to the milliseconds to
-   * the first 200. Undefined for a given API server.
-   */
-  readonly restarted:
-    | ((fill: (api: BenchApi, rss: MeasuredServer["rss"]) => Promise<void>) => Promise<number>)
-    | undefined;
   /**
    * Starts a mockube with this many nodes, and with the state folder of an earlier one, or "keep" for a new one that
    * remains. Undefined for a given API server.

@@ -1,8 +1,7 @@
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 
 const exec = promisify(execFile);
@@ -24,8 +23,6 @@ export type GoFigures = Readonly<Record<string, GoFigure>>;
 export interface GoLoad {
   /** Runs it with these flags; rejects with its error message. */
   run(...flags: string[]): Promise<GoFigures>;
-  /** Measures the limit of the client itself, with a server that only repeats the answers of this cluster. */
-  ceiling(kubeconfig: string, flags: readonly string[]): Promise<GoFigures>;
   remove(): Promise<void>;
 }
 
@@ -41,21 +38,6 @@ export async function buildGoLoad(folder: string): Promise<GoLoad> {
     JSON.parse((await exec(file, flags)).stdout) as GoFigures;
   return {
     run,
-    async ceiling(kubeconfig, flags) {
-      // it serves until its input ends
-      const server = spawn(file, ["--canned", "--kubeconfig", kubeconfig, ...flags], {
-        stdio: ["pipe", "pipe", "inherit"],
-      });
-      try {
-        const line = await new Promise<string>((resolve, reject) => {
-          createInterface({ input: server.stdout }).once("line", resolve);
-          server.once("exit", (code) => reject(new Error(`the server of canned answers ended with ${code}`)));
-        });
-        return await run("--url", (JSON.parse(line) as { url: string }).url, ...flags);
-      } finally {
-        server.stdin.end();
-      }
-    },
     remove: () => rm(home, { recursive: true, force: true }),
   };
 }

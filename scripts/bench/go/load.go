@@ -11,7 +11,6 @@ import (
 // Size says how many requests are made.
 type Size struct {
 	Pods, Workers, Watchers, Writes, Warm int
-	Keep                                  bool
 	Only                                  []string
 	Pids                                  Pids
 }

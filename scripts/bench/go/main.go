@@ -2,8 +2,6 @@
 // limit.
 //
 //	bench --kubeconfig FILE [--pods 4000] [--workers 16] [--watchers 50] [--writes 1000]   prints one JSON object of figures
-//	bench --kubeconfig FILE --canned [--pods 4000]                                         repeats this server's answers; prints its address as JSON, ends when its stdin does
-//	bench --url URL                                                                        the client's own limit: the same requests with prepared answers
 package main
 
 import (
@@ -15,15 +13,12 @@ import (
 	"strings"
 
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 )
 
 func main() {
 	var (
 		kubeconfig = flag.String("kubeconfig", "", "the API server to load")
-		url        = flag.String("url", "", "a server of canned answers to load")
-		canned     = flag.Bool("canned", false, "serve canned answers")
 		size       = Size{}
 	)
 	flag.IntVar(&size.Pods, "pods", 4000, "pods made")
@@ -31,7 +26,6 @@ func main() {
 	flag.IntVar(&size.Watchers, "watchers", 50, "watches open at once")
 	flag.IntVar(&size.Writes, "writes", 1000, "writes that every watch hears of")
 	flag.IntVar(&size.Warm, "warm", 0, "pods of a first round that is not counted, so that what is compiled or cached on the way is there")
-	flag.BoolVar(&size.Keep, "keep", false, "leave everything there, for memory to be measured")
 	flag.Var(&size.Pids, "pids", "the server's processes, for their processor time to be counted")
 	only := flag.String("only", "", "what is measured, separated by commas; what needs pods needs create too")
 	flag.Parse()
@@ -39,12 +33,8 @@ func main() {
 		size.Only = strings.Split(*only, ",")
 	}
 	ctx := context.Background()
-	client, err := clientOf(*kubeconfig, *url)
+	client, err := clientOf(*kubeconfig)
 	failed(err)
-	if *canned {
-		failed(serveCanned(ctx, client, os.Stdin, os.Stdout, size.Pods))
-		return
-	}
 	figures, err := run(ctx, client, size)
 	failed(err)
 	failed(json.NewEncoder(os.Stdout).Encode(figures))
@@ -61,7 +51,7 @@ func failed(err error) {
 func run(ctx context.Context, client kubernetes.Interface, size Size) (map[string]Figure, error) {
 	if size.Warm > 0 {
 		first := size
-		first.Pods, first.Writes, first.Keep = size.Warm, size.Warm, false
+		first.Pods, first.Writes = size.Warm, size.Warm
 		if _, err := Measure(ctx, client, first); err != nil {
 			return nil, err
 		}
@@ -69,14 +59,11 @@ func run(ctx context.Context, client kubernetes.Interface, size Size) (map[strin
 	return Measure(ctx, client, size)
 }
 
-// clientOf makes a client for the cluster in a kubeconfig, or else for a URL. It has no rate limit, because the server is measured.
-func clientOf(kubeconfig, url string) (kubernetes.Interface, error) {
-	config := &rest.Config{Host: url, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
-	if kubeconfig != "" {
-		var err error
-		if config, err = clientcmd.BuildConfigFromFlags("", kubeconfig); err != nil {
-			return nil, err
-		}
+// clientOf makes a client for the cluster in a kubeconfig. It has no rate limit, because the server is measured.
+func clientOf(kubeconfig string) (kubernetes.Interface, error) {
+	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return nil, err
 	}
 	config.QPS = -1
 	return kubernetes.NewForConfig(config)

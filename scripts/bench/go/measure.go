@@ -75,7 +75,6 @@ func Measure(ctx context.Context, client kubernetes.Interface, size Size) (map[s
 		return err
 	})
 	note("list", lists, func() (Figure, error) { return listed(ctx, client, ns, size.Pods) })
-	note("read", lists, func() (Figure, error) { return read(ctx, client, ns) })
 	rate("patch", size.Pods, func(ctx context.Context, i int) error {
 		_, err := pods.Patch(ctx, name(i), types.StrategicMergePatchType, patch, metav1.PatchOptions{})
 		return err
@@ -85,9 +84,6 @@ func Measure(ctx context.Context, client kubernetes.Interface, size Size) (map[s
 		_, err := maps.Apply(ctx, applied, metav1.ApplyOptions{FieldManager: "bench", Force: true})
 		return err
 	})
-	if size.Keep {
-		return figures, failed
-	}
 	rate("delete", size.Pods, func(ctx context.Context, i int) error {
 		return pods.Delete(ctx, name(i), metav1.DeleteOptions{})
 	})
@@ -107,19 +103,6 @@ func listed(ctx context.Context, client kubernetes.Interface, ns string, expecte
 		}
 		if len(list.Items) != expected {
 			return Figure{}, fmt.Errorf("the list has %d pods, not %d", len(list.Items), expected)
-		}
-		times = append(times, time.Since(from))
-	}
-	return median(times), nil
-}
-
-// read is the median time of the same list as bytes, without the client's decoding.
-func read(ctx context.Context, client kubernetes.Interface, ns string) (Figure, error) {
-	var times []time.Duration
-	for range lists {
-		from := time.Now()
-		if _, err := client.CoreV1().RESTClient().Get().UseProtobufAsDefault().Namespace(ns).Resource("pods").Do(ctx).Raw(); err != nil {
-			return Figure{}, err
 		}
 		times = append(times, time.Since(from))
 	}

@@ -12,7 +12,7 @@ const WARMUP_COUNT = 500;
 const POLL_INTERVAL_MS = 50;
 
 /** Resolves when all objects of a collection meet the condition. */
-export async function until(
+async function until(
   api: BenchApi,
   path: string,
   predicate: (

@@ -11,7 +11,7 @@ import { idleRss } from "./statefulset.js";
  * https://kubernetes.io/docs/setup/best-practices/cluster-large/
  */
 const SIZES = [1500, 15_000, 150_000];
-const PODS_PER_NODE = 30;
+export const PODS_PER_NODE = 30;
 /**
  * The pods of a Deployment or StatefulSet, and the number of those in a namespace. One of them is a StatefulSet with
  * volumes.
@@ -148,7 +148,7 @@ async function waitUntilIdle({ cpu }: Pick<MeasuredServer, "cpu">, samples = Num
   }
 }
 
-async function measureGrowth(cluster: GrowingCluster, pods: number, scale: number): Promise<Figure[]> {
+export async function measureGrowth(cluster: GrowingCluster, pods: number, scale: number): Promise<Figure[]> {
   const { api, cpu, rss } = cluster;
   const nodes = await api.json("GET", "/api/v1/nodes");
   let isDone = false;

@@ -8,7 +8,7 @@ import { type Figure, type Measurement, scaled } from "../types.js";
  * Creates a service and a StatefulSet. Returns the milliseconds from the create response until readyReplicas is
  * `replicas`.
  */
-async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Promise<number> {
+export async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Promise<number> {
   await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
   // the watch is opened before the set is created, so that opening it is not measured

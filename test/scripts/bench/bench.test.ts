@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MEASUREMENTS } from "../../../scripts/bench/run.js";
 import type { BenchReport } from "../../../scripts/bench/types.js";
 import { type Built, buildPackage, Server } from "../../support/built.js";
-import { hasTool } from "../../support/tools.js";
 
 const exec = promisify(execFile);
 
@@ -50,7 +49,7 @@ describe("bench", () => {
   const onTarget = (only: readonly string[], ...flags: string[]): Promise<BenchReport> =>
     bench("--target", target, "--pid", String(server.child.pid), "--only", only.join(), ...flags);
 
-  const BESIDE_CEILING = ["memory", "cold", "requests"];
+  const BESIDE_CEILING = ["memory", "requests"];
   const SHARED = [
     "corrected",
     "ordered",
@@ -60,21 +59,18 @@ describe("bench", () => {
     "gone",
     "policies",
     "watch",
-    "idle",
     "definitions",
     "custom",
     "exec",
     "logs",
     "network",
   ];
-  const own = MEASUREMENTS.map(({ name }) => name).filter(
-    (name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name),
-  );
+  const own = MEASUREMENTS.map(({ name }) => name).filter((name) => ![...BESIDE_CEILING, ...SHARED].includes(name));
 
   it("reports mockube's figures together with the baseline server's", async () => {
     const report = await bench("--only", own.join(), "--pods", "40");
     wellFormed(report);
-    expect(report.settings).toEqual({ runs: 1, scale: 0.002, workers: 16, minutes: 1, pods: [40] });
+    expect(report.settings).toEqual({ runs: 1, scale: 0.002, workers: 16, pods: [40] });
     const beside = await onTarget(BESIDE_CEILING);
     wellFormed(beside);
     const figures = [...report.figures, ...beside.figures];
@@ -82,16 +78,12 @@ describe("bench", () => {
     for (const word of [
       "cold start",
       "memory, idle",
-      "first 10 requests",
       "create",
       "get",
       "list",
       "patch",
       "apply",
       "delete",
-      "opened again",
-      "memory after a long day",
-      "state folder after a long day",
       "40 pods on 2 nodes",
       "started again, until it rests",
       "fork to the first answer",
@@ -101,17 +93,6 @@ describe("bench", () => {
       expect(names).toContain(word);
     expect(figures.filter((f) => f.ceiling !== undefined).length).toBeGreaterThanOrEqual(7);
   }, 300_000);
-
-  it.runIf(hasTool("chromium"))(
-    "measures the web UI",
-    async () => {
-      const report = await onTarget(["page"]);
-      wellFormed(report);
-      expect(report.figures.map((f) => f.name)).toContain("first picture of the page");
-      expect(report.figures.filter(({ name }) => /^(selecting|searching) on the page/.test(name))).toHaveLength(2);
-    },
-    300_000,
-  );
 
   it("measures any API server that a kubeconfig names", async () => {
     const report = await onTarget(SHARED, "--no-ceiling");
@@ -127,7 +108,6 @@ describe("bench", () => {
       "cost of a pod",
       "Deployments came and went",
       "watch",
-      "idle watches",
       "definitions to served",
       "custom objects",
       "exec",
