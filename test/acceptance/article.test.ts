@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { Doc } from "../support/http.js";
-import { acceptance, CLASS, story } from "../support/kubectl.js";
+import type { Json } from "../support/http.js";
+import { describeAcceptance, podTransitions, STORAGE_CLASS } from "../support/kubectl.js";
 
 /** The example as it is printed in many places: volumeMounts stands beside the containers instead of in one. */
 const printed = `apiVersion: v1
@@ -46,7 +46,7 @@ spec:
       name: www
     spec:
       accessModes: [ "ReadWriteOnce" ]
-      storageClassName: "${CLASS}"
+      storageClassName: "${STORAGE_CLASS}"
       resources:
         requests:
           storage: 1Gi
@@ -56,7 +56,7 @@ const corrected = printed.replace(/ {6}volumeMounts:\n( {6}.*\n)( {6}.*\n)/, (te
 );
 const unknown = 'unknown field "spec.template.spec.volumeMounts"';
 
-acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
+describeAcceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
   it("creates the Service but rejects the StatefulSet under strict validation", async () => {
     const kubectl = await fresh("printed");
     const { code, stdout, stderr } = await kubectl.run("apply -f -", printed);
@@ -76,11 +76,11 @@ acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
       "service/nginx created\nstatefulset.apps/web created\n",
       `Warning: ${unknown}\n`,
     ]);
-    await kubectl.ok("rollout status sts/web --timeout=30s");
+    await kubectl.runOrThrow("rollout status sts/web --timeout=30s");
     const pod = await kubectl.json("get pod web-0");
     expect(pod.spec.containers[0].volumeMounts.map((m: { name: string }) => m.name)).not.toContain("www");
     expect(pod.spec.volumes).toContainEqual({ name: "www", persistentVolumeClaim: { claimName: "www-web-0" } });
-    await kubectl.ok("delete sts web");
+    await kubectl.runOrThrow("delete sts web");
     const silent = await kubectl.run("apply --validate=ignore -f -", printed);
     expect([silent.code, silent.stdout, silent.stderr]).toEqual([
       0,
@@ -92,13 +92,15 @@ acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
   it("creates pods in order, each with its own volume, once corrected", async () => {
     const kubectl = await fresh("corrected");
     const from = await kubectl.revision();
-    expect(await kubectl.ok("apply -f -", corrected)).toBe("service/nginx created\nstatefulset.apps/web created");
-    expect(await kubectl.ok("rollout status sts/web --timeout=30s")).toContain(
+    expect(await kubectl.runOrThrow("apply -f -", corrected)).toBe(
+      "service/nginx created\nstatefulset.apps/web created",
+    );
+    expect(await kubectl.runOrThrow("rollout status sts/web --timeout=30s")).toContain(
       "partitioned roll out complete: 3 new pods have been updated...",
     );
 
-    const events = await kubectl.history("pods", from, (es) => story(es).includes("web-2 ready"));
-    expect(story(events)).toEqual([
+    const events = await kubectl.history("pods", from, (es) => podTransitions(es).includes("web-2 ready"));
+    expect(podTransitions(events)).toEqual([
       "web-0 made",
       "web-0 ready",
       "web-1 made",
@@ -108,13 +110,13 @@ acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
     ]);
 
     expect(
-      await kubectl.see(
+      await kubectl.output(
         "get sts,pods -o jsonpath='{range .items[*]}{.kind} {.metadata.name} {.status.phase}{.status.readyReplicas}{\"\\n\"}{end}'",
       ),
     ).toBe("StatefulSet web 3\nPod web-0 Running\nPod web-1 Running\nPod web-2 Running");
     const claims = (await kubectl.json("get pvc")).items;
-    expect(claims.map((c: Doc) => [c.metadata.name, c.status.phase, c.spec.storageClassName])).toEqual(
-      [0, 1, 2].map((i) => [`www-web-${i}`, "Bound", CLASS]),
+    expect(claims.map((c: Json) => [c.metadata.name, c.status.phase, c.spec.storageClassName])).toEqual(
+      [0, 1, 2].map((i) => [`www-web-${i}`, "Bound", STORAGE_CLASS]),
     );
     const volumes = await Promise.all(
       claims.map((c: { spec: { volumeName: string } }) => kubectl.json(`get pv ${c.spec.volumeName}`)),
@@ -128,7 +130,7 @@ acceptance("the StatefulSet example with misplaced volumeMounts", (fresh) => {
       ]);
       expect([v.status.phase, v.spec.storageClassName, v.spec.persistentVolumeReclaimPolicy]).toEqual([
         "Bound",
-        CLASS,
+        STORAGE_CLASS,
         "Delete",
       ]);
     }

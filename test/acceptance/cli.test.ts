@@ -3,15 +3,15 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Built, buildPackage, Server } from "../support/built.js";
-import type { Doc } from "../support/http.js";
-import { acceptance, KUBECTL, Kubectl } from "../support/kubectl.js";
-import { web } from "../support/manifests.js";
+import { type BuiltPackage, buildPackage, ServerProcess } from "../support/built.js";
+import type { Json } from "../support/http.js";
+import { describeAcceptance, KUBECTL, Kubectl } from "../support/kubectl.js";
+import { webStatefulSet } from "../support/manifests.js";
 
-acceptance(
+describeAcceptance(
   "command line",
   () => {
-    let built: Built;
+    let built: BuiltPackage;
     let folder: string;
     beforeAll(async () => {
       built = buildPackage();
@@ -29,15 +29,15 @@ acceptance(
 
     it("keeps objects and credentials across Ctrl-C and a restart", async () => {
       const state = path.join(folder, "state");
-      const first = new Server(built, state);
+      const first = new ServerProcess(built, state);
       (await first.ready()).close();
       const kubectl = new Kubectl(path.join(state, "kubeconfig"), path.join(folder, "cache"), "default", undefined);
-      await kubectl.ok("apply -f -", web({ replicas: 2 }));
-      await kubectl.ok("rollout status sts/web --timeout=20s");
+      await kubectl.runOrThrow("apply -f -", webStatefulSet({ replicas: 2 }));
+      await kubectl.runOrThrow("rollout status sts/web --timeout=20s");
       const what = "get sts,pods,pvc,pv,svc,nodes,sc -o json";
       const identities = async (): Promise<string[]> =>
-        JSON.parse(await kubectl.ok(what)).items.map(
-          (item: Doc) => `${item.kind} ${item.metadata.name} ${item.metadata.uid}`,
+        JSON.parse(await kubectl.runOrThrow(what)).items.map(
+          (item: Json) => `${item.kind} ${item.metadata.name} ${item.metadata.uid}`,
         );
       const before = await identities();
       const token = /token: (\S+)/.exec(await readFile(kubectl.kubeconfig, "utf8"))?.[1];
@@ -48,16 +48,16 @@ acceptance(
       expect(second.stderr).toMatch(/^mockube: .*in use/);
 
       expect(await first.child.kill("SIGINT")).toBe(0);
-      expect(first.child.complaint.trim()).toBe("Stopping");
+      expect(first.child.stderr.trim()).toBe("Stopping");
       expect((await readdir(path.join(state, "volumes"))).length).toBe(2);
 
-      const again = new Server(built, state);
+      const again = new ServerProcess(built, state);
       (await again.ready()).close();
       expect(await identities()).toEqual(before);
       expect(/token: (\S+)/.exec(await readFile(kubectl.kubeconfig, "utf8"))?.[1]).toBe(token);
       expect((await mockube("kubeconfig", "--state", state, "--path")).stdout.trim()).toBe(kubectl.kubeconfig);
-      await kubectl.ok("scale sts web --replicas=3");
-      await kubectl.until("get sts web -o jsonpath={.status.readyReplicas}", "3");
+      await kubectl.runOrThrow("scale sts web --replicas=3");
+      await kubectl.waitForOutput("get sts web -o jsonpath={.status.readyReplicas}", "3");
       expect(await again.child.kill("SIGTERM")).toBe(0);
     });
 
@@ -95,5 +95,5 @@ acceptance(
       expect((await mockube("--help")).stdout).toContain("mockube up");
     });
   },
-  { oursBecause: "it is about our command line", controllers: false },
+  { requiresMockube: "it is about our command line", controllers: false },
 );

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { acceptance, type Kubectl } from "../support/kubectl.js";
+import { describeAcceptance, type Kubectl } from "../support/kubectl.js";
 
 const pod = (name: string, spec: object, labels: object = {}) => ({
   apiVersion: "v1",
@@ -88,7 +88,7 @@ const first = (child: ChildProcess): Promise<string> =>
     child.on("close", (code) => reject(new Error(`it ended with ${code}`)));
   });
 
-acceptance(
+describeAcceptance(
   "kubectl: inside pods",
   (fresh) => {
     let kubectl: Kubectl;
@@ -96,20 +96,20 @@ acceptance(
     beforeAll(async () => {
       folder = await mkdtemp(path.join(tmpdir(), "inside-"));
       kubectl = await fresh("inside");
-      await kubectl.ok("create -f -", PODS);
-      await kubectl.ready("two", "web");
-      await kubectl.until("get pod over -o jsonpath={.status.phase}", "Failed");
+      await kubectl.runOrThrow("create -f -", PODS);
+      await kubectl.waitForReady("two", "web");
+      await kubectl.waitForOutput("get pod over -o jsonpath={.status.phase}", "Failed");
     });
     afterAll(() => rm(folder, { recursive: true, force: true }));
 
     it.each<Case>([...CASES])(
       "returns the expected output and exit code for %s",
       async (line, input, code, stdout, stderr = "") => {
-        const said = await kubectl.run(line, input);
+        const result = await kubectl.run(line, input);
         // ignore kubectl's own "pod deleted" line
-        expect([said.code, said.stdout.replace(/^pod ".*" deleted.*\n/m, "")]).toEqual([code, stdout]);
-        expect(said.stderr).toContain(stderr);
-        expect(said.stderr).not.toMatch(/couldn't attach|Unhandled|Encoding/);
+        expect([result.code, result.stdout.replace(/^pod ".*" deleted.*\n/m, "")]).toEqual([code, stdout]);
+        expect(result.stderr).toContain(stderr);
+        expect(result.stderr).not.toMatch(/couldn't attach|Unhandled|Encoding/);
       },
     );
 
@@ -119,11 +119,11 @@ acceptance(
       const large = randomBytes(20 * 1024 * 1024);
       await writeFile(path.join(there, "한국어", "파일 이름"), large);
       await writeFile(path.join(there, "empty"), "");
-      await kubectl.ok(`cp '${there}' 'two:/tmp/a copy' -c b`);
-      expect(await kubectl.ok("exec two -c b -- find '/tmp/a copy' -type f")).toBe(
+      await kubectl.runOrThrow(`cp '${there}' 'two:/tmp/a copy' -c b`);
+      expect(await kubectl.runOrThrow("exec two -c b -- find '/tmp/a copy' -type f")).toBe(
         "/tmp/a copy/empty\n/tmp/a copy/한국어/파일 이름",
       );
-      await kubectl.ok(`cp 'two:/tmp/a copy' '${back}' -c b`);
+      await kubectl.runOrThrow(`cp 'two:/tmp/a copy' '${back}' -c b`);
       expect((await readFile(path.join(back, "한국어", "파일 이름"))).equals(large)).toBe(true);
     });
 

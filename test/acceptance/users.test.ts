@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { attribute, requestFor, requestKey, stringValue } from "../api/kinds/certificates/build.js";
-import { acceptance, Kubectl } from "../support/kubectl.js";
+import { describeAcceptance, Kubectl } from "../support/kubectl.js";
 
 const ORGANISATION = "2.5.4.10";
 const COMMON_NAME = "2.5.4.3";
@@ -10,7 +10,7 @@ const words = (type: string, text: string): Buffer[] => [attribute(type, stringV
 
 /** A kubectl that authenticates with the certificate. */
 async function as(admin: Kubectl, certificate: string): Promise<Kubectl> {
-  const config = JSON.parse(await admin.ok("config view --raw --minify --flatten -o json"));
+  const config = JSON.parse(await admin.runOrThrow("config view --raw --minify --flatten -o json"));
   config.users[0].user = {
     "client-certificate-data": certificate,
     "client-key-data": Buffer.from(requestKey).toString("base64"),
@@ -20,7 +20,7 @@ async function as(admin: Kubectl, certificate: string): Promise<Kubectl> {
   return new Kubectl(file, `${admin.cache}-john`, admin.namespace, admin.cluster);
 }
 
-acceptance("kubectl: CertificateSigningRequests", (fresh) => {
+describeAcceptance("kubectl: CertificateSigningRequests", (fresh) => {
   const spec = {
     request: requestFor([words(ORGANISATION, "developers"), words(COMMON_NAME, "john")]),
     signerName: "kubernetes.io/kube-apiserver-client",
@@ -37,37 +37,39 @@ acceptance("kubectl: CertificateSigningRequests", (fresh) => {
   it("authenticates the user of an approved CSR, subject to RBAC", async () => {
     const kubectl = await fresh("users");
     const name = `john-${kubectl.namespace}`;
-    await kubectl.ok("create -f -", request(name));
-    expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/kube-apiserver-client .* 60m +Pending$/);
-    await kubectl.ok(`certificate approve ${name}`);
+    await kubectl.runOrThrow("create -f -", request(name));
+    expect(await kubectl.runOrThrow(`get csr ${name} --no-headers`)).toMatch(/kube-apiserver-client .* 60m +Pending$/);
+    await kubectl.runOrThrow(`certificate approve ${name}`);
     const john = await as(
       kubectl,
-      await kubectl.until(`get csr ${name} -o jsonpath={.status.certificate}`, (text) => text !== ""),
+      await kubectl.waitForOutput(`get csr ${name} -o jsonpath={.status.certificate}`, (text) => text !== ""),
     );
-    expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/Approved,Issued$/);
+    expect(await kubectl.runOrThrow(`get csr ${name} --no-headers`)).toMatch(/Approved,Issued$/);
     expect((await john.json("auth whoami")).status.userInfo).toMatchObject({
       username: "john",
       groups: ["developers", "system:authenticated"],
     });
 
-    expect(await john.fails("get pods")).toContain('pods is forbidden: User "john" cannot list resource "pods"');
-    await kubectl.ok("create role reader --verb=list --resource=pods");
-    await kubectl.ok("create rolebinding readers --role=reader --group=developers");
-    await john.until("auth can-i list pods", "yes");
-    expect(await john.fails("delete pod web")).toContain('cannot delete resource "pods"');
-    await kubectl.ok("delete rolebinding readers");
-    await john.until("get pods", /forbidden/);
-    await kubectl.ok(`delete csr ${name}`);
+    expect(await john.runExpectingFailure("get pods")).toContain(
+      'pods is forbidden: User "john" cannot list resource "pods"',
+    );
+    await kubectl.runOrThrow("create role reader --verb=list --resource=pods");
+    await kubectl.runOrThrow("create rolebinding readers --role=reader --group=developers");
+    await john.waitForOutput("auth can-i list pods", "yes");
+    expect(await john.runExpectingFailure("delete pod web")).toContain('cannot delete resource "pods"');
+    await kubectl.runOrThrow("delete rolebinding readers");
+    await john.waitForOutput("get pods", /forbidden/);
+    await kubectl.runOrThrow(`delete csr ${name}`);
   });
   it("does not issue or approve a denied CSR", async () => {
     const kubectl = await fresh("denied");
     const name = `john-${kubectl.namespace}`;
-    await kubectl.ok("create -f -", request(name));
-    await kubectl.ok(`certificate deny ${name}`);
-    expect(await kubectl.fails(`certificate approve ${name}`)).toContain(
+    await kubectl.runOrThrow("create -f -", request(name));
+    await kubectl.runOrThrow(`certificate deny ${name}`);
+    expect(await kubectl.runExpectingFailure(`certificate approve ${name}`)).toContain(
       `certificate signing request "${name}" is already Denied`,
     );
-    expect(await kubectl.ok(`get csr ${name} --no-headers`)).toMatch(/Denied$/);
-    await kubectl.ok(`delete csr ${name}`);
+    expect(await kubectl.runOrThrow(`get csr ${name} --no-headers`)).toMatch(/Denied$/);
+    await kubectl.runOrThrow(`delete csr ${name}`);
   });
 });

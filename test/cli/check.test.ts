@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { watchForMissingDefaultClass } from "../../cli/default-class-notice.js";
 import { claim, job, pod, script, secretVariable, start, statefulSet } from "../cluster/check/support.js";
-import { several } from "../support/manifests.js";
+import { toManifest } from "../support/manifests.js";
 import { buildOnce, mockube, run } from "./mockube.js";
 
 let folder: string;
@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function from(...objects: object[]): string[] {
   const file = join(folder, "manifests.yaml");
-  writeFileSync(file, several(...objects));
+  writeFileSync(file, toManifest(...objects));
   return ["--from", file];
 }
 const checkCommand = (...flags: string[]): string[] => ["--", join(buildOnce(), "mockube"), "check", ...flags];

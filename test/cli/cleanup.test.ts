@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { until } from "../support/cluster.js";
+import { pollUntil } from "../support/cluster.js";
 import { buildOnce, mockube, run } from "./mockube.js";
 
 let home: string;
@@ -78,13 +78,13 @@ describe("commands", () => {
       },
     );
     const pid = await new Promise<number>((resolve) => parent.stdout.once("data", (text) => resolve(Number(text))));
-    await until(
+    await pollUntil(
       () => existsSync(log) && readFileSync(log, "utf8"),
       (text) => text !== false && text.includes("mockube is ready"),
       25_000,
     );
     parent.kill("SIGKILL");
-    await until(
+    await pollUntil(
       () => isThere(pid),
       (is) => !is,
     );

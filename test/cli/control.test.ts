@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
-import { Control } from "../support/control.js";
+import { ControlClient } from "../support/control.js";
 import { buildOnce, mockube, type Started } from "./mockube.js";
 
 let home: string;
@@ -36,9 +36,9 @@ it("serves the gRPC control API on --control-port", async () => {
   const [, address] = await cluster.shows(/control +(\S+) \(gRPC\)[\s\S]*export KUBECONFIG=/);
   const { clusters, users } = parse(readFileSync(path.join(home, "config"), "utf8"));
   const ca = Buffer.from(clusters[0].cluster["certificate-authority-data"], "base64").toString();
-  const control = new Control(address, ca, users[0].user.token);
+  const control = new ControlClient(address, ca, users[0].user.token);
   const fork = await control.call("CreateFork");
-  const inner = new Control(fork.control, ca, fork.token);
+  const inner = new ControlClient(fork.control, ca, fork.token);
   expect(
     (await inner.call("Load", { manifests: "{ apiVersion: v1, kind: Secret, metadata: { name: a } }" })).objects,
   ).toHaveLength(1);

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
-import { until } from "../support/cluster.js";
+import { pollUntil } from "../support/cluster.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 let home: string;
@@ -37,7 +37,7 @@ async function waits(name: string, nodeName: string, of: string): Promise<string
   const state = async () =>
     (await api.request("GET", `/api/v1/namespaces/default/pods/${name}`)).body.status?.containerStatuses?.[0].state ??
     {};
-  const { waiting } = await until(state, (now) => now.running !== undefined || /^Err/.test(now.waiting?.reason));
+  const { waiting } = await pollUntil(state, (now) => now.running !== undefined || /^Err/.test(now.waiting?.reason));
   return waiting && `${waiting.reason}: ${waiting.message}`;
 }
 

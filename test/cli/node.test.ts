@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
-import { until } from "../support/cluster.js";
+import { pollUntil } from "../support/cluster.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 const STOPPED = "simulate.mockube.dev/stopped";
@@ -83,13 +83,13 @@ describe("mockube node", () => {
       containers: [{ name: "c", image: "nginx" }],
       tolerations: [{ operator: "Exists" }],
     };
-    const made = await api.request("POST", "/api/v1/namespaces/default/pods", {
+    const created = await api.request("POST", "/api/v1/namespaces/default/pods", {
       apiVersion: "v1",
       kind: "Pod",
       metadata: { name: "p" },
       spec,
     });
-    expect(made.code).toBe(201);
+    expect(created.code).toBe(201);
     cluster.kill("SIGKILL");
     await cluster.ended;
     await up();
@@ -97,7 +97,7 @@ describe("mockube node", () => {
     expect(await pod()).toEqual({ code: 200, phase: "Pending" });
     expect(await annotation("node-0")).toBe("true");
     await says(["start", "node-0"]);
-    await until(pod, ({ phase }) => phase === "Running");
+    await pollUntil(pod, ({ phase }) => phase === "Running");
     await says(["stop", "node-0"]);
     expect((await api.request("DELETE", "/api/v1/namespaces/default/pods/p")).code).toBe(200);
     cluster.kill("SIGKILL");
@@ -105,7 +105,7 @@ describe("mockube node", () => {
     await up();
     expect(await pod()).toEqual({ code: 200, phase: "Running" });
     await says(["start", "node-0"]);
-    await until(pod, ({ code }) => code === 404);
+    await pollUntil(pod, ({ code }) => code === 404);
   });
 
   it("reports unknown nodes and bad kubeconfigs in one line, without changes", async () => {
@@ -161,7 +161,7 @@ describe("mockube node", () => {
       await api.request("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
     expect(await says(["add", "--pool", "gpu", "--capacity", "cpu=4,memory=16Gi"])).toBe("node/gpu-2 added\n");
     // admission taints each new node as not ready, until the node controller has seen it
-    const { metadata, spec, status } = await until(
+    const { metadata, spec, status } = await pollUntil(
       async () => (await api.request("GET", "/api/v1/nodes/gpu-2")).body,
       ({ spec }) => !spec.taints?.some(({ key }: { key: string }) => key === "node.kubernetes.io/not-ready"),
     );

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
-import { until } from "../support/cluster.js";
+import { pollUntil } from "../support/cluster.js";
 import { exec } from "../support/exec.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
@@ -85,7 +85,7 @@ it("joins nodes that run pods, with logs, exec and volumes through the API serve
     expect((await api.request("POST", "/api/v1/namespaces/default/pods", { metadata: { name: "p" }, spec })).code).toBe(
       201,
     );
-    await until(
+    await pollUntil(
       async () => (await api.request("GET", POD)).body.status?.phase,
       (phase) => phase === "Running",
     );

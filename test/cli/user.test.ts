@@ -5,13 +5,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { renderUserKubeconfig } from "../../client/kubeconfig/index.js";
 import { connect } from "../../client/remote/cluster-api.js";
-import { authority, issue } from "../support/pki.js";
+import { issueCa, issueCertificate } from "../support/pki.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 let home: string;
 let config: string;
 let cluster: Started;
-const others = authority("CN=others");
+const others = issueCa("CN=others");
 const here = (name: string): string => path.join(home, name);
 const user = (...args: string[]): Promise<Ended> =>
   run(["user", "add", ...args], { cwd: home, env: { HOME: home, KUBECONFIG: config } });
@@ -120,7 +120,7 @@ describe("mockube user", () => {
     )[0];
     writeFileSync(
       here("till"),
-      renderUserKubeconfig({ server, ca }, { name: "till", ...issue("CN=till O=guests", {}, others) }),
+      renderUserKubeconfig({ server, ca }, { name: "till", ...issueCertificate("CN=till O=guests", {}, others) }),
     );
     expect(await whoIs(here("till"))).toBe("till: guests system:authenticated; default");
   });

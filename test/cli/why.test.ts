@@ -4,8 +4,8 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseTargetArguments } from "../../cluster/calls/target-arguments.js";
 import type { Explanation } from "../../cluster/index.js";
-import { set, tell } from "../controllers/why/support.js";
-import { Api } from "../support/http.js";
+import { simulateAnnotation, workload } from "../controllers/why/support.js";
+import { HttpClient } from "../support/http.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 let home: string;
@@ -39,20 +39,20 @@ beforeAll(async () => {
   await cluster.shows(/export KUBECONFIG=/);
   const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const { url, ca, token } = await readKubeconfig(path.join(home, "state/kubeconfig"));
-  const api = new Api(url, { ca: String(ca), token: token ?? "" });
-  const made = await api.ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
-    body: set("StatefulSet", "web", { annotations: tell("exit", "1") }),
+  const api = new HttpClient(url, { ca: String(ca), token: token ?? "" });
+  const created = await api.request("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
+    body: workload("StatefulSet", "web", { annotations: simulateAnnotation("exit", "1") }),
   });
-  await api.ask("POST", "/api/v1/namespaces/default/services", {
-    body: { metadata: { name: "web" }, spec: { clusterIP: "None", selector: made.body.spec.selector.matchLabels } },
+  await api.request("POST", "/api/v1/namespaces/default/services", {
+    body: { metadata: { name: "web" }, spec: { clusterIP: "None", selector: created.body.spec.selector.matchLabels } },
   });
   const pod = {
     metadata: { name: "forged" },
     spec: { containers: [{ name: "a", image: "\x1b[2Jno\nweb-0 is ready" }] },
   };
-  await api.ask("POST", "/api/v1/namespaces/default/pods", { body: pod });
+  await api.request("POST", "/api/v1/namespaces/default/pods", { body: pod });
   api.close();
-  expect(made.code).toBe(201);
+  expect(created.code).toBe(201);
   await mockubeClock("advance", "5s");
 });
 afterAll(async () => {
@@ -89,10 +89,13 @@ describe("mockube why", () => {
   });
   it("follows a Korean locale for text, but needs --language for JSON", async () => {
     const env = { HOME: home, LC_ALL: "ko_KR.UTF-8" };
-    const ask = (...args: string[]) => run(["why", "pod/web-1", ...args, "--state", path.join(home, "state")], { env });
-    expect((await ask()).stdout).toContain("web-0의 컨테이너 nginx가 코드 1로 종료되었습니다 (Error)\n  해결: ");
-    expect(JSON.parse((await ask("-o", "json")).stdout)).toMatchObject({ reasons: [{ state: "is not created" }] });
-    expect(JSON.parse((await ask("-o", "json", "--language", "ko")).stdout)).toMatchObject({
+    const runCommand = (...args: string[]) =>
+      run(["why", "pod/web-1", ...args, "--state", path.join(home, "state")], { env });
+    expect((await runCommand()).stdout).toContain("web-0의 컨테이너 nginx가 코드 1로 종료되었습니다 (Error)\n  해결: ");
+    expect(JSON.parse((await runCommand("-o", "json")).stdout)).toMatchObject({
+      reasons: [{ state: "is not created" }],
+    });
+    expect(JSON.parse((await runCommand("-o", "json", "--language", "ko")).stdout)).toMatchObject({
       reasons: [{ state: "생성되지 않았습니다" }],
     });
   });
@@ -109,8 +112,8 @@ describe("mockube why", () => {
     expect((await why("pod/a\x1b[2J")).stderr).toMatch(/^mockube: \P{Cc}*\\x1b\[2J\P{Cc}*\n$/u);
   });
   it("prints the full explanation as JSON", async () => {
-    const told = JSON.parse((await why("pod/web-1", "-o", "json")).stdout) as Explanation;
-    expect(told).toMatchObject({
+    const explanation = JSON.parse((await why("pod/web-1", "-o", "json")).stdout) as Explanation;
+    expect(explanation).toMatchObject({
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: "v1", kind: "Pod", namespace: "default", name: "web-1", exists: false },
@@ -130,7 +133,7 @@ describe("mockube why", () => {
         },
       ],
     });
-    const [{ since, below }] = told.reasons;
+    const [{ since, below }] = explanation.reasons;
     expect(Date.parse(below[0].next?.at ?? "") - Date.parse(since ?? "")).toBe(10_000);
   });
   it("explains several objects, as a List in JSON", async () => {

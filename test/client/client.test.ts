@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
 import { createClient, createInformers } from "../../client/index.js";
-import { world } from "../server/pipeline/world.js";
+import { createPipeline } from "../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../support/fixture.js";
 import { describeClient, MAPS } from "./contract.js";
 
@@ -12,22 +12,22 @@ describeClient("in the same process", ({ services }) => {
 
 describe("an in-process informer", () => {
   it("shares object instances with the client", async () => {
-    const made = await world();
-    const client = createClient(made.services).resource<Fixture>(MAPS);
+    const pipeline = await createPipeline();
+    const client = createClient(pipeline.services).resource<Fixture>(MAPS);
     await client.create("default", { metadata: { name: "a" } });
-    expect(createInformers(made.services).informer<Fixture>(MAPS).get("default", "a")).toBe(
+    expect(createInformers(pipeline.services).informer<Fixture>(MAPS).get("default", "a")).toBe(
       await client.get("default", "a"),
     );
   });
   it("can filter the initial objects by substring, while delivering all later ones", async () => {
-    const made = await world();
-    const maps = createClient(made.services).resource<Fixture>(MAPS);
+    const pipeline = await createPipeline();
+    const maps = createClient(pipeline.services).resource<Fixture>(MAPS);
     for (const [name, k] of Object.entries({ a: "green", b: "blue" }))
       await maps.create("default", { metadata: { name }, data: { k } });
-    for (const { entries } of [made.services.store.list("/registry/configmaps/")])
+    for (const { entries } of [pipeline.services.store.list("/registry/configmaps/")])
       for (const entry of entries) entry.memo = undefined;
     const seen: string[] = [];
-    createInformers(made.services)
+    createInformers(pipeline.services)
       .informer<Fixture>(MAPS)
       .handle({ add: ({ metadata }) => seen.push(metadata.name ?? "") }, ['"blue"', '"red"']);
     expect(seen).toEqual(["b"]);
@@ -35,7 +35,7 @@ describe("an in-process informer", () => {
     expect(seen).toEqual(["b", "c"]);
   });
   async function restarted(old: number) {
-    const { services } = await world();
+    const { services } = await createPipeline();
     const maps = createClient(services).resource<Fixture>(MAPS);
     await Promise.all(
       Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })),
@@ -78,7 +78,7 @@ describe("an in-process informer", () => {
     expect(old()).toEqual(["old-1", "old-2"]);
   });
   it("throws for a resource that is not served", async () => {
-    const { services } = await world();
+    const { services } = await createPipeline();
     expect(() =>
       createInformers(services).informer<Fixture>({ group: "", version: "v1", resource: "nothing" }),
     ).toThrow("not served");

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
-import { podSpec, type World, world } from "../server/pipeline/world.js";
+import { createPipeline, podSpec, type TestPipeline } from "../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../support/fixture.js";
 import { waitFor } from "../support/wait-for.js";
 
@@ -23,14 +23,14 @@ export const nameOf = ({ metadata }: KubeObject): string | undefined => metadata
 
 export function describeClient(
   name: string,
-  connect: (made: World) => Promise<ClientUnderTest> | ClientUnderTest,
+  connect: (pipeline: TestPipeline) => Promise<ClientUnderTest> | ClientUnderTest,
 ): void {
-  let made: World;
+  let pipeline: TestPipeline;
   let under: ClientUnderTest;
   let client: Client;
   beforeAll(async () => {
-    made = await world();
-    under = await connect(made);
+    pipeline = await createPipeline();
+    under = await connect(pipeline);
     ({ client } = under);
   });
   afterAll(() => under.stop());
@@ -73,10 +73,10 @@ export function describeClient(
       });
       await Promise.all(Array.from({ length: 20 }, () => maps.modify("default", "sum", more)));
       expect((await maps.get("default", "sum")).data.n).toBe("20");
-      const before = made.store.revision;
+      const before = pipeline.store.revision;
       await maps.modify("default", "sum", () => undefined);
       expect((await maps.modify("default", "sum", (current) => current)).data.n).toBe("20");
-      expect(made.store.revision).toBe(before);
+      expect(pipeline.store.revision).toBe(before);
       await expect(maps.modify("default", "none", more)).rejects.toSatisfy(isNotFound);
     });
 
@@ -98,10 +98,10 @@ export function describeClient(
 
     it("does nothing on a dry run", async () => {
       const maps = client.resource<KubeObject>(MAPS);
-      const before = made.store.revision;
+      const before = pipeline.store.revision;
       expect((await maps.create("default", { metadata: { name: "dry" } }, { dryRun: true })).metadata.uid).toBeTruthy();
       await expect(maps.delete("default", "none", { dryRun: true })).rejects.toSatisfy(isNotFound);
-      expect(made.store.revision).toBe(before);
+      expect(pipeline.store.revision).toBe(before);
     });
 
     it("patches, applies, scales, and writes to subresources", async () => {

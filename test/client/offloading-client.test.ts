@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { createClient } from "../../client/index.js";
 import type { PipelineReplicas } from "../../server/pipeline/types.js";
-import { type World, world } from "../server/pipeline/world.js";
+import { createPipeline, type TestPipeline } from "../server/pipeline/test-pipeline.js";
 import { replicaOf } from "../server/replica/direct.js";
 import type { Fixture } from "../support/fixture.js";
 
 /** A client that offloads every write. */
-function clientOf(made: World, accepted: string[] = []) {
-  const replica = replicaOf(made);
+function clientOf(pipeline: TestPipeline, accepted: string[] = []) {
+  const replica = replicaOf(pipeline);
   const replicas: PipelineReplicas = {
     isLargeEntry: () => true,
     isLargeObject: () => true,
@@ -20,16 +20,16 @@ function clientOf(made: World, accepted: string[] = []) {
       return JSON.parse(Buffer.from(answer.body).toString()) as KubeObject;
     },
   };
-  return createClient({ ...made.services, replicas }, "system:apiserver", "manager");
+  return createClient({ ...pipeline.services, replicas }, "system:apiserver", "manager");
 }
 
 describe("an offloaded controller write", () => {
   it("is stored with the controller's field manager", async () => {
-    const made = await world();
-    const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
+    const pipeline = await createPipeline();
+    const maps = clientOf(pipeline).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a" }, data: { a: "1", b: "2" } });
     const changed = await maps.modify("default", "a", (current) => ({ ...current, data: { b: "3" } }));
-    expect(changed).toBe(made.get("configmaps/a"));
+    expect(changed).toBe(pipeline.get("configmaps/a"));
     expect([changed.data, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual([
       { b: "3" },
       ["manager"],
@@ -37,22 +37,22 @@ describe("an offloaded controller write", () => {
   });
 
   it("resolves when removing the last finalizer deletes the object", async () => {
-    const made = await world();
-    const maps = clientOf(made).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
+    const pipeline = await createPipeline();
+    const maps = clientOf(pipeline).resource<KubeObject>({ group: "", version: "v1", resource: "configmaps" });
     await maps.create("default", { metadata: { name: "a", finalizers: ["a.com/b"] } });
     await maps.delete("default", "a");
     const last = await maps.modify("default", "a", (current) => ({
       ...current,
       metadata: { ...current.metadata, finalizers: undefined },
     }));
-    expect([last.metadata.name, made.has("configmaps/a")]).toEqual(["a", false]);
+    expect([last.metadata.name, pipeline.has("configmaps/a")]).toEqual(["a", false]);
   });
 
   it("returns the full response of a subresource", async () => {
-    const made = await world();
-    await made.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
+    const pipeline = await createPipeline();
+    await pipeline.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
     const accepted: string[] = [];
-    const pods = clientOf(made, accepted).resource<KubeObject>({ group: "", version: "v1", resource: "pods" });
+    const pods = clientOf(pipeline, accepted).resource<KubeObject>({ group: "", version: "v1", resource: "pods" });
     const binding = {
       apiVersion: "v1",
       kind: "Binding",
@@ -60,6 +60,6 @@ describe("an offloaded controller write", () => {
       target: { kind: "Node", name: "node-0" },
     };
     expect(((await pods.createSubresource("default", "web", "binding", binding)) as Fixture).status).toBe("Success");
-    expect([accepted, made.get("pods/web").spec?.nodeName]).toEqual([["all"], "node-0"]);
+    expect([accepted, pipeline.get("pods/web").spec?.nodeName]).toEqual([["all"], "node-0"]);
   });
 });

@@ -1,33 +1,33 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { resourcePath } from "../../client/paths.js";
-import { type Wired, wire } from "../support/cluster.js";
-import { Control } from "../support/control.js";
+import { startTestServer, type TestServer } from "../support/cluster.js";
+import { ControlClient } from "../support/control.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const NAMES = ["", ".", "..", "a/b", "../saved", "a?x"];
 
-let wired: Wired;
-let control: Control;
+let server: TestServer;
+let control: ControlClient;
 const inventory = async () => [
-  (await wired.cluster.list("nodes")).length,
-  (await wired.cluster.list("secrets")).length,
-  (await wired.api.get("/mockube/snapshots")).body.snapshots.length,
-  (await wired.api.get("/mockube/forks")).body.forks.length,
-  (await wired.api.get("/mockube/faults")).body.faults.length,
+  (await server.cluster.list("nodes")).length,
+  (await server.cluster.list("secrets")).length,
+  (await server.api.get("/mockube/snapshots")).body.snapshots.length,
+  (await server.api.get("/mockube/forks")).body.forks.length,
+  (await server.api.get("/mockube/faults")).body.faults.length,
 ];
 
 beforeAll(async () => {
-  wired = await wire({ environment: "none", control: { port: 0 } });
-  control = new Control(`127.0.0.1:${wired.cluster.controlPort}`, wired.cluster.ca, wired.cluster.token);
-  await wired.api.ask("POST", "/mockube/snapshots?name=saved");
-  await wired.api.ask("POST", "/mockube/forks");
-  await wired.cluster.fault({ resource: "cronjobs", error: 500 });
-  await wired.cluster.apply("{ apiVersion: v1, kind: Secret, metadata: { name: kept } }");
+  server = await startTestServer({ environment: "none", control: { port: 0 } });
+  control = new ControlClient(`127.0.0.1:${server.cluster.controlPort}`, server.cluster.ca, server.cluster.token);
+  await server.api.request("POST", "/mockube/snapshots?name=saved");
+  await server.api.request("POST", "/mockube/forks");
+  await server.cluster.fault({ resource: "cronjobs", error: 500 });
+  await server.cluster.apply("{ apiVersion: v1, kind: Secret, metadata: { name: kept } }");
 });
 afterEach(async () => expect(await inventory()).toEqual([3, 1, 1, 1, 1]));
 afterAll(async () => {
   control.close();
-  await wired.stop();
+  await server.stop();
 });
 
 describe.each(NAMES)("the invalid name '%s'", (name) => {
@@ -42,13 +42,13 @@ describe.each(NAMES)("the invalid name '%s'", (name) => {
   ])("is refused by %s and %s", async (route, rpc, field) => {
     const [method, at] = route.split(" ");
     expect([400, 404]).toContain(
-      (await wired.api.ask(method, `/mockube/${at}?${new URLSearchParams({ [field]: name })}`)).code,
+      (await server.api.request(method, `/mockube/${at}?${new URLSearchParams({ [field]: name })}`)).code,
     );
     await expect(control.call(rpc, { [field]: name })).rejects.toThrow(/INVALID_ARGUMENT|NOT_FOUND/);
   });
 
   it("matches no object in the library", async () => {
-    const { cluster } = wired;
+    const { cluster } = server;
     await expect(cluster.client.resource(NODES).delete("", name)).rejects.toThrow();
     await expect(cluster.get(`node/${name}`)).rejects.toThrow();
     await expect(cluster.list(name)).rejects.toThrow("the server doesn't have a resource type");
@@ -63,9 +63,9 @@ describe("an invalid object reference", () => {
     ["secret/kept", "..", `invalid namespace "..": [may not be '..']`],
     ["secret/kept", "default/", `invalid namespace "default/": [may not contain '/']`],
   ])("does not count as deleted: %s in %s", async (object, namespace, message) => {
-    await expect(wired.cluster.wait(object, "deleted", { namespace })).rejects.toThrow(message);
+    await expect(server.cluster.wait(object, "deleted", { namespace })).rejects.toThrow(message);
     const query = new URLSearchParams({ object, for: "deleted", namespace: namespace ?? "" });
-    expect((await wired.api.ask("POST", `/mockube/wait?${query}`)).body).toMatchObject({
+    expect((await server.api.request("POST", `/mockube/wait?${query}`)).body).toMatchObject({
       code: 400,
       message: expect.stringContaining(message),
     });
@@ -77,7 +77,7 @@ describe("an invalid object reference", () => {
 });
 
 it("an empty namespace means the default one, as for kubectl", async () => {
-  const { cluster } = wired;
+  const { cluster } = server;
   await cluster.apply("{ apiVersion: v1, kind: Secret, metadata: { name: kept } }", { namespace: "" });
   expect((await cluster.get("secret/kept", { namespace: "" })).metadata.namespace).toBe("default");
   await expect(cluster.wait("secret/kept", "deleted", { namespace: "", timeoutMs: 1 })).rejects.toThrow(

@@ -4,7 +4,7 @@
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { until, type Wired, wire } from "../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../support/cluster.js";
 
 const POD = "/api/v1/namespaces/default/pods/web";
 /** WebSockets.K8S_STREAM_PROTOCOL */
@@ -12,17 +12,17 @@ const OFFICIAL = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 const FABRIC8 = ["v4.channel.k8s.io"];
 const CLOSE = 255;
 
-let wired: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  wired = await wire({ nodes: 1, environment: "kind", pace: "instant" });
+  server = await startTestServer({ nodes: 1, environment: "kind", pace: "instant" });
   const body = { metadata: { name: "web" }, spec: { containers: [{ name: "nginx", image: "nginx:1.27" }] } };
-  await wired.api.ask("POST", "/api/v1/namespaces/default/pods", { body });
-  await until(
-    async () => (await wired.api.get(POD)).body,
+  await server.api.request("POST", "/api/v1/namespaces/default/pods", { body });
+  await pollUntil(
+    async () => (await server.api.get(POD)).body,
     ({ status }) => status.phase === "Running",
   );
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 interface Talk {
   readonly socket: WebSocket;
@@ -34,7 +34,7 @@ interface Talk {
 }
 
 async function open(path: string, protocols: readonly string[]): Promise<Talk> {
-  const { url, ca, token } = wired.cluster;
+  const { url, ca, token } = server.cluster;
   const socket = new WebSocket(url.replace("https", "wss") + POD + path, [...protocols], {
     ca,
     headers: { authorization: `Bearer ${token}` },
@@ -101,7 +101,7 @@ describe("the official Java client", () => {
 
   it("PortForward: offers the protocols of exec, and finds ports by the first two bytes", async () => {
     const talk = await open("/portforward?ports=80&ports=81", OFFICIAL);
-    await until(
+    await pollUntil(
       () => talk.messages.length,
       (length) => length >= 4,
     );
@@ -123,12 +123,12 @@ describe("the official Java client", () => {
   it("PodLogs: follows a log", async () => {
     const chunks: string[] = [];
     const query = "container=nginx&follow=true&pretty=false&previous=false&tailLines=1&timestamps=false";
-    const { url, ca, token } = wired.cluster;
+    const { url, ca, token } = server.cluster;
     const { get } = await import("node:https");
     const asked = get(`${url}${POD}/log?${query}`, { ca, headers: { authorization: `Bearer ${token}` } }, (answer) =>
       answer.on("data", (chunk) => chunks.push(String(chunk))),
     );
-    await until(
+    await pollUntil(
       () => chunks.join(""),
       (text) => /^127\.0\.0\.1 .* "GET \/ HTTP\/1\.1" 200 615 "-" "-" "-"\n$/.test(text),
     );

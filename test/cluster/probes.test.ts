@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { ManualTime } from "../../cluster/time/settle.js";
-import { issue } from "../support/pki.js";
+import { issueCertificate } from "../support/pki.js";
 import { WAIT_MS } from "../support/wait-for.js";
 
 const often = { periodSeconds: 1, failureThreshold: 1 };
@@ -13,7 +13,7 @@ const volumes = [
   { name: "v0", configMap: { name: "site" } },
   { name: "v1", secret: { secretName: "tls" } },
 ];
-const IDENTITY = issue("CN=web", { purposes: ["server"] });
+const IDENTITY = issueCertificate("CN=web", { purposes: ["server"] });
 const SITE = `server { listen 443 ssl; ssl_certificate /tls/tls.crt; ssl_certificate_key /tls/tls.key; root /usr/share/nginx/html; }`;
 const TOLD = "simulate.mockube.dev/ready";
 

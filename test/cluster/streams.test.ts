@@ -3,7 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { SpdyClient, upgrade } from "../server/streams/spdy/client.js";
-import { until, type Wired, wire } from "../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../support/cluster.js";
 
 const PODS = "/api/v1/namespaces/default/pods";
 const CHANNELS = ["stdin", "stdout", "stderr", "error", "resize"] as const;
@@ -22,20 +22,20 @@ interface Talk {
   readonly closed: Promise<unknown>;
 }
 
-let wired: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  wired = await wire({ nodes: 1, environment: "kind", pace: "instant" });
+  server = await startTestServer({ nodes: 1, environment: "kind", pace: "instant" });
   const container = { name: "main", image: "busybox:1.36", command: ["sh", "-c", "echo ready; exec cat"], stdin: true };
-  await wired.api.ask("POST", PODS, { body: { metadata: { name: "web" }, spec: { containers: [container] } } });
-  await until(
-    async () => (await wired.api.get(`${PODS}/web`)).body,
+  await server.api.request("POST", PODS, { body: { metadata: { name: "web" }, spec: { containers: [container] } } });
+  await pollUntil(
+    async () => (await server.api.get(`${PODS}/web`)).body,
     ({ status }) => status.phase === "Running",
   );
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 async function bySocket(path: string, protocol: string): Promise<Talk> {
-  const { url, ca, token } = wired.cluster;
+  const { url, ca, token } = server.cluster;
   const socket = new WebSocket(url.replace("https", "wss") + path, [protocol], {
     ca,
     headers: { authorization: `Bearer ${token}` },
@@ -67,7 +67,7 @@ async function bySocket(path: string, protocol: string): Promise<Talk> {
 }
 
 async function bySpdy(path: string, protocol: string): Promise<Talk> {
-  const { url, ca, token } = wired.cluster;
+  const { url, ca, token } = server.cluster;
   const { socket, text } = await upgrade(
     url + path,
     { "x-stream-protocol-version": protocol, authorization: `Bearer ${token}` },
@@ -106,9 +106,10 @@ describe.each([
     const talk = await exec(`echo out; echo err >&2; exit ${code}`, "stdout=1&stderr=1");
     await talk.closed;
     expect([talk.text("stdout"), talk.text("stderr")]).toEqual(["out\n", "err\n"]);
-    const said = talk.text("error");
-    if (protocol.startsWith("v3")) expect(said).toEqual(code === 0 ? "" : expect.stringContaining(`exit code ${code}`));
-    else expect(JSON.parse(said).details?.causes[0].message).toBe(code === 0 ? undefined : String(code));
+    const errorText = talk.text("error");
+    if (protocol.startsWith("v3"))
+      expect(errorText).toEqual(code === 0 ? "" : expect.stringContaining(`exit code ${code}`));
+    else expect(JSON.parse(errorText).details?.causes[0].message).toBe(code === 0 ? undefined : String(code));
   });
 
   it("delivers 3 MB of stdin intact", async () => {
@@ -122,7 +123,7 @@ describe.each([
   it("resizes the terminal and interrupts the command on ^C", async () => {
     const talk = await exec("stty size; sleep 3600", "stdin=1&stdout=1&tty=1");
     talk.send("resize", '{"Width":132,"Height":43}\n');
-    await until(
+    await pollUntil(
       () => talk.text("stdout"),
       (text) => text === "43 132\r\n",
     );
@@ -141,19 +142,19 @@ describe.each([
     };
     expect(await processes()).toContain("cat /dev/zero");
     slow.vanish();
-    await until(processes, (text) => !text.includes("cat /dev/zero"));
+    await pollUntil(processes, (text) => !text.includes("cat /dev/zero"));
   });
 
   it("attaches to the container's main process", async () => {
     const talk = await open(`${PODS}/web/attach?stdin=1&stdout=1`, protocol);
     talk.send("stdin", `over ${carrier} ${protocol}\n`);
-    await until(
+    await pollUntil(
       () => talk.text("stdout"),
       (text) => text.endsWith(`over ${carrier} ${protocol}\n`),
     );
     // the process keeps running after the client detaches
     talk.end();
     await talk.closed;
-    expect((await wired.api.get(`${PODS}/web`)).body.status.containerStatuses[0].restartCount).toBe(0);
+    expect((await server.api.get(`${PODS}/web`)).body.status.containerStatuses[0].restartCount).toBe(0);
   });
 });

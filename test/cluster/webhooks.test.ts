@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import { generateCertificates } from "../../server/auth/ca.js";
-import { type Hook, type Webhook, webhook } from "../support/webhook.js";
+import { startWebhook, type Webhook, type WebhookHandler } from "../support/webhook.js";
 
 const SERVICES = "/api/v1/namespaces/default/services";
 const SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
@@ -19,7 +19,7 @@ const READY = {
   ports: [{ port: 443 }],
 };
 
-const allow: Hook = (body) => {
+const allow: WebhookHandler = (body) => {
   const { uid } = (body as { request: { uid: string } }).request;
   return { apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: true } };
 };
@@ -31,9 +31,9 @@ describe("webhooks of a cluster", () => {
   });
 
   async function cluster(options: ClusterOptions = {}) {
-    const made = await startCluster({ nodes: 0, dnsPort: false, controllers: false, ...options });
-    undo.push(() => made.stop());
-    return { made, send: sender(made) };
+    const started = await startCluster({ nodes: 0, dnsPort: false, controllers: false, ...options });
+    undo.push(() => started.stop());
+    return { server: started, send: sender(started) };
   }
   /** A webhook for config maps with the label `hook: NAME`, behind the Service of that name. */
   const guard = (name: string, { caBundle }: Partial<Webhook>, more = {}): object => ({
@@ -55,14 +55,14 @@ describe("webhooks of a cluster", () => {
     metadata: { name, annotations },
     spec: { ports: [{ port: 443 }] },
   });
-  async function program(hook: Hook): Promise<Webhook> {
-    const made = await webhook(
+  async function program(hook: WebhookHandler): Promise<Webhook> {
+    const server = await startWebhook(
       hook,
       0,
       await generateCertificates(["hook.default.svc", "late.default.svc"], [], Date.now()),
     );
-    undo.push(() => made.stop());
-    return made;
+    undo.push(() => server.stop());
+    return server;
   }
 
   it("admits with a warning if the backend is simulated, and fails in strict mode", async () => {
@@ -79,18 +79,18 @@ describe("webhooks of a cluster", () => {
           `Internal error occurred: failed calling webhook "hook.example.com": failed to call webhook: ${failed}`,
         );
       } else {
-        const said =
+        const message =
           'the webhook behind service \\"hook.default\\" was not asked, because its pods are only simulated; ';
         expect([code, warning]).toEqual([
           201,
-          `299 - "${said}to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT"`,
+          `299 - "${message}to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT"`,
         ]);
       }
     }
   });
 
   it("fails conversion if the backend is simulated, but serves the storage version", async () => {
-    const { made, send } = await cluster();
+    const { server, send } = await cluster();
     await send("POST", SERVICES, service("hook"));
     await send("POST", SLICES, READY);
     const version = (name: string, storage: boolean): object => ({
@@ -115,7 +115,7 @@ describe("webhooks of a cluster", () => {
         },
       },
     });
-    await made.settle();
+    await server.settle();
     const make = (name: string) =>
       send("POST", `/apis/example.com/${name}/namespaces/default/things`, {
         apiVersion: `example.com/${name}`,
@@ -130,19 +130,19 @@ describe("webhooks of a cluster", () => {
 
   it("routes a Service to a local server through the services option or an annotation", async () => {
     const asked: unknown[] = [];
-    const made = await program((body, request, response) => {
+    const server = await program((body, request, response) => {
       asked.push(request.headers.host);
       return allow(body, request, response);
     });
-    const { send } = await cluster({ services: { "hook.default": `127.0.0.1:${made.port}` } });
+    const { send } = await cluster({ services: { "hook.default": `127.0.0.1:${server.port}` } });
     for (const name of ["hook", "late"]) {
       await send("POST", SERVICES, service(name));
-      await send("POST", WEBHOOKS, guard(name, made));
+      await send("POST", WEBHOOKS, guard(name, server));
     }
     expect((await send("POST", MAPS, map("a", "hook"))).code).toBe(201);
     expect((await send("POST", MAPS, map("b", "late"))).code).toBe(500);
     await send("PATCH", `${SERVICES}/late`, {
-      metadata: { annotations: { "mockube.dev/served-at": `localhost:${made.port}` } },
+      metadata: { annotations: { "mockube.dev/served-at": `localhost:${server.port}` } },
     });
     expect((await send("POST", MAPS, map("b", "late"))).code).toBe(201);
     expect(asked).toEqual(["hook.default.svc:443", "late.default.svc:443"]);
@@ -151,21 +151,21 @@ describe("webhooks of a cluster", () => {
   it("rejects empty responses and an invalid caBundle", async () => {
     const { send } = await cluster();
     let answer = "";
-    const made = await program((_, __, response) => void response.end(answer));
-    await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${made.port}` }));
-    await send("POST", WEBHOOKS, guard("hook", made));
+    const server = await program((_, __, response) => void response.end(answer));
+    await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${server.port}` }));
+    await send("POST", WEBHOOKS, guard("hook", server));
     await send("POST", WEBHOOKS, guard("odd", { caBundle: Buffer.from("no PEM").toString("base64") }));
-    const said = async (name: string): Promise<string> =>
+    const responseText = async (name: string): Promise<string> =>
       (await send("POST", MAPS, map("a", name))).body.message.replace(/^.*?example.com": /, "");
     const found: string[] = [];
     for (const text of ["null", " ", "{}", ""]) {
       answer = text;
-      found.push(await said("hook"));
+      found.push(await responseText("hook"));
     }
     const absent = "received invalid webhook response: webhook response was absent";
     const empty = "failed to call webhook: 0-length response with status code: 200 and content type: application/json";
     expect(found).toEqual([absent, absent, absent, empty]);
-    expect(await said("odd")).toBe(
+    expect(await responseText("odd")).toBe(
       "could not get REST client: unable to load root certificates: unable to parse bytes as PEM block",
     );
   });
@@ -177,14 +177,14 @@ describe("webhooks of a cluster", () => {
     const isReached = new Promise<void>((resolve) => {
       reached = resolve;
     });
-    const made = await program((body, request, response) => {
+    const server = await program((body, request, response) => {
       waiting.push(() =>
         response.setHeader("content-type", "application/json").end(JSON.stringify(allow(body, request, response))),
       );
       reached();
     });
-    await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${made.port}` }));
-    await send("POST", WEBHOOKS, guard("hook", made));
+    await send("POST", SERVICES, service("hook", { "mockube.dev/served-at": `127.0.0.1:${server.port}` }));
+    await send("POST", WEBHOOKS, guard("hook", server));
     const slow = send("POST", MAPS, map("slow", "hook"));
     await isReached;
     expect((await send("POST", MAPS, map("quick"))).code).toBe(201);

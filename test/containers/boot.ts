@@ -50,7 +50,7 @@ export interface BootOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly programs?: Readonly<Record<string, Program>>;
   /** The pod's name server. */
-  readonly ask?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
+  readonly queryDns?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
   /** Resolves Service ports to endpoints. */
   readonly route?: VirtualNetworkOptions["route"];
 }
@@ -68,7 +68,7 @@ export function boot({
   user = ROOT,
   env = {},
   programs = {},
-  ask = async () => new Uint8Array(),
+  queryDns = async () => new Uint8Array(),
   route,
 }: BootOptions = {}) {
   const clock = manualClock(Date.parse("2026-01-02T03:04:05Z"));
@@ -94,7 +94,7 @@ export function boot({
   let working = 0;
   const kernel = new Kernel({
     hostname: "web-0",
-    network: wires.createStack("10.244.1.2", ask),
+    network: wires.createStack("10.244.1.2", queryDns),
     clock,
     turns: new TimeSlicer(),
     activity: { begin: () => void working++, end: () => void working-- },

@@ -101,7 +101,7 @@ describe("UDP and services", () => {
   const SERVICE: NetworkAddress = { address: "10.96.0.9", port: 53 };
   const ENDS = [1, 2].map((last) => ({ address: `10.244.2.${last}`, port: 5353 }));
   /** What each of two endpoints is sent, and what the client hears. */
-  function world(options: VirtualNetworkOptions = {}) {
+  function createNetwork(options: VirtualNetworkOptions = {}) {
     let turn = 0;
     const route: VirtualNetworkOptions["route"] = ({ address }) =>
       address === SERVICE.address ? { endpoints: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
@@ -127,15 +127,15 @@ describe("UDP and services", () => {
     };
   }
   it("keeps a client on one endpoint and replies from the Service address", async () => {
-    const { send, heard, answers } = world();
+    const { send, heard, answers } = createNetwork();
     for (const text of ["a", "b", "c"]) expect(await send(text)).toBe(true);
     expect(new Set(heard).size).toBe(1);
     expect(answers).toEqual(["a 10.96.0.9:53", "b 10.96.0.9:53", "c 10.96.0.9:53"]);
   });
   it("silently drops datagrams that a policy denies, but not replies", async () => {
     const [stopped, open] = [
-      world({ isAllowedByPolicy: () => false }),
-      world({ isAllowedByPolicy: (from) => from === "10.244.1.2" }),
+      createNetwork({ isAllowedByPolicy: () => false }),
+      createNetwork({ isAllowedByPolicy: (from) => from === "10.244.1.2" }),
     ];
     expect([await stopped.send("a"), stopped.heard, stopped.answers]).toEqual([true, [], []]);
     expect([await open.send("a"), open.heard.length, open.answers.length]).toEqual([true, 1, 1]);

@@ -65,7 +65,7 @@ describe.each(Object.entries(PARTS))("a mount of %s", (_, mount) => {
 
   it("stays deleted when its directory is removed and the name is reused", () => {
     const { all, part, outside, isUntouched } = sharing(mount);
-    const ask = (): unknown[] =>
+    const readAll = (): unknown[] =>
       answers(
         () => part.names("/part"),
         () => text(part.read("/part/diary")),
@@ -74,13 +74,13 @@ describe.each(Object.entries(PARTS))("a mount of %s", (_, mount) => {
       );
     const none = Array(4).fill("No such file or directory");
     all.removeFolder("/all/a/outside");
-    expect(ask()).toEqual(none);
+    expect(readAll()).toEqual(none);
     all.makeLink("/all/a/outside", outside);
-    expect(ask()).toEqual(none);
+    expect(readAll()).toEqual(none);
     all.remove("/all/a/outside");
     all.makeFolder("/all/a/outside");
     all.write("/all/a/outside/diary", "another's");
-    expect(ask()).toEqual(none);
+    expect(readAll()).toEqual(none);
     isUntouched();
   });
 });

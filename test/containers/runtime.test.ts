@@ -84,13 +84,13 @@ describe("container runtime", () => {
   it("exposes current resource limits in cgroup files", async () => {
     let limits = {};
     const { container } = cluster().start({ command: ["sleep", "9"], limits: () => limits });
-    const ask = async (): Promise<string> => {
+    const readLimits = async (): Promise<string> => {
       const files = ["cpu.max", "cpu.weight", "memory.max"].map((name) => `/sys/fs/cgroup/${name}`);
       return (await execute(container, ["cat", ...files, "/proc/1/oom_score_adj"])).out;
     };
-    expect(await ask()).toBe("max 100000\n1\nmax\n0\n");
+    expect(await readLimits()).toBe("max 100000\n1\nmax\n0\n");
     limits = { cpuShares: 1024, cpuQuota: 50_000, memoryBytes: 1e6, oomScoreAdj: 900 };
-    expect(await ask()).toBe("50000 100000\n100\n1000000\n900\n");
+    expect(await readLimits()).toBe("50000 100000\n100\n1000000\n900\n");
     expect((await execute(container, ["mount", "-t", "cgroup2"])).out).toMatch(
       /^cgroup on \/sys\/fs\/cgroup type cgroup2 /,
     );

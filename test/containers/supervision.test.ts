@@ -26,16 +26,16 @@ const RESOLVER: Mount = {
 };
 
 /** Answers every DNS query with NXDOMAIN. */
-const ask = async (query: Uint8Array): Promise<Uint8Array> =>
+const queryDns = async (query: Uint8Array): Promise<Uint8Array> =>
   Uint8Array.of(query[0], query[1], 0x81, 0x83, ...query.subarray(4));
 
 const sh = (script: string): string[] => ["sh", "-c", script];
 
 function launch(image: string, command: string[], config: Partial<Omit<ContainerConfig, "env">> = {}, strict = false) {
-  const world = cluster("/nowhere", { ask, strict });
+  const sandbox = cluster("/nowhere", { ask: queryDns, strict });
   const skipped = new Set<string | undefined>();
-  const peer = world.start({ image: UNKNOWN, address: PEER });
-  const started = world.start({
+  const peer = sandbox.start({ image: UNKNOWN, address: PEER });
+  const started = sandbox.start({
     image,
     command,
     mounts: [CONFIG, RESOLVER],
@@ -51,11 +51,11 @@ function launch(image: string, command: string[], config: Partial<Omit<Container
     void exited.then((code) => (result = code));
     for (let second = 0; second < 10 && result === "running"; second++) {
       await started.container.whenIdle();
-      world.clock.advance(1000);
+      sandbox.clock.advance(1000);
     }
     return result;
   };
-  return { ...world, ...started, skipped, outcome };
+  return { ...sandbox, ...started, skipped, outcome };
 }
 
 const UNKNOWN_RESULTS: [image: string, command: string[], missing: string][] = [

@@ -31,9 +31,9 @@ describe("a placeholder container's ports", () => {
     await start(SIMULATED).container.whenIdle();
     const { container } = start({ image: "docker.io/library/nginx:1.27", address: SIMULATED.address });
     await container.whenIdle();
-    const ask = async (port: number): Promise<string> =>
+    const curl = async (port: number): Promise<string> =>
       (await execute(container, ["curl", "-s", `localhost:${port}`])).out;
-    expect([await ask(80), await ask(81)]).toEqual([expect.stringContaining("Welcome to nginx!"), TEXT]);
+    expect([await curl(80), await curl(81)]).toEqual([expect.stringContaining("Welcome to nginx!"), TEXT]);
   });
   it("are limited to the declared ones on a shared address", async () => {
     const { start, containers } = cluster();

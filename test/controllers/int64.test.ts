@@ -3,9 +3,9 @@ import { compareValues } from "../../api/machinery/compare.js";
 import { incrementInt64, parseInt64, secondsToMs } from "../../api/machinery/int64.js";
 import { deploymentController } from "../../controllers/deployment/index.js";
 import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
-import { until, wire } from "../support/cluster.js";
+import { pollUntil, startTestServer } from "../support/cluster.js";
 import type { Fixture } from "../support/fixture.js";
-import { live } from "./support/live.js";
+import { startControllers } from "./support/harness.js";
 
 const MAX = 9223372036854775807n;
 
@@ -34,30 +34,32 @@ describe("int64 values in controllers", () => {
   });
 
   it("increments a Deployment revision above 2^53 exactly", async () => {
-    const w = await live(deploymentController);
+    const pipeline = await startControllers(deploymentController);
     const REVISION = "deployment.kubernetes.io/revision";
     const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image: "i:1" }] } };
-    await w.create("deployments/d", { spec: { selector: { matchLabels: { app: "d" } }, template } });
-    await w.settle();
-    const [first] = w.services.store.list("/registry/replicasets/").entries;
+    await pipeline.create("deployments/d", { spec: { selector: { matchLabels: { app: "d" } }, template } });
+    await pipeline.settle();
+    const [first] = pipeline.services.store.list("/registry/replicasets/").entries;
     const set = `replicasets/${first.key.split("/").at(-1)}`;
-    await w.patch(set, { metadata: { annotations: { [REVISION]: "3546343826724305832" } } });
-    await w.patch("deployments/d", { spec: { template: { spec: { containers: [{ name: "c", image: "i:2" }] } } } });
-    await w.settle();
-    expect(w.get("deployments/d").metadata.annotations?.[REVISION]).toBe("3546343826724305833");
-    w.stop();
+    await pipeline.patch(set, { metadata: { annotations: { [REVISION]: "3546343826724305832" } } });
+    await pipeline.patch("deployments/d", {
+      spec: { template: { spec: { containers: [{ name: "c", image: "i:2" }] } } },
+    });
+    await pipeline.settle();
+    expect(pipeline.get("deployments/d").metadata.annotations?.[REVISION]).toBe("3546343826724305833");
+    pipeline.stop();
   });
 
   it("handles pods with the maximum grace period and tolerationSeconds", async () => {
-    const w = await wire({ pace: "instant" });
-    const pods = w.cluster.client.resource({ group: "", version: "v1", resource: "pods" });
+    const server = await startTestServer({ pace: "instant" });
+    const pods = server.cluster.client.resource({ group: "", version: "v1", resource: "pods" });
     const spec = {
       terminationGracePeriodSeconds: MAX,
       tolerations: [{ key: "a", effect: "NoExecute", operator: "Exists", tolerationSeconds: MAX }],
       containers: [{ name: "c", image: "nginx", lifecycle: { preStop: { sleep: { seconds: 9007199254740993n } } } }],
     };
     await pods.create("default", { metadata: { name: "p" }, spec });
-    await until(
+    await pollUntil(
       () => pods.get("default", "p"),
       (pod) => pod.status?.phase === "Running",
     );
@@ -65,12 +67,12 @@ describe("int64 values in controllers", () => {
     expect((await pods.get("default", "p")).metadata.deletionGracePeriodSeconds).toBe(MAX);
     await pods.delete("default", "p", { gracePeriodSeconds: 0 });
     // the scheduler compares the old and new tolerations of a Pending pod
-    const nodes = w.cluster.client.resource({ group: "", version: "v1", resource: "nodes" });
+    const nodes = server.cluster.client.resource({ group: "", version: "v1", resource: "nodes" });
     const taints = [{ key: "t", effect: "NoSchedule" }];
     for (const { metadata } of (await nodes.list("")).items)
       await nodes.modify("", metadata.name ?? "", (node) => ({ ...node, spec: { ...node.spec, taints } }));
     await pods.create("default", { metadata: { name: "waits" }, spec });
-    await until(
+    await pollUntil(
       () => pods.get("default", "waits"),
       (pod) => pod.status?.conditions?.[0]?.reason === "Unschedulable",
     );
@@ -83,6 +85,6 @@ describe("int64 values in controllers", () => {
       key: "b",
       tolerationSeconds: MAX,
     });
-    await w.stop();
+    await server.stop();
   });
 });

@@ -26,7 +26,7 @@ export class Child {
   readonly #process: ChildProcess;
   readonly lines: string[] = [];
   /** Its stderr output. */
-  complaint = "";
+  stderr = "";
   readonly #ended: Promise<NodeJS.Signals | number | null>;
   #partial = "";
   #onLine: (() => void) | undefined;
@@ -44,7 +44,7 @@ export class Child {
       this.#onLine?.();
     });
     this.#process.stderr!.setEncoding("utf8").on("data", (chunk: string) => {
-      this.complaint += chunk;
+      this.stderr += chunk;
     });
     this.#ended = new Promise((resolve) => {
       this.#process.on("close", (code, signal) => {
@@ -59,7 +59,7 @@ export class Child {
   }
 
   /** Resolves when it has printed `count` lines, or has exited. */
-  async said(count: number): Promise<void> {
+  async waitForLines(count: number): Promise<void> {
     let over = false;
     void this.#ended.then(() => {
       over = true;

@@ -23,8 +23,8 @@ it(`a kubeconfig keeps the user's clusters when its writer is killed ${ROUNDS} t
   );
   for (let round = 0; round < ROUNDS; round++) {
     const child = new Child(path.join(folder, "writer.cjs"), [file, folder]);
-    await child.said(1 + (round % 4));
-    expect([await child.kill(), child.complaint]).toEqual(["SIGKILL", ""]);
+    await child.waitForLines(1 + (round % 4));
+    expect([await child.kill(), child.stderr]).toEqual(["SIGKILL", ""]);
     const { clusters, "current-context": current } = parse(readFileSync(file, "utf8"));
     expect(clusters.map(({ name }: { name: string }) => name)).toEqual([...names, "mockube"]);
     expect(current).toBe("mockube");

@@ -31,9 +31,9 @@ it.each([
   async (_when, phase, allowed) => {
     const state = path.join(home, phase);
     const child = new Child(path.join(home, "restorer.cjs"), [library, state, phase], { TMPDIR: home });
-    await child.said(1);
+    await child.waitForLines(1);
     const ending = await (phase === "copying" ? child.kill() : child.ended());
-    expect([child.lines, ending], child.complaint).toEqual([["restoring"], "SIGKILL"]);
+    expect([child.lines, ending], child.stderr).toEqual([["restoring"], "SIGKILL"]);
 
     const cluster = await startCluster({ ...OPTIONS, state });
     try {

@@ -4,14 +4,14 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { openStore } from "../../storage/index.js";
-import { type Built, buildPackage, Server } from "../support/built.js";
-import { until } from "../support/cluster.js";
-import type { Api, Doc } from "../support/http.js";
-import { longRun } from "../support/long.js";
+import { type BuiltPackage, buildPackage, ServerProcess } from "../support/built.js";
+import { pollUntil } from "../support/cluster.js";
+import type { HttpClient, Json } from "../support/http.js";
+import { longRunCount } from "../support/long.js";
 import { Stream } from "./stream.js";
 
 /** A hundred with MOCKUBE_LONG=1. */
-const KILLS = Number(process.env.MOCKUBE_KILLS ?? (longRun(1) > 0 ? 100 : 8));
+const KILLS = Number(process.env.MOCKUBE_KILLS ?? (longRunCount(1) > 0 ? 100 : 8));
 const SEED = Number(process.env.MOCKUBE_SEED ?? Math.floor(Math.random() * 2 ** 32));
 const SET = "/apis/apps/v1/namespaces/default/statefulsets/web";
 
@@ -57,7 +57,7 @@ const manifests: readonly [string, object][] = [
   ],
 ];
 
-let built: Built;
+let built: BuiltPackage;
 let folder: string;
 beforeAll(async () => {
   built = buildPackage();
@@ -72,7 +72,7 @@ async function checkStore(file: string): Promise<void> {
   const store = openStore({ file });
   try {
     for (const { key, revision, bytes } of store.list("").entries) {
-      const { metadata } = JSON.parse(bytes.toString()) as Doc;
+      const { metadata } = JSON.parse(bytes.toString()) as Json;
       const segments = key.split("/");
       if (metadata.name !== segments.at(-1) || (metadata.namespace && metadata.namespace !== segments.at(-2)))
         throw new Error(`${key} holds ${metadata.namespace}/${metadata.name}`);
@@ -84,14 +84,14 @@ async function checkStore(file: string): Promise<void> {
   }
 }
 
-const list = async (api: Api, resource: string): Promise<Doc[]> => {
+const list = async (api: HttpClient, resource: string): Promise<Json[]> => {
   const answer = await api.get(resource);
   if (answer.code !== 200) throw new Error(`${resource}: ${answer.text}`);
   return answer.body.items;
 };
 
 /** Checks that no address is allocated twice after a crash. */
-async function checkAddresses(api: Api): Promise<void> {
+async function checkAddresses(api: HttpClient): Promise<void> {
   const pods = (await list(api, "/api/v1/pods")).filter(
     (pod) => pod.status.podIP && !["Failed", "Succeeded"].includes(pod.status.phase),
   );
@@ -103,10 +103,10 @@ async function checkAddresses(api: Api): Promise<void> {
 }
 
 /** The set is complete, every claim and its volume name each other, and every volume has its directory. */
-async function checkConverged(api: Api, state: string, replicas: number): Promise<void> {
-  await until(
+async function checkConverged(api: HttpClient, state: string, replicas: number): Promise<void> {
+  await pollUntil(
     async () => (await api.get(SET)).body,
-    ({ status, metadata }: Doc) =>
+    ({ status, metadata }: Json) =>
       status.observedGeneration === metadata.generation &&
       status.readyReplicas === replicas &&
       status.replicas === replicas &&
@@ -122,7 +122,7 @@ async function checkConverged(api: Api, state: string, replicas: number): Promis
   expect(pods).toEqual(Array.from({ length: replicas }, (_, i) => [`web-${i}`, "Running", true]));
   const claims = await list(api, "/api/v1/namespaces/default/persistentvolumeclaims");
   expect(claims.length).toBeGreaterThanOrEqual(replicas);
-  const bound = await until(
+  const bound = await pollUntil(
     async () => ({
       claims: await list(api, "/api/v1/namespaces/default/persistentvolumeclaims"),
       volumes: await list(api, "/api/v1/persistentvolumes"),
@@ -155,7 +155,7 @@ describe("crash: the server under kill -9", () => {
       const starts: number[] = [];
       for (let round = 0; round <= KILLS; round++) {
         const began = performance.now();
-        const server = new Server(built, state);
+        const server = new ServerProcess(built, state);
         // now and then it dies while it starts
         if (round > 0 && round < KILLS && random() < 0.2) {
           const dies = setTimeout(() => void server.child.kill(), random() * 300);
@@ -167,13 +167,17 @@ describe("crash: the server under kill -9", () => {
         starts.push(performance.now() - began);
         try {
           if (round === 0)
-            for (const [at, body] of manifests) expect((await api.ask("POST", at, { body })).code).toBe(201);
+            for (const [at, body] of manifests) expect((await api.request("POST", at, { body })).code).toBe(201);
           await stream.verify(api);
           await checkAddresses(api);
           if (round === KILLS) {
             expect(
-              (await api.ask("PATCH", SET, { type: "application/merge-patch+json", body: { spec: { replicas: 4 } } }))
-                .code,
+              (
+                await api.request("PATCH", SET, {
+                  type: "application/merge-patch+json",
+                  body: { spec: { replicas: 4 } },
+                })
+              ).code,
             ).toBe(200);
             await checkConverged(api, state, 4);
             break;
@@ -182,12 +186,12 @@ describe("crash: the server under kill -9", () => {
             setTimeout(() => void server.child.kill(), random() * 8),
           );
         } catch (error) {
-          throw new Error(`round ${round}: ${(error as Error).message}\n${server.child.complaint}`, { cause: error });
+          throw new Error(`round ${round}: ${(error as Error).message}\n${server.child.stderr}`, { cause: error });
         } finally {
           api.close();
           expect(await server.child.kill()).toBe("SIGKILL");
         }
-        expect(server.child.complaint).toBe("");
+        expect(server.child.stderr).toBe("");
         await checkStore(path.join(state, "store.db"));
       }
       const { answered, landed, lost } = stream.totals;
@@ -206,15 +210,15 @@ describe("crash: the server under kill -9", () => {
     const random = seededRandom(SEED);
     for (let round = 0; round < (KILLS > 50 ? 20 : 4); round++) {
       const state = path.join(folder, `first-${round}`);
-      const cut = new Server(built, state);
+      const cut = new ServerProcess(built, state);
       // a moment between the first file and the summary
-      await until(
+      await pollUntil(
         () => readdir(state).catch(() => []),
         (files) => files.length > 0,
       );
       setTimeout(() => void cut.child.kill(), random() * 150);
       await cut.child.ended();
-      const server = new Server(built, state);
+      const server = new ServerProcess(built, state);
       const api = await server.ready();
       try {
         const names = async (at: string) => (await list(api, at)).map((item) => item.metadata.name);

@@ -46,7 +46,7 @@ it("kill -9 during a commit loses no acknowledged row, and leaves no partial sta
   const acknowledged: string[] = [];
   for (let round = 1; round <= 5; round++) {
     const child = new Child(writer, [library, state, String(round * 10_000)], { TMPDIR: home });
-    await child.said(round);
+    await child.waitForLines(round);
     const watcher = watch(volume);
     await new Promise((resolve) => watcher.once("change", resolve));
     watcher.close();

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { openStore, type Store, type StoreEvent } from "../../storage/index.js";
 import { findDrivers } from "../storage/drivers.js";
-import { longRun } from "../support/long.js";
+import { longRunCount } from "../support/long.js";
 import { bundle, Child } from "./child.js";
 
 const drivers = findDrivers();
 
-const ROUNDS = Math.max(longRun(100), 40);
+const ROUNDS = Math.max(longRunCount(100), 40);
 
 let folder: string;
 let writer: string;
@@ -113,7 +113,7 @@ function verify(
  */
 async function refuses(writer: Child, open: () => Store): Promise<void> {
   // A writer that was refused or has crashed holds no lock, so report that failure first.
-  expect([writer.lines[1], writer.complaint]).toEqual(["open", ""]);
+  expect([writer.lines[1], writer.stderr]).toEqual(["open", ""]);
   writer.signal("SIGSTOP");
   expect(open).toThrow("is in use by another mockube");
   writer.signal("SIGCONT");
@@ -136,9 +136,9 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
         const child = new Child(writer, [file, `${number}.${round}`, sqlite.name, ...way]);
         // The writer prints one line before opening the file, one after, and then one per acknowledged write.
         const lines = round % 5 === 0 ? 1 : 2 + Math.floor(Math.random() ** 2 * 700);
-        await child.said(lines);
+        await child.waitForLines(lines);
         if (lines > 1) await refuses(child, () => openStore({ file, sqlite }));
-        expect([await child.kill(), child.complaint]).toEqual(["SIGKILL", ""]);
+        expect([await child.kill(), child.stderr]).toEqual(["SIGKILL", ""]);
 
         const answered = answers(child.lines);
         expect(answered.length).toBeGreaterThanOrEqual(lines - 2);
@@ -172,7 +172,7 @@ describe.each(drivers)("storage: kill -9, with $name", (sqlite) => {
         { length: 4 },
         (_, i) => new Child(writer, [file, `race-${round}-${i}`, sqlite.name]),
       );
-      await Promise.all(children.map((child) => child.said(2)));
+      await Promise.all(children.map((child) => child.waitForLines(2)));
       const verdicts = children.map((child) => child.lines[1]);
       const ends = await Promise.all(
         children.map((child, i) => (verdicts[i] === "open" ? child.kill() : child.ended())),
@@ -194,9 +194,9 @@ describe("storage: a file under several drivers", () => {
       let before = { revision: 1, state: new Map<string, string>() };
       for (let round = 0; round < 4; round++) {
         const child = new Child(writer, [file, `${round}`, writing.name, ...(round % 2 ? ["folding"] : [])]);
-        await child.said(300);
+        await child.waitForLines(300);
         expect(() => openStore({ file, sqlite: reading })).toThrow("is in use by another mockube");
-        expect([await child.kill(), child.complaint]).toEqual(["SIGKILL", ""]);
+        expect([await child.kill(), child.stderr]).toEqual(["SIGKILL", ""]);
         const notices: string[] = [];
         const store = openStore({ file, sqlite: reading, onNotice: (notice) => notices.push(notice) });
         verify(store, answers(child.lines), before);

@@ -1,4 +1,4 @@
-import type { Api, Doc, WatchEvent } from "../support/http.js";
+import type { HttpClient, Json, WatchEvent } from "../support/http.js";
 
 /** An object's expected content, or undefined if it is deleted. */
 type State = string | undefined;
@@ -17,7 +17,7 @@ interface Slot {
 const LANES = 8;
 const PER_LANE = 5;
 const HOME = "/api/v1/namespaces/default";
-const contentOf = (object: Doc): string =>
+const contentOf = (object: Json): string =>
   object.kind === "Service" || object.spec ? object.metadata.labels?.v : object.data?.v;
 
 /**
@@ -44,7 +44,7 @@ export class Stream {
   }
 
   /** Calls `kill` after `count` acknowledged writes, and keeps writing until every connection has failed. */
-  async write(api: Api, count: number, kill: () => unknown): Promise<void> {
+  async write(api: HttpClient, count: number, kill: () => unknown): Promise<void> {
     const end = this.totals.answered + count;
     let dead = false;
     const lanes = this.#slots.map(async (slots) => {
@@ -66,7 +66,7 @@ export class Stream {
     await Promise.all(lanes);
   }
 
-  async #one(api: Api, slot: Slot): Promise<void> {
+  async #one(api: HttpClient, slot: Slot): Promise<void> {
     const content = `n${++this.#serial}`;
     const service = slot.collection.endsWith("services");
     const body = {
@@ -77,23 +77,24 @@ export class Stream {
         ? { spec: { ports: [{ port: 80 }] } }
         : { data: { v: content, pad: "x".repeat(this.#serial % 700) } }),
     };
-    if (slot.known === undefined) return this.#sent(slot, content, "ADDED", api.ask("POST", slot.collection, { body }));
+    if (slot.known === undefined)
+      return this.#sent(slot, content, "ADDED", api.request("POST", slot.collection, { body }));
     const dice = this.random();
-    if (dice < 0.25) return this.#sent(slot, undefined, "DELETED", api.ask("DELETE", slot.path));
+    if (dice < 0.25) return this.#sent(slot, undefined, "DELETED", api.request("DELETE", slot.path));
     if (dice < 0.6 && !service) {
       const put = { ...body, metadata: { ...body.metadata, resourceVersion: String(slot.revision) } };
-      return this.#sent(slot, content, "MODIFIED", api.ask("PUT", slot.path, { body: put }));
+      return this.#sent(slot, content, "MODIFIED", api.request("PUT", slot.path, { body: put }));
     }
     const patch = { metadata: { labels: { v: content } }, ...(service ? {} : { data: { v: content } }) };
     return this.#sent(
       slot,
       content,
       "MODIFIED",
-      api.ask("PATCH", slot.path, { body: patch, type: "application/merge-patch+json" }),
+      api.request("PATCH", slot.path, { body: patch, type: "application/merge-patch+json" }),
     );
   }
 
-  async #sent(slot: Slot, state: State, type: string, asked: ReturnType<Api["ask"]>): Promise<void> {
+  async #sent(slot: Slot, state: State, type: string, asked: ReturnType<HttpClient["request"]>): Promise<void> {
     slot.pending = { state };
     const { code, body, text } = await asked;
     if (code >= 300) throw new Error(`${type} ${slot.path}: ${text}`);
@@ -109,9 +110,9 @@ export class Stream {
   }
 
   /** Keeps the StatefulSet busy with scaling, rollouts and pod deletions. */
-  async #shake(api: Api, over: () => boolean): Promise<void> {
+  async #shake(api: HttpClient, over: () => boolean): Promise<void> {
     const set = "/apis/apps/v1/namespaces/default/statefulsets/web";
-    const patch = (body: object) => api.ask("PATCH", set, { type: "application/strategic-merge-patch+json", body });
+    const patch = (body: object) => api.request("PATCH", set, { type: "application/strategic-merge-patch+json", body });
     while (!over()) {
       try {
         const dice = this.random();
@@ -124,7 +125,7 @@ export class Stream {
               },
             },
           });
-        else if (dice < 0.8) await api.ask("DELETE", `${HOME}/pods/web-${Math.floor(this.random() * 4)}`);
+        else if (dice < 0.8) await api.request("DELETE", `${HOME}/pods/web-${Math.floor(this.random() * 4)}`);
         else await api.get(`${HOME}/pods`);
         // give the controller some turns before the next change
         for (let i = 0; i < 10 && !over(); i++) await api.get(set);
@@ -136,10 +137,10 @@ export class Stream {
   }
 
   /** Checks everything answered so far against the server, then takes what is there as known. */
-  async verify(api: Api): Promise<void> {
+  async verify(api: HttpClient): Promise<void> {
     const pages = await Promise.all(["configmaps", "services"].map((resource) => api.get(`${HOME}/${resource}`)));
-    const live = new Map<string, Doc>(
-      pages.flatMap(({ body }) => body.items.map((item: Doc) => [item.metadata.name, item])),
+    const live = new Map<string, Json>(
+      pages.flatMap(({ body }) => body.items.map((item: Json) => [item.metadata.name, item])),
     );
     const current = Math.max(...pages.map(({ body }) => Number(body.metadata.resourceVersion)));
     for (const slot of this.#slots.flat()) {
@@ -164,7 +165,7 @@ export class Stream {
   }
 
   /** A watch from before this run shows every answered write, at its revision, in the order of revisions. */
-  async #verifyHistory(api: Api): Promise<void> {
+  async #verifyHistory(api: HttpClient): Promise<void> {
     if (this.#answers.length === 0) return;
     const events: WatchEvent[] = [];
     for (const resource of ["configmaps", "services"]) {

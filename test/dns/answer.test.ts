@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import { ask, namespace, put, service, slice } from "./support.js";
+import { addToZone, namespace, queryZone, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";
 const NX = ["NXDOMAIN cluster.local"];
 const NODATA = ["NODATA cluster.local"];
 
 function cluster(): ClusterZone {
-  return put(
+  return addToZone(
     new ClusterZone(() => 1_700_000_000_999),
     namespace("default"),
     namespace("other"),
@@ -62,7 +62,7 @@ function cluster(): ClusterZone {
 function table(title: string, rows: readonly (readonly [string, readonly string[]])[]): void {
   const zone = cluster();
   it.each(rows)(`answers the query %s (${title})`, (text, expected) =>
-    expect(ask(zone, text)).toEqual([...expected].sort()),
+    expect(queryZone(zone, text)).toEqual([...expected].sort()),
   );
 }
 
@@ -107,7 +107,7 @@ describe("DNS kubernetes plugin", () => {
     ],
     [
       `web.tcp.nginx.${D} SRV`,
-      ask(cluster(), `_web._tcp.nginx.${D} SRV`).map((l) => l.replace("_web._tcp", "web.tcp")),
+      queryZone(cluster(), `_web._tcp.nginx.${D} SRV`).map((l) => l.replace("_web._tcp", "web.tcp")),
     ],
     [`_named._tcp.differs.${D} SRV`, NX],
     [
@@ -233,7 +233,7 @@ describe("DNS kubernetes plugin", () => {
 });
 
 describe("DNS pod records", () => {
-  const zone = put(cluster(), {
+  const zone = addToZone(cluster(), {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name: "p", namespace: "default" },
@@ -241,24 +241,28 @@ describe("DNS pod records", () => {
   });
   const P = "default.pod.cluster.local";
   const there = `10-244-0-5.${P}`;
-  const made = `192-0-2-1.${P}`;
+  const generatedName = `192-0-2-1.${P}`;
 
   it.each([
     [there, "insecure", [`${there}. 5 A 10.244.0.5`]],
     [there, "verified", [`${there}. 5 A 10.244.0.5`]],
     [there, "disabled", NX],
-    [made, "insecure", [`${made}. 5 A 192.0.2.1`]],
-    [made, "verified", NX],
+    [generatedName, "insecure", [`${generatedName}. 5 A 192.0.2.1`]],
+    [generatedName, "verified", NX],
     ["10-244-0-5.other.pod.cluster.local", "verified", NX],
     ["192-0-2-1.gone.pod.cluster.local", "insecure", NX],
     [`2001-db8--1.${P} AAAA`, "insecure", [`2001-db8--1.${P}. 5 AAAA 2001:db8::1`]],
     [`300-0-2-1.${P}`, "insecure", NX],
     [`p.${P}`, "insecure", NX],
-    [`${made} SRV`, "insecure", [`${made}. 5 SRV 0 100 0 ${made}.`, `+ ${made}. 5 A 192.0.2.1`]],
+    [
+      `${generatedName} SRV`,
+      "insecure",
+      [`${generatedName}. 5 SRV 0 100 0 ${generatedName}.`, `+ ${generatedName}. 5 A 192.0.2.1`],
+    ],
     [P, "insecure", NODATA],
     [P, "disabled", NX],
     ["pod.cluster.local", "disabled", NODATA],
   ] as const)("answers the query %s with 'pods %s'", (text, pods, expected) =>
-    expect(ask(zone, text, { pods })).toEqual([...expected].sort()),
+    expect(queryZone(zone, text, { pods })).toEqual([...expected].sort()),
   );
 });

@@ -5,7 +5,7 @@ import { startDns } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
 import { TYPE } from "../../dns/wire/records.js";
 import { formatRecord } from "../../dns/wire/text.js";
-import { contextOf, request } from "./corefile/support.js";
+import { request, setupContext } from "./corefile/support.js";
 import { FakeInformers } from "./support.js";
 
 const DEFAULT = defaultCorefile("cluster.local");
@@ -38,7 +38,7 @@ async function serve(corefile: string, upstream?: string) {
   });
   const output: string[] = [];
   const print = (_level: string, line: string) => void output.push(line);
-  const dns = await startDns({ ...contextOf(), informers, host: "127.0.0.1", port: 0, upstream, print });
+  const dns = await startDns({ ...setupContext(), informers, host: "127.0.0.1", port: 0, upstream, print });
   onTestFinished(() => dns.stop());
   /** Returns the first record's data, or else the response code. */
   const lookUp = async (name: string, type = "A") => {

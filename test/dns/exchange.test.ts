@@ -4,7 +4,7 @@ import { DIRECTIVE_DEFAULTS } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { readBody, readHeader } from "../../dns/wire/read.js";
-import { exchangeOf, namespace, PEER, plainly, put, service, slice } from "./support.js";
+import { addToZone, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "./support.js";
 
 const D = "default.svc.cluster.local";
 
@@ -19,7 +19,7 @@ function query(name: string, id: number, tail = Buffer.alloc(0)): Buffer {
 }
 
 const cluster = (addresses: readonly string[]): ClusterZone =>
-  put(
+  addToZone(
     new ClusterZone(() => 0),
     namespace("default"),
     service("web", { clusterIP: "None", clusterIPs: ["None"] }),
@@ -28,7 +28,7 @@ const cluster = (addresses: readonly string[]): ClusterZone =>
 
 /** Plugins that answer from the zone and count the queries that reach them. */
 function counted(zone: ClusterZone, shuffle = false): { readonly plugins: readonly DnsPlugin[]; asked: number } {
-  const plain = plainly(zone);
+  const plain = zonePlugin(zone);
   const seen = {
     asked: 0,
     plugins: [
@@ -56,7 +56,7 @@ describe("DNS response cache", () => {
   it("resolves a repeated query once, and gives each response its query's ID", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
-    const exchange = exchangeOf(zone, seen.plugins);
+    const exchange = rootZoneExchange(zone, seen.plugins);
     const replies = [1, 2, 3].map((id) => exchange(query(`web-0.web.${D}`, id), "udp4", PEER) as Buffer);
     expect(seen.asked).toBe(1);
     expect(replies.map((r) => r.readUInt16BE(0))).toEqual([1, 2, 3]);
@@ -66,7 +66,7 @@ describe("DNS response cache", () => {
   it("caches separately by letter case, transport and EDNS", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
-    const exchange = exchangeOf(zone, seen.plugins);
+    const exchange = rootZoneExchange(zone, seen.plugins);
     exchange(query(`web-0.web.${D}`, 1), "udp4", PEER);
     const upper = exchange(query(`WEB-0.web.${D}`, 1), "udp4", PEER) as Buffer;
     exchange(query(`web-0.web.${D}`, 1), "tcp", PEER);
@@ -77,25 +77,25 @@ describe("DNS response cache", () => {
 
   it("is invalidated by a zone change", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
-    const exchange = exchangeOf(zone, counted(zone).plugins);
-    const ask = (): number[] => octets(exchange(query(`web.${D}`, 1), "udp4", PEER) as Buffer);
-    expect(ask()).toEqual([1]);
-    put(zone, slice("a", "web", ["10.0.0.2 web-0"], ["p:80/TCP"]));
-    expect(ask()).toEqual([2]);
+    const exchange = rootZoneExchange(zone, counted(zone).plugins);
+    const resolve = (): number[] => octets(exchange(query(`web.${D}`, 1), "udp4", PEER) as Buffer);
+    expect(resolve()).toEqual([1]);
+    addToZone(zone, slice("a", "web", ["10.0.0.2 web-0"], ["p:80/TCP"]));
+    expect(resolve()).toEqual([2]);
     zone.removeEndpointSlice(slice("a", "web", []));
-    expect(ask()).toEqual([]);
+    expect(resolve()).toEqual([]);
   });
 
   it("skips queries with a cookie and uncacheable answers", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
     const seen = counted(zone);
-    const exchange = exchangeOf(zone, seen.plugins);
+    const exchange = rootZoneExchange(zone, seen.plugins);
     const cookie = Buffer.from("00002904d000000000000c000a00081122334455667788", "hex");
     for (const id of [1, 2]) exchange(query(`web.${D}`, id, cookie), "udp4", PEER);
     expect(seen.asked).toBe(2);
     let asked = 0;
-    const plain = plainly(zone);
-    const loose = exchangeOf(zone, [
+    const plain = zonePlugin(zone);
+    const loose = rootZoneExchange(zone, [
       {
         name: "x",
         serve: (request, next) => {
@@ -110,7 +110,7 @@ describe("DNS response cache", () => {
 
   it("skips an answer if the zone changed while it was computed", async () => {
     const zone = cluster(["10.0.0.1 web-0"]);
-    const plain = plainly(zone);
+    const plain = zonePlugin(zone);
     let asked = 0;
     const late: DnsPlugin = {
       name: "late",
@@ -121,9 +121,9 @@ describe("DNS response cache", () => {
         return answer;
       },
     };
-    const exchange = exchangeOf(zone, [late]);
+    const exchange = rootZoneExchange(zone, [late]);
     const first = exchange(query(`web.${D}`, 1), "udp4", PEER);
-    put(zone, slice("a", "web", ["10.0.0.2 web-0"], ["p:80/TCP"]));
+    addToZone(zone, slice("a", "web", ["10.0.0.2 web-0"], ["p:80/TCP"]));
     await first;
     expect(octets((await exchange(query(`web.${D}`, 2), "udp4", PEER)) as Buffer)).toEqual([2]);
     expect(asked).toBe(2);
@@ -135,7 +135,7 @@ describe("DNS: round robin", () => {
   it("shuffles the addresses of every response, even a cached one", () => {
     const zone = cluster(addresses);
     let n = 0;
-    const exchange = exchangeOf(zone, counted(zone, true).plugins, () => (n = (n + 0.37) % 1));
+    const exchange = rootZoneExchange(zone, counted(zone, true).plugins, () => (n = (n + 0.37) % 1));
     const orders = Array.from({ length: 20 }, (_, id) =>
       octets(exchange(query(`web.${D}`, id), "udp4", PEER) as Buffer),
     );
@@ -147,7 +147,7 @@ describe("DNS: round robin", () => {
     const zone = cluster(Array.from({ length: 100 }, (_, i) => `10.0.0.${i + 1} web-${i}`));
     const seen = counted(zone, true);
     let n = 0;
-    const exchange = exchangeOf(zone, seen.plugins, () => (n = (n + 0.37) % 1));
+    const exchange = rootZoneExchange(zone, seen.plugins, () => (n = (n + 0.37) % 1));
     const replies = [1, 2].map((id) => exchange(query(`web.${D}`, id), "udp4", PEER) as Buffer);
     expect(seen.asked).toBe(2);
     for (const reply of replies) expect(reply[2] & 2).toBe(2);
@@ -158,7 +158,7 @@ describe("DNS: round robin", () => {
 describe("DNS: before the first sync", () => {
   it("answers known names, and returns SERVFAIL instead of NXDOMAIN", () => {
     const zone = cluster(["10.0.0.1 web-0"]);
-    const blocked = exchangeOf(zone, [
+    const blocked = rootZoneExchange(zone, [
       kubernetes({ ...DIRECTIVE_DEFAULTS }, { clusterZone: zone, resolve: () => expect.fail("nothing to look up") }),
     ]);
     const rcode = (name: string): number => (blocked(query(name, 1), "udp4", PEER) as Buffer)[3] & 15;

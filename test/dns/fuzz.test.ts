@@ -8,15 +8,15 @@ import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { loadbalance } from "../../dns/plugins/loadbalance/serve.js";
 import type { Transport } from "../../dns/wire/message.js";
 import { readMessage } from "../../dns/wire/read.js";
-import { longRun } from "../support/long.js";
-import { pluginsOf } from "./corefile/support.js";
-import { exchangeOf, namespace, PEER, put, service, slice } from "./support.js";
+import { longRunCount } from "../support/long.js";
+import { buildPlugins } from "./corefile/support.js";
+import { addToZone, namespace, PEER, rootZoneExchange, service, slice } from "./support.js";
 
-const PACKETS = Math.max(longRun(5_000_000), 30_000);
+const PACKETS = Math.max(longRunCount(5_000_000), 30_000);
 const D = "default.svc.cluster.local";
 
 function cluster(): ClusterZone {
-  const zone = put(
+  const zone = addToZone(
     new ClusterZone(() => 0),
     namespace("default"),
     service("web", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "p", port: 80, protocol: "TCP" }] }),
@@ -147,7 +147,7 @@ describe("DNS fuzzing", () => {
       zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"],
       pods: "insecure",
     } as const;
-    const exchange = exchangeOf(
+    const exchange = rootZoneExchange(
       zone,
       [loadbalance(), kubernetes(options, { clusterZone: zone, resolve: () => expect.fail("nothing to look up") })],
       random,
@@ -205,8 +205,8 @@ describe("DNS fuzzing", () => {
       }
       kubernetes cluster.local in-addr.arpa ip6.arpa
     }`;
-    const plugins = await pluginsOf(lines, { clusterZone: zone, metrics, random });
-    const exchange = exchangeOf(zone, plugins, random);
+    const plugins = await buildPlugins(lines, { clusterZone: zone, metrics, random });
+    const exchange = rootZoneExchange(zone, plugins, random);
     const next = packets(random);
     const rcodes = new Set<number>();
     for (let i = 0; i < PACKETS; i++) {

@@ -5,7 +5,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { startDns } from "../../dns/index.js";
-import { contextOf, request } from "./corefile/support.js";
+import { request, setupContext } from "./corefile/support.js";
 import { FakeInformers } from "./support.js";
 
 const ends: (() => unknown)[] = [];
@@ -23,7 +23,7 @@ async function addresses(corefile: string, outside: boolean, names: readonly str
     metadata: { namespace: "kube-system", name: "coredns" },
     data: { Corefile: corefile },
   });
-  const dns = await startDns({ ...contextOf(), informers, host: "127.0.0.1", port: 0, allowsHostAccess: outside });
+  const dns = await startDns({ ...setupContext(), informers, host: "127.0.0.1", port: 0, allowsHostAccess: outside });
   ends.push(() => dns.stop());
   const answers = await Promise.all(names.map(async (name) => dns.resolve(request(`${name} A`))));
   return answers.map(

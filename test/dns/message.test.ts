@@ -2,11 +2,11 @@ import dns2 from "dns2";
 import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import type { Transport } from "../../dns/wire/message.js";
-import { exchangeOf, namespace, PEER, plainly, put, service, slice } from "./support.js";
+import { addToZone, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "./support.js";
 
 const D = "default.svc.cluster.local";
 const many = (n: number) => Array.from({ length: n }, (_, i) => `198.18.0.${i + 1} host-${i}`);
-const zone = put(
+const zone = addToZone(
   new ClusterZone(() => 0),
   namespace("default"),
   service("s", {
@@ -48,12 +48,12 @@ function query(name: string, o: QueryOptions = {}): Buffer {
   ]);
 }
 
-const exchange = exchangeOf(zone, [plainly(zone)]);
+const exchange = rootZoneExchange(zone, [zonePlugin(zone)]);
 const send = (bytes: Buffer, transport: Transport = "udp4"): Buffer | undefined =>
   exchange(bytes, transport, PEER) as Buffer | undefined;
 
 /** What came back, read by the other library's decoder; OPT as `edns`. */
-function ask(name: string, o: QueryOptions = {}) {
+function resolve(name: string, o: QueryOptions = {}) {
   const bytes = send(query(name, o), o.transport);
   if (!bytes) throw new Error("no answer");
   const p = dns2.Packet.parse(bytes);
@@ -89,7 +89,7 @@ describe("DNS message handling", () => {
     ["does not echo the AD flag", 0x0120, "aa rd"],
     ["does not echo TC, RA, Z or the rcode", 0x03cf, "aa rd"],
   ])("%s", (_, flags, expected) => {
-    expect(ask(`s.${D}`, { flags })).toMatchObject({ flags: expected, rcode: 0, opcode: 0 });
+    expect(resolve(`s.${D}`, { flags })).toMatchObject({ flags: expected, rcode: 0, opcode: 0 });
   });
 
   it.each([
@@ -105,7 +105,7 @@ describe("DNS message handling", () => {
   });
 
   it("answers NOTIFY like a query, without RD", () => {
-    expect(ask("cluster.local", { flags: (4 << 11) | 0x0110, type: 6 })).toMatchObject({
+    expect(resolve("cluster.local", { flags: (4 << 11) | 0x0110, type: 6 })).toMatchObject({
       opcode: 4,
       flags: "aa",
       rcode: 0,
@@ -114,7 +114,7 @@ describe("DNS message handling", () => {
   });
 
   it.each([3, 4, 17, 254, 255, 0])("returns REFUSED for class %d", (cls) => {
-    expect(ask(`s.${D}`, { class: cls })).toMatchObject({ rcode: 5, flags: "rd", answers: [], authorities: 0 });
+    expect(resolve(`s.${D}`, { class: cls })).toMatchObject({ rcode: 5, flags: "rd", answers: [], authorities: 0 });
   });
 
   const FORMERR = "123481010000000000000000";
@@ -173,12 +173,12 @@ describe("DNS message handling", () => {
     ["a record without data", { tail: "0000010001000000050000", counts: [1, 0, 0, 1] }],
     ["two EDNS records", { tail: opt(4096) + opt(4096), counts: [1, 0, 0, 2] }],
   ])("tolerates %s", (_, o) =>
-    expect(ask(`s.${D}`, o)).toMatchObject({ rcode: 0, answers: [{ address: "10.96.0.10" }] }),
+    expect(resolve(`s.${D}`, o)).toMatchObject({ rcode: 0, answers: [{ address: "10.96.0.10" }] }),
   );
 
   it("accepts a name of the maximum length, and returns FORMERR for a longer one", () => {
     const label = "a".repeat(63);
-    expect(ask(`${label}.${label}.${label}.${"b".repeat(47)}.cluster.local`)).toMatchObject({ rcode: 3 });
+    expect(resolve(`${label}.${label}.${label}.${"b".repeat(47)}.cluster.local`)).toMatchObject({ rcode: 3 });
     expect(send(query(`${label}.${label}.${label}.${"b".repeat(48)}.cluster.local`))?.[3]).toBe(1);
   });
 
@@ -193,7 +193,7 @@ describe("DNS message handling", () => {
   });
 
   it("returns SERVFAIL when a plugin throws", () => {
-    const breaks = exchangeOf(zone, [
+    const breaks = rootZoneExchange(zone, [
       {
         name: "kubernetes",
         serve: () => {
@@ -208,21 +208,21 @@ describe("DNS message handling", () => {
 
 describe("DNS: EDNS", () => {
   it.each([0, 100, 512, 1232, 65535])("echoes the buffer size %d", (size) => {
-    expect(ask(`s.${D}`, { tail: opt(size) })).toMatchObject({ rcode: 0, edns: { size, ttl: 0 } });
+    expect(resolve(`s.${D}`, { tail: opt(size) })).toMatchObject({ rcode: 0, edns: { size, ttl: 0 } });
   });
 
   it("echoes the DO bit but no options, and omits OPT if the query has none", () => {
-    expect(ask(`s.${D}`, { tail: opt(4096, "00008000") }).edns).toEqual({ size: 4096, ttl: 0x8000 });
-    expect(ask(`s.${D}`, { tail: opt(4096, "00000000", "000a00080102030405060708") }).edns).toEqual({
+    expect(resolve(`s.${D}`, { tail: opt(4096, "00008000") }).edns).toEqual({ size: 4096, ttl: 0x8000 });
+    expect(resolve(`s.${D}`, { tail: opt(4096, "00000000", "000a00080102030405060708") }).edns).toEqual({
       size: 4096,
       ttl: 0,
     });
-    expect(ask("example.org", { tail: opt(4096) })).toMatchObject({ rcode: 5, edns: { size: 4096 } });
-    expect(ask(`s.${D}`).edns).toBeUndefined();
+    expect(resolve("example.org", { tail: opt(4096) })).toMatchObject({ rcode: 5, edns: { size: 4096 } });
+    expect(resolve(`s.${D}`).edns).toBeUndefined();
   });
 
   it("returns BADVERS for a version other than 0", () => {
-    expect(ask(`s.${D}`, { tail: opt(4096, "00010000") })).toMatchObject({
+    expect(resolve(`s.${D}`, { tail: opt(4096, "00010000") })).toMatchObject({
       rcode: 0,
       flags: "rd",
       answers: [],
@@ -233,7 +233,7 @@ describe("DNS: EDNS", () => {
 
 describe("DNS: truncation", () => {
   it("fits as many compressed records as possible into 512 bytes without EDNS", () => {
-    const a = ask(`big.${D}`);
+    const a = resolve(`big.${D}`);
     expect(a).toMatchObject({ flags: "aa tc rd" });
     const [head, each] = [12 + wireName(`big.${D}`).length + 4, 16];
     expect(a.answers).toHaveLength(Math.floor((512 - head) / each));
@@ -241,26 +241,26 @@ describe("DNS: truncation", () => {
   });
 
   it("treats a buffer size below 512 as 512, and keeps the OPT record", () => {
-    const a = ask(`big.${D}`, { tail: opt(100) });
+    const a = resolve(`big.${D}`, { tail: opt(100) });
     expect(a).toMatchObject({ flags: "aa tc rd", edns: { size: 100 } });
     expect(a.size).toBeLessThanOrEqual(512);
     expect(a.size).toBeGreaterThan(512 - 16);
   });
 
   it("does not truncate a response that fits when compressed", () => {
-    expect(ask(`big.${D}`, { tail: opt(1232) })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
-    expect(ask(`big.${D}`, { transport: "tcp" })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
+    expect(resolve(`big.${D}`, { tail: opt(1232) })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
+    expect(resolve(`big.${D}`, { transport: "tcp" })).toMatchObject({ flags: "aa rd", answers: { length: 60 } });
   });
 
   it("compresses UDP responses above 1480 bytes (1220 on IPv6), but not TCP responses", () => {
     const plain = 12 + wireName(`big.${D}`).length + 4 + 60 * (wireName(`big.${D}`).length + 14) + 11;
-    expect(ask(`big.${D}`, { tail: opt(4096), transport: "tcp" }).size).toBe(plain);
-    expect(ask(`big.${D}`, { tail: opt(4096), transport: "udp4" }).size).toBeLessThan(1480);
-    expect(ask(`big.${D}`, { tail: opt(4096), transport: "udp6" }).size).toBeLessThan(1220);
+    expect(resolve(`big.${D}`, { tail: opt(4096), transport: "tcp" }).size).toBe(plain);
+    expect(resolve(`big.${D}`, { tail: opt(4096), transport: "udp4" }).size).toBeLessThan(1480);
+    expect(resolve(`big.${D}`, { tail: opt(4096), transport: "udp6" }).size).toBeLessThan(1220);
   });
 
   it("never compresses SRV targets, and sets TC when additional records are dropped", () => {
-    const a = ask(`big.${D}`, { type: 33, tail: opt(4096) });
+    const a = resolve(`big.${D}`, { type: 33, tail: opt(4096) });
     expect(a).toMatchObject({ flags: "aa tc rd", answers: { length: 60 } });
     expect(a.additionals.length).toBeGreaterThan(0);
     expect(a.additionals.length).toBeLessThan(60);
@@ -268,7 +268,7 @@ describe("DNS: truncation", () => {
     const bytes = send(query(`big.${D}`, { type: 33, tail: opt(4096) }));
     expect(bytes?.includes(target)).toBe(true);
     expect(a.additionals[0]).toMatchObject({ name: `host-0.big.${D}`, address: "198.18.0.1" });
-    expect(ask(`big.${D}`, { type: 33, transport: "tcp" })).toMatchObject({
+    expect(resolve(`big.${D}`, { type: 33, transport: "tcp" })).toMatchObject({
       flags: "aa rd",
       answers: { length: 60 },
       additionals: { length: 60 },

@@ -6,10 +6,10 @@ import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";
 import type { Transport } from "../../dns/wire/message.js";
 import { type ResourceRecord, TYPE } from "../../dns/wire/records.js";
-import { longRun } from "../support/long.js";
-import { exchangeOf, expectSame, namespace, PEER, plainly, put, service, slice } from "./support.js";
+import { longRunCount } from "../support/long.js";
+import { addToZone, expectSame, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "./support.js";
 
-const ZONES = Math.max(longRun(5000), 150);
+const ZONES = Math.max(longRunCount(5000), 150);
 const QUESTIONS = 60;
 
 interface Dice {
@@ -33,7 +33,7 @@ function address({ below, odds }: Dice): string {
 
 /** A random zone with Services of all types and their endpoints. */
 function cluster(d: Dice): ClusterZone {
-  const zone = put(new ClusterZone(() => 1_700_000_000_000), ...SPACES.map(namespace));
+  const zone = addToZone(new ClusterZone(() => 1_700_000_000_000), ...SPACES.map(namespace));
   zone.synced = true;
   for (const space of SPACES) {
     for (const name of SERVICES) {
@@ -46,17 +46,17 @@ function cluster(d: Dice): ClusterZone {
       if (kind === 0) continue;
       if (kind === 1) {
         const target = d.odds(0.5) ? "www.example.com" : `${d.pick(SERVICES)}.${d.pick(SPACES)}.svc.cluster.local`;
-        put(zone, service(`${space}/${name}`, { type: "ExternalName", externalName: target }));
+        addToZone(zone, service(`${space}/${name}`, { type: "ExternalName", externalName: target }));
         continue;
       }
       const clusterIPs = kind === 2 ? ["None"] : d.odds(0.3) ? ["10.96.0.1", "fd00::1"] : [`10.96.1.${d.below(200)}`];
-      put(zone, service(`${space}/${name}`, { clusterIP: clusterIPs[0], clusterIPs, ports: declared }));
+      addToZone(zone, service(`${space}/${name}`, { clusterIP: clusterIPs[0], clusterIPs, ports: declared }));
       for (let part = 0; part <= d.below(3); part++) {
         const lines = Array.from(
           { length: d.pick([0, 1, 3, 40]) },
           (_, i) => `${address(d)} ${d.odds(0.6) ? `h-${part}-${i}` : "-"} ${d.odds(0.8) ? "ready" : "notready"}`,
         );
-        put(zone, slice(`${space}-${name}-${part}`, `${space}/${name}`, lines, ports));
+        addToZone(zone, slice(`${space}-${name}-${part}`, `${space}/${name}`, lines, ports));
       }
     }
   }
@@ -132,7 +132,7 @@ describe("DNS with random zones and queries", () => {
     for (let seed = 1; seed <= ZONES; seed++) {
       const d = dice(seededRandom(seed));
       const zone = cluster(d);
-      const exchange = exchangeOf(zone, [plainly(zone)]);
+      const exchange = rootZoneExchange(zone, [zonePlugin(zone)]);
       for (let n = 0; n < QUESTIONS; n++) {
         const name = nameFor(d);
         const type = d.pick(TYPES);

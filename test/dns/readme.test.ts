@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import { ask, namespace, put, service, slice } from "./support.js";
+import { addToZone, namespace, queryZone, service, slice } from "./support.js";
 
 const text = readFileSync(new URL("../../dns/README.md", import.meta.url), "utf8");
 const block = /```dns\n([\s\S]*?)```/.exec(text)?.[1] ?? "";
@@ -10,7 +10,7 @@ const cases = block
   .map((c) => c.trim().split(/\n\s+/))
   .map(([question, ...lines]) => [question, lines] as const);
 
-const zone = put(
+const zone = addToZone(
   new ClusterZone(() => 0),
   namespace("default"),
   service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
@@ -27,6 +27,6 @@ const zone = put(
 describe("dns/README.md", () => {
   it("contains example queries", () => expect(cases.length).toBeGreaterThan(10));
   it.each(cases)("shows the actual answer for %s", (question, lines) =>
-    expect(ask(zone, question)).toEqual([...lines].sort()),
+    expect(queryZone(zone, question)).toEqual([...lines].sort()),
   );
 });

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { type DnsResponder, startDns } from "../../dns/index.js";
-import { contextOf, request } from "./corefile/support.js";
+import { request, setupContext } from "./corefile/support.js";
 import { FakeInformers } from "./support.js";
 
 const ends: (() => unknown)[] = [];
@@ -21,23 +21,23 @@ describe("DNS reload plugin", () => {
     const file = path.join(folder, "Corefile");
     await writeFile(file, hosts("10.0.0.1", "reload 10s 5s"));
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-    const told: string[] = [];
+    const messages: string[] = [];
     const dns: DnsResponder = await startDns({
-      ...contextOf(),
+      ...setupContext(),
       informers: new FakeInformers(),
       host: "127.0.0.1",
       port: 0,
       corefile: file,
-      print: (level, line) => told.push(`${level} ${line.replace(file, "Corefile")}`),
+      print: (level, line) => messages.push(`${level} ${line.replace(file, "Corefile")}`),
     });
     ends.push(() => dns.stop());
     const address = async (): Promise<unknown> => (await dns.resolve(request("a.example.org A"))).answers[0].data;
     /** Advances by one reload interval, and returns the resulting log line. */
     const look = async (): Promise<string | undefined> => {
-      const before = told.length;
+      const before = messages.length;
       await vi.advanceTimersByTimeAsync(10_000);
-      await vi.waitUntil(() => told.length > before && vi.getTimerCount() > 0, { interval: 1 });
-      return told.at(-1);
+      await vi.waitUntil(() => messages.length > before && vi.getTimerCount() > 0, { interval: 1 });
+      return messages.at(-1);
     };
     expect(await address()).toMatchObject({ address: { text: "10.0.0.1" } });
     await writeFile(file, hosts("10.0.0.2", "reload 10s\nnonsense"));

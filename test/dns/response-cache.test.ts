@@ -5,8 +5,8 @@ import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { splitLabels, TYPE } from "../../dns/wire/records.js";
 import { encodeMessage } from "../../dns/wire/write.js";
-import { pluginsOf } from "./corefile/support.js";
-import { exchangeOf, namespace, PEER, put, service, slice } from "./support.js";
+import { buildPlugins } from "./corefile/support.js";
+import { addToZone, namespace, PEER, rootZoneExchange, service, slice } from "./support.js";
 
 const COUNT = 5;
 const NAME = "web.default.svc.cluster.local";
@@ -16,7 +16,7 @@ const ADDRESSES = Array.from({ length: COUNT }, (_, i) => `10.0.0.${i + 1} web-$
  * A responder with these lines before `kubernetes`, a manual clock, and a count of queries that reach the last plugin.
  */
 async function responder(lines: string) {
-  const zone = put(
+  const zone = addToZone(
     new ClusterZone(() => 0),
     namespace("default"),
     service("web", { clusterIP: "None", clusterIPs: ["None"] }),
@@ -24,26 +24,26 @@ async function responder(lines: string) {
   );
   zone.synced = true;
   const lined: string[] = [];
-  const world = { now: 0, reached: 0, metrics: createMetrics(), lined };
-  const clock = { now: () => world.now, setTimeout: () => undefined, clearTimeout: () => undefined };
-  const plugins = await pluginsOf(`. {\n${lines}\nkubernetes cluster.local\n}`, {
+  const state = { now: 0, reached: 0, metrics: createMetrics(), lined };
+  const clock = { now: () => state.now, setTimeout: () => undefined, clearTimeout: () => undefined };
+  const plugins = await buildPlugins(`. {\n${lines}\nkubernetes cluster.local\n}`, {
     clusterZone: zone,
     clock,
-    metrics: world.metrics,
+    metrics: state.metrics,
     print: (_, line) => lined.push(line),
   });
   const last = plugins.at(-1) as DnsPlugin;
   const seen: DnsPlugin = {
     name: last.name,
     serve(request, next) {
-      world.reached++;
+      state.reached++;
       return last.serve(request, next);
     },
   };
   let n = 0;
-  const exchange = exchangeOf(zone, [...plugins.slice(0, -1), seen], () => (n = (n + 0.37) % 1));
+  const exchange = rootZoneExchange(zone, [...plugins.slice(0, -1), seen], () => (n = (n + 0.37) % 1));
   let id = 0;
-  const ask = (name = NAME, type: number = TYPE.A) => {
+  const query = (name = NAME, type: number = TYPE.A) => {
     const asked = {
       id: ++id,
       flags: 0x0100,
@@ -56,7 +56,7 @@ async function responder(lines: string) {
     const records = [...reading.answers, ...reading.authorities, ...reading.additionals];
     return { ttls: records.map(({ ttl }) => ttl), reading };
   };
-  return { world, zone, ask };
+  return { state, zone, query };
 }
 
 describe("DNS response cache with the cache plugin", () => {
@@ -66,9 +66,9 @@ describe("DNS response cache with the cache plugin", () => {
     ["an NXDOMAIN response", `no.${NAME}`, TYPE.A, 1],
     ["a NODATA response", `web-0.${NAME}`, TYPE.AAAA, 1],
   ])("counts down the TTL of %s until it expires", async (_, name, type, count) => {
-    const { world, ask } = await responder("loadbalance\ncache 30");
+    const { state, query } = await responder("loadbalance\ncache 30");
     const all = (ttl: number) => Array.from({ length: count }, () => ttl);
-    expect(ask(name, type).ttls).toEqual(all(5));
+    expect(query(name, type).ttls).toEqual(all(5));
     for (const [now, ttl] of [
       [0, 5],
       [999, 5],
@@ -77,22 +77,22 @@ describe("DNS response cache with the cache plugin", () => {
       [1500, 4],
       [4999, 1],
     ]) {
-      world.now = now;
-      for (let times = 0; times < 3; times++) expect(ask(name, type).ttls).toEqual(all(ttl));
+      state.now = now;
+      for (let times = 0; times < 3; times++) expect(query(name, type).ttls).toEqual(all(ttl));
     }
-    expect(world.reached).toBe(1);
-    world.now = 5000;
-    expect(ask(name, type).ttls).toEqual(all(5));
-    expect(world.reached).toBe(2);
-    expect(world.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
-    expect(world.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
+    expect(state.reached).toBe(1);
+    state.now = 5000;
+    expect(query(name, type).ttls).toEqual(all(5));
+    expect(state.reached).toBe(2);
+    expect(state.metrics.text()).toMatch(/coredns_cache_hits_total\{.*\} 18\n/);
+    expect(state.metrics.text()).toMatch(/coredns_cache_requests_total\{.*\} 20\n/);
   });
 
   it("keeps TTLs within `rewrite ttl` bounds, and counts them down for rewritten names", async () => {
     const bounded = await responder(`rewrite ttl exact ${NAME} 30-60\ncache 30`);
     for (const now of [0, 0, 1000, 4000]) {
-      bounded.world.now = now;
-      expect(bounded.ask().ttls[0]).toBe(30);
+      bounded.state.now = now;
+      expect(bounded.query().ttls[0]).toBe(30);
     }
     const renamed = await responder(`rewrite name suffix .test .${NAME} answer auto\ncache 30`);
     for (const [now, ttl] of [
@@ -100,41 +100,41 @@ describe("DNS response cache with the cache plugin", () => {
       [1000, 4],
       [3000, 2],
     ]) {
-      renamed.world.now = now;
-      const { reading, ttls } = renamed.ask("web-0.test");
+      renamed.state.now = now;
+      const { reading, ttls } = renamed.query("web-0.test");
       expect(ttls).toEqual([ttl]);
       expect(reading.answers[0].name).toBe("web-0.test");
     }
-    expect(renamed.world.reached).toBe(1);
+    expect(renamed.state.reached).toBe(1);
   });
 
   it("shows a zone change only after the TTL expires", async () => {
-    const { world, zone, ask } = await responder("cache 30");
-    for (let times = 0; times < 3; times++) ask();
-    put(zone, slice("a", "web", ["10.0.0.9 web-0"], ["p:80/TCP"]));
-    expect(ask().reading.answers).toHaveLength(COUNT);
-    world.now = 5000;
-    expect(ask().reading.answers).toHaveLength(1);
+    const { state, zone, query } = await responder("cache 30");
+    for (let times = 0; times < 3; times++) query();
+    addToZone(zone, slice("a", "web", ["10.0.0.9 web-0"], ["p:80/TCP"]));
+    expect(query().reading.answers).toHaveLength(COUNT);
+    state.now = 5000;
+    expect(query().reading.answers).toHaveLength(1);
   });
 
   it("still logs every query", async () => {
-    const { world, ask } = await responder("log\ncache 30");
-    for (let times = 0; times < 4; times++) ask();
-    expect(world.lined).toHaveLength(4);
-    expect(world.reached).toBe(1);
+    const { state, query } = await responder("log\ncache 30");
+    for (let times = 0; times < 4; times++) query();
+    expect(state.lined).toHaveLength(4);
+    expect(state.reached).toBe(1);
   });
 
   it("honours `keepttl`, and counts cached queries for `prefetch`", async () => {
     const keeping = await responder("cache 30 {\nkeepttl\n}");
-    keeping.ask();
-    keeping.world.now = 3000;
-    for (let times = 0; times < 3; times++) expect(keeping.ask(`web-0.${NAME}`).ttls).toEqual([5]);
+    keeping.query();
+    keeping.state.now = 3000;
+    for (let times = 0; times < 3; times++) expect(keeping.query(`web-0.${NAME}`).ttls).toEqual([5]);
     const fetching = await responder("cache 30 {\nprefetch 3 1m 50%\n}");
-    fetching.ask();
-    fetching.world.now = 4000;
-    for (let times = 0; times < 4; times++) fetching.ask();
+    fetching.query();
+    fetching.state.now = 4000;
+    for (let times = 0; times < 4; times++) fetching.query();
     await new Promise(setImmediate);
-    expect(fetching.world.reached).toBe(2);
-    expect(fetching.ask().ttls[0]).toBe(5);
+    expect(fetching.state.reached).toBe(2);
+    expect(fetching.query().ttls[0]).toBe(5);
   });
 });

@@ -8,7 +8,7 @@ import type { PluginSetup } from "../../dns/plugin.js";
 import { listen } from "../../dns/responder.js";
 import { CorefileServer } from "../../dns/server.js";
 import { addLengthPrefix } from "../../dns/wire/frames.js";
-import { contextOf } from "./corefile/support.js";
+import { setupContext } from "./corefile/support.js";
 
 it("a Corefile whose plugin cannot start leaves the previous plugins running", async () => {
   const running = new Set<string>();
@@ -22,7 +22,7 @@ it("a Corefile whose plugin cannot start leaves the previous plugins running", a
     },
     stop: async () => void running.delete(name),
   });
-  const server = new CorefileServer(contextOf(), false, { ready: async () => setup, health: async () => setup });
+  const server = new CorefileServer(setupContext(), false, { ready: async () => setup, health: async () => setup });
   await server.applyBlocks(parseCorefile(". {\nready old\n}"));
   const { blocks } = server;
   await expect(server.applyBlocks(parseCorefile(". {\nready new\nhealth taken\n}"))).rejects.toThrow(

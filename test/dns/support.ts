@@ -44,8 +44,8 @@ export function slice(
     kind: "EndpointSlice",
     metadata: { name, namespace: ns, labels: { "kubernetes.io/service-name": owner } },
     addressType: endpoints[0]?.includes(":") ? "IPv6" : "IPv4",
-    endpoints: endpoints.map((line) => {
-      const [address, host = "-", ready] = line.split(" ");
+    endpoints: endpoints.map((zoneFileLine) => {
+      const [address, host = "-", ready] = zoneFileLine.split(" ");
       return {
         addresses: [address],
         ...(host === "-" ? {} : { hostname: host }),
@@ -66,14 +66,14 @@ const PUT = {
   Pod: "putPod",
 } as const;
 
-export function put(zone: ClusterZone, ...objects: readonly KubeObject[]): ClusterZone {
+export function addToZone(zone: ClusterZone, ...objects: readonly KubeObject[]): ClusterZone {
   for (const o of objects) zone[PUT[o.kind as keyof typeof PUT]](o as Fixture);
   return zone;
 }
 
 const typeName = (n: number): string => Object.entries(TYPE).find(([, v]) => v === n)?.[0] ?? `TYPE${n}`;
 
-function show(data: RecordData): string {
+function formatData(data: RecordData): string {
   switch (data.type) {
     case TYPE.A:
     case TYPE.AAAA:
@@ -94,7 +94,8 @@ function show(data: RecordData): string {
 }
 
 /** As a zone file has it. */
-export const line = (r: ResourceRecord): string => `${r.name}. ${r.ttl} ${typeName(typeOf(r.data))} ${show(r.data)}`;
+export const zoneFileLine = (r: ResourceRecord): string =>
+  `${r.name}. ${r.ttl} ${typeName(typeOf(r.data))} ${formatData(r.data)}`;
 
 export function question(text: string): DnsQuestion {
   const [name, type = "A"] = text.split(" ");
@@ -105,10 +106,11 @@ export function question(text: string): DnsQuestion {
  * Asks "name TYPE" and gives lines as a zone file has them: answers, then additionals after "+", or the rcode with the
  * zone of the SOA: "NXDOMAIN cluster.local".
  */
-export function ask(zone: ClusterZone, text: string, options: Partial<AnswerOptions> = {}): readonly string[] {
+export function queryZone(zone: ClusterZone, text: string, options: Partial<AnswerOptions> = {}): readonly string[] {
   const a = answer(question(text), zone, { ...DEFAULT_OPTIONS, ...options });
   const rcode = Object.entries(RCODE).find(([, v]) => v === a.rcode)?.[0];
-  if (a.answers.length) return [...a.answers.map(line), ...a.additionals.map((r) => `+ ${line(r)}`)].sort();
+  if (a.answers.length)
+    return [...a.answers.map(zoneFileLine), ...a.additionals.map((r) => `+ ${zoneFileLine(r)}`)].sort();
   return [
     [
       rcode === "NOERROR" ? "NODATA" : rcode,
@@ -119,7 +121,7 @@ export function ask(zone: ClusterZone, text: string, options: Partial<AnswerOpti
 }
 
 /** A server with one root zone block of these plugins. */
-export function exchangeOf(
+export function rootZoneExchange(
   zone: ClusterZone,
   plugins: readonly DnsPlugin[],
   random: () => number = () => 0,
@@ -135,7 +137,7 @@ export function exchangeOf(
 }
 
 /** Answers what the zone says, and refuses the rest. */
-export const plainly = (zone: ClusterZone): DnsPlugin => ({
+export const zonePlugin = (zone: ClusterZone): DnsPlugin => ({
   name: "kubernetes",
   serve: ({ question }) => answer(question, zone),
 });

@@ -6,7 +6,7 @@ import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";
 import { type DnsAnswer, type ResourceRecord, TYPE } from "../../dns/wire/records.js";
-import { namespace, PEER, put, question, service, slice } from "./support.js";
+import { addToZone, namespace, PEER, question, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";
 const labelled = (object: KubeObject, labels: Record<string, string>): KubeObject => ({
@@ -20,7 +20,7 @@ function cluster(): ClusterZone {
     ...e,
     targetRef: { kind: "Pod", name: `pod-${i}` },
   }));
-  const zone = put(
+  const zone = addToZone(
     new ClusterZone(() => 0),
     labelled(namespace("default"), { team: "a" }),
     namespace("other"),
@@ -57,7 +57,7 @@ const show = ({ data }: ResourceRecord): string =>
   "address" in data ? formatAddress(data.address) : "target" in data ? `${data.target}` : "?";
 
 /** Queries "name TYPE". Returns the record data, NODATA, NXDOMAIN, or "next" on fallthrough. */
-function ask(text: string, options: Partial<KubernetesOptions>, zone = cluster()): string {
+function query(text: string, options: Partial<KubernetesOptions>, zone = cluster()): string {
   const all = { ...DIRECTIVE_DEFAULTS, zones: ["cluster.local", "in-addr.arpa"], ...options };
   const next: DnsAnswer = { rcode: 5, aa: false, answers: [], authorities: [], additionals: [], answeredBy: "next" };
   const q = question(text);
@@ -197,21 +197,21 @@ describe("DNS kubernetes plugin options", () => {
       "10-0-0-1.web.default.svc.example.org",
     ],
   ])("%s", (_title, text, options, expected) => {
-    expect(ask(text, options)).toBe(expected);
+    expect(query(text, options)).toBe(expected);
   });
 
   it("returns NODATA for a TXT query on a Service", () => {
-    expect(ask(`web.${D} ${TYPE.TXT}`, {})).toBe("NODATA");
+    expect(query(`web.${D} ${TYPE.TXT}`, {})).toBe("NODATA");
   });
 });
 
 describe("DNS kubernetes plugin with a label selector", () => {
   it("stops serving an EndpointSlice whose labels no longer match", () => {
     const added = slice("web-b", "web", ["10.0.0.3"], ["p:80/TCP"]);
-    const zone = put(cluster(), labelled(added, { dns: "yes" }));
-    expect(ask(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2 10.0.0.3");
-    put(zone, labelled(added, { dns: "no" }));
-    expect(ask(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2");
+    const zone = addToZone(cluster(), labelled(added, { dns: "yes" }));
+    expect(query(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2 10.0.0.3");
+    addToZone(zone, labelled(added, { dns: "no" }));
+    expect(query(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2");
   });
 
   it("stops serving a pod whose labels no longer match", () => {
@@ -221,10 +221,10 @@ describe("DNS kubernetes plugin with a label selector", () => {
       metadata: { name: "r", namespace: "default" },
       status: { podIPs: [{ ip: "10.0.0.3" }] },
     };
-    const zone = put(cluster(), labelled(pod, { dns: "yes" }));
-    const resolve = (): string => ask("10-0-0-3.default.pod.cluster.local", { labels: yes, pods: "verified" }, zone);
+    const zone = addToZone(cluster(), labelled(pod, { dns: "yes" }));
+    const resolve = (): string => query("10-0-0-3.default.pod.cluster.local", { labels: yes, pods: "verified" }, zone);
     expect(resolve()).toBe("10.0.0.3");
-    put(zone, labelled(pod, { dns: "no" }));
+    addToZone(zone, labelled(pod, { dns: "no" }));
     expect(resolve()).toBe("NXDOMAIN");
   });
 });

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { encodeMessage } from "../../dns/wire/write.js";
-import { longRun } from "../support/long.js";
+import { longRunCount } from "../support/long.js";
 import { expectSame } from "./support.js";
 
-const MESSAGES = Math.max(longRun(200_000), 3000);
+const MESSAGES = Math.max(longRunCount(200_000), 3000);
 const MAX_MESSAGE = 65_535;
 
 /** Messages of other servers, made by another library. */

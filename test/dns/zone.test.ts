@@ -1,75 +1,75 @@
 import { describe, expect, it } from "vitest";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress, parseAddress, parseReverseName } from "../../dns/wire/address.js";
-import { ask, namespace, put, service, slice } from "./support.js";
+import { addToZone, namespace, queryZone, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";
 const headless = (ports: object[] = []) => service("web", { clusterIP: "None", clusterIPs: ["None"], ports });
 
 describe("ClusterZone", () => {
   it("updates A and PTR records when an EndpointSlice changes", () => {
-    const zone = put(
+    const zone = addToZone(
       new ClusterZone(() => 0),
       namespace("default"),
       headless(),
       slice("a", "web", ["10.0.0.1 web-0", "10.0.0.2 web-1"]),
     );
-    expect(ask(zone, `web-1.web.${D}`)).toHaveLength(1);
-    put(zone, slice("a", "web", ["10.0.0.1 web-0", "10.0.0.3 web-1"]));
-    expect(ask(zone, `web-1.web.${D}`)).toEqual([`web-1.web.${D}. 5 A 10.0.0.3`]);
-    expect(ask(zone, "2.0.0.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
-    put(zone, slice("a", "web", ["10.0.0.1 web-0", "10.0.0.3 web-1 notready"]));
-    expect(ask(zone, `web-1.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
+    expect(queryZone(zone, `web-1.web.${D}`)).toHaveLength(1);
+    addToZone(zone, slice("a", "web", ["10.0.0.1 web-0", "10.0.0.3 web-1"]));
+    expect(queryZone(zone, `web-1.web.${D}`)).toEqual([`web-1.web.${D}. 5 A 10.0.0.3`]);
+    expect(queryZone(zone, "2.0.0.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
+    addToZone(zone, slice("a", "web", ["10.0.0.1 web-0", "10.0.0.3 web-1 notready"]));
+    expect(queryZone(zone, `web-1.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
   });
 
   it("merges a Service's slices, and removes only a deleted slice's endpoints", () => {
     const b = slice("b", "web", ["10.0.0.2 web-1"]);
-    const zone = put(
+    const zone = addToZone(
       new ClusterZone(() => 0),
       namespace("default"),
       headless(),
       slice("a", "web", ["10.0.0.1 web-0"]),
       b,
     );
-    expect(ask(zone, `web.${D}`)).toHaveLength(2);
+    expect(queryZone(zone, `web.${D}`)).toHaveLength(2);
     zone.removeEndpointSlice(b);
-    expect(ask(zone, `web.${D}`)).toEqual([`web.${D}. 5 A 10.0.0.1`]);
+    expect(queryZone(zone, `web.${D}`)).toEqual([`web.${D}. 5 A 10.0.0.1`]);
   });
 
   it("moves endpoints when a slice is relabelled to another Service", () => {
-    const zone = put(
+    const zone = addToZone(
       new ClusterZone(() => 0),
       namespace("default"),
       headless(),
       service("two", { clusterIP: "None" }),
       slice("a", "web", ["10.0.0.1 h"]),
     );
-    put(zone, slice("a", "two", ["10.0.0.1 h"]));
-    expect(ask(zone, `h.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
-    expect(ask(zone, `h.two.${D}`)).toEqual([`h.two.${D}. 5 A 10.0.0.1`]);
+    addToZone(zone, slice("a", "two", ["10.0.0.1 h"]));
+    expect(queryZone(zone, `h.web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
+    expect(queryZone(zone, `h.two.${D}`)).toEqual([`h.two.${D}. 5 A 10.0.0.1`]);
   });
 
   it("serves endpoints only while their Service and namespace exist", () => {
-    const zone = put(new ClusterZone(() => 0), slice("a", "web", ["10.0.0.1 web-0"]), namespace("default"));
-    expect(ask(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
-    put(zone, headless());
-    expect(ask(zone, `web.${D}`)).toHaveLength(1);
+    const zone = addToZone(new ClusterZone(() => 0), slice("a", "web", ["10.0.0.1 web-0"]), namespace("default"));
+    expect(queryZone(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
+    addToZone(zone, headless());
+    expect(queryZone(zone, `web.${D}`)).toHaveLength(1);
     zone.removeService(headless());
-    expect(ask(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
-    put(zone, headless());
+    expect(queryZone(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
+    addToZone(zone, headless());
     zone.removeNamespace(namespace("default"));
-    expect(ask(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
+    expect(queryZone(zone, `web.${D}`)).toEqual(["NXDOMAIN cluster.local"]);
   });
 
   it("removes the PTR record when a Service becomes headless", () => {
-    const zone = put(
+    const zone = addToZone(
       new ClusterZone(() => 0),
       namespace("default"),
       service("web", { clusterIPs: ["10.96.0.9"], ports: [{ port: 80, protocol: "TCP" }] }),
     );
-    expect(ask(zone, "9.0.96.10.in-addr.arpa PTR")).toHaveLength(1);
-    put(zone, headless());
-    expect(ask(zone, "9.0.96.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
+    expect(queryZone(zone, "9.0.96.10.in-addr.arpa PTR")).toHaveLength(1);
+    addToZone(zone, headless());
+    expect(queryZone(zone, "9.0.96.10.in-addr.arpa PTR")).toEqual(["NXDOMAIN in-addr.arpa"]);
   });
 
   it("does not verify a pod that has terminated", () => {
@@ -79,9 +79,9 @@ describe("ClusterZone", () => {
       metadata: { name: "p", namespace: "default" },
       status: { phase, podIPs: [{ ip: "10.0.0.1" }] },
     });
-    const zone = put(new ClusterZone(() => 0), namespace("default"), pod("Running"));
+    const zone = addToZone(new ClusterZone(() => 0), namespace("default"), pod("Running"));
     expect(zone.hasPod("default", "10.0.0.1")).toBe(true);
-    put(zone, pod("Succeeded"));
+    addToZone(zone, pod("Succeeded"));
     expect(zone.hasPod("default", "10.0.0.1")).toBe(false);
   });
 });
@@ -90,9 +90,9 @@ describe("the SOA serial", () => {
   it("changes only when Service or endpoint records change", () => {
     let now = 0;
     const zone = new ClusterZone(() => now);
-    const moves = (...objects: Parameters<typeof put>[1][]): boolean => {
+    const moves = (...objects: Parameters<typeof addToZone>[1][]): boolean => {
       now += 1000;
-      put(zone, ...objects);
+      addToZone(zone, ...objects);
       return zone.serial === now / 1000;
     };
     expect(moves(namespace("default"))).toBe(false);

@@ -4,12 +4,12 @@ import { KINDS } from "../../api/kinds/registry.js";
 import { upstreamResources } from "../../api/kinds/upstream.js";
 import { type CoverageRow, regenerate, rowsOf } from "../../scripts/api-coverage/tables.js";
 import { read } from "../repository/files.js";
-import { HOME, wired } from "../server/http/support.js";
+import { CORE_DEFAULT, useTestServer } from "../server/http/support.js";
 
 const DOCUMENT = "docs/API_COVERAGE.md";
 const rows = rowsOf(KINDS);
 // pod subresources need the kubelets
-const server = wired({ controllers: true, nodes: 0 });
+const server = useTestServer({ controllers: true, nodes: 0 });
 
 describe("docs/API_COVERAGE.md", () => {
   it("matches the kind registry (npm run docs:api-coverage)", () => {
@@ -32,16 +32,19 @@ describe("subresources and unknown resources", () => {
   /** One of each kind that has subresources. */
   const SAMPLES: Readonly<Record<string, { readonly path: string; readonly object: object }>> = {
     nodes: { path: "/api/v1/nodes", object: {} },
-    pods: { path: `${HOME}/pods`, object: { spec: { containers: [{ name: "c", image: "registry.local/c:1" }] } } },
-    services: { path: `${HOME}/services`, object: { spec: { ports: [{ port: 80 }] } } },
-    serviceaccounts: { path: `${HOME}/serviceaccounts`, object: {} },
+    pods: {
+      path: `${CORE_DEFAULT}/pods`,
+      object: { spec: { containers: [{ name: "c", image: "registry.local/c:1" }] } },
+    },
+    services: { path: `${CORE_DEFAULT}/services`, object: { spec: { ports: [{ port: 80 }] } } },
+    serviceaccounts: { path: `${CORE_DEFAULT}/serviceaccounts`, object: {} },
   };
   beforeAll(async () => {
     await server
-      .make(`${HOME}/serviceaccounts`, { metadata: { name: "default" } } as KubeObject)
+      .create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "default" } } as KubeObject)
       .catch(() => undefined);
     for (const { path, object } of Object.values(SAMPLES))
-      await server.make(path, { ...object, metadata: { name: "there" } });
+      await server.create(path, { ...object, metadata: { name: "there" } });
   });
 
   const METHODS = {
@@ -62,7 +65,7 @@ describe("subresources and unknown resources", () => {
   };
 
   it.each(rows.filter((r) => r.name.includes("/")))("serves $id", async (row) => {
-    const { code } = await server.ask(
+    const { code } = await server.request(
       METHODS[row.verbs[0] as keyof typeof METHODS],
       pathOf(row, ""),
       row.verbs[0] === "create" ? { body: {} } : {},
@@ -71,8 +74,8 @@ describe("subresources and unknown resources", () => {
   });
 
   it("returns upstream's 404s for an unknown group and resource", async () => {
-    expect((await server.ask("get", "/apis/shop.example.org/v1/carts")).text).toBe("404 page not found\n");
-    expect((await server.ask("get", "/apis/apps/v1/carts")).body.message).toBe(
+    expect((await server.request("get", "/apis/shop.example.org/v1/carts")).text).toBe("404 page not found\n");
+    expect((await server.request("get", "/apis/apps/v1/carts")).body.message).toBe(
       "the server could not find the requested resource",
     );
   });

@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
 import { ROOT, read } from "../repository/files.js";
-import { Api } from "../support/http.js";
+import { HttpClient } from "../support/http.js";
 import { hasTool } from "../support/tools.js";
 import { waitFor } from "../support/wait-for.js";
 
@@ -36,7 +36,7 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
   const session = new Session();
   session.connect();
   const cluster = await startCluster({ state });
-  const api = new Api(cluster.url, cluster);
+  const api = new HttpClient(cluster.url, cluster);
   try {
     await session.post("Profiler.enable");
     await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: false });

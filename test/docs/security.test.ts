@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { upCommand } from "../../cli/up/index.js";
 import { read } from "../repository/files.js";
-import { HOME, JSON_PATCH, type Method, type More, wired } from "../server/http/support.js";
+import { CORE_DEFAULT, JSON_PATCH, type Method, type RequestOptions, useTestServer } from "../server/http/support.js";
 
 const text = read("SECURITY.md");
 
 describe("SECURITY.md", () => {
-  const server = wired();
+  const server = useTestServer();
 
   it("names flags that exist", () => {
     const known = upCommand().options.map(({ long }) => long);
@@ -23,7 +23,7 @@ describe("SECURITY.md", () => {
     selector: { matchLabels: { a: "b" } },
     template: { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "a", image: "b", args }] } },
   };
-  const rows: readonly [said: string, code: number, method: Method, path: string, more: More][] = [
+  const rows: readonly [claim: string, code: number, method: Method, path: string, more: RequestOptions][] = [
     ["anonymous clients can read /version", 200, "get", "/version", nobody],
     ["anonymous clients cannot read /api", 403, "get", "/api", nobody],
     ["an unknown token gets 401", 401, "get", "/version", { headers: { authorization: "Bearer x" } }],
@@ -31,7 +31,7 @@ describe("SECURITY.md", () => {
       "413 `Request entity too large: limit is 3145728`",
       413,
       "post",
-      `${HOME}/configmaps`,
+      `${CORE_DEFAULT}/configmaps`,
       { body: object(`"${"a".repeat(3_200_000)}"`) },
     ],
     [
@@ -45,21 +45,21 @@ describe("SECURITY.md", () => {
       "400 `exceeded max depth`",
       400,
       "post",
-      `${HOME}/configmaps`,
+      `${CORE_DEFAULT}/configmaps`,
       { body: object("[".repeat(10_001) + "]".repeat(10_001)) },
     ],
     [
       "a JSON patch has at most 10,000 operations",
       413,
       "patch",
-      HOME,
+      CORE_DEFAULT,
       { type: JSON_PATCH, body: Array.from({ length: 10_001 }, () => ({ op: "test", path: "/kind", value: 1 })) },
     ],
   ];
-  it.each(rows)("documents the real response: %s", async (said, code, method, path, more) => {
-    const answer = await server.ask(method, path, more);
+  it.each(rows)("documents the real response: %s", async (claim, code, method, path, more) => {
+    const answer = await server.request(method, path, more);
     expect(answer.code).toBe(code);
-    const [, message] = /^\d+ `(.*)`$/.exec(said) ?? [];
+    const [, message] = /^\d+ `(.*)`$/.exec(claim) ?? [];
     if (message) expect(answer.body.message).toContain(message);
   });
 });

@@ -93,10 +93,17 @@ describe("the linearizability checker", () => {
     expect(rules([firstWrite as Operation, slow, fresh, stale(10_030), ...after])).toEqual(["order"]);
   });
   it("detects missing, duplicate and reordered watch events", () => {
-    const told = (...revisions: number[]) =>
+    const violationsFor = (...revisions: number[]) =>
       rules(all(), { watches: [{ client: 1, after: 1, seen: revisions.map((r) => changes[r - 1] as Change) }] });
-    expect([told(), told(2, 3), told(2, 3, 4, 5)]).toEqual([[], [], []]);
-    for (const wrong of [told(3), told(2, 2), told(3, 2), told(2, 3, 5), told(1, 2)]) expect(wrong).toEqual(["watch"]);
+    expect([violationsFor(), violationsFor(2, 3), violationsFor(2, 3, 4, 5)]).toEqual([[], [], []]);
+    for (const wrong of [
+      violationsFor(3),
+      violationsFor(2, 2),
+      violationsFor(3, 2),
+      violationsFor(2, 3, 5),
+      violationsFor(1, 2),
+    ])
+      expect(wrong).toEqual(["watch"]);
   });
   it("shrinks a failing history", () => {
     const random = seededRandom(1);

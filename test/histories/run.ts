@@ -6,8 +6,8 @@ import { renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { openStore } from "../../storage/index.js";
-import { type Built, Server } from "../support/built.js";
-import type { Api, Doc } from "../support/http.js";
+import { type BuiltPackage, ServerProcess } from "../support/built.js";
+import type { HttpClient, Json } from "../support/http.js";
 import type { Answer, Change, History, Operation, Watching } from "./history.js";
 
 const PLACE = "/api/v1/namespaces/default/configmaps";
@@ -30,23 +30,23 @@ const objectOf = (name: string, value: string): object => ({
   metadata: { name },
   data: { value },
 });
-const read = (object: Doc): Extract<Answer, { value: string }> => ({
+const read = (object: Json): Extract<Answer, { value: string }> => ({
   revision: Number(object.metadata.resourceVersion),
   value: object.data?.value ?? "",
 });
 
-async function ask(api: Api, verb: Operation["verb"], key: string, value: string): Promise<Answer> {
+async function request(api: HttpClient, verb: Operation["verb"], key: string, value: string): Promise<Answer> {
   const at = `${PLACE}/${key}`;
   const { code, body } = await (() => {
     switch (verb) {
       case "create":
-        return api.ask("POST", PLACE, { body: objectOf(key, value) });
+        return api.request("POST", PLACE, { body: objectOf(key, value) });
       case "replace":
-        return api.ask("PUT", at, { body: objectOf(key, value) });
+        return api.request("PUT", at, { body: objectOf(key, value) });
       case "patch":
-        return api.ask("PATCH", at, { body: { data: { value } }, type: "application/merge-patch+json" });
+        return api.request("PATCH", at, { body: { data: { value } }, type: "application/merge-patch+json" });
       case "delete":
-        return api.ask("DELETE", at);
+        return api.request("DELETE", at);
       case "get":
         return api.get(at);
       case "list":
@@ -57,7 +57,7 @@ async function ask(api: Api, verb: Operation["verb"], key: string, value: string
   if (code >= 300) return { refused: `${code} ${body?.message}` };
   if (verb === "delete") return { gone: true };
   if (verb !== "list") return read(body);
-  const own = (body.items as Doc[]).filter(({ metadata }) => KEYS.includes(metadata.name));
+  const own = (body.items as Json[]).filter(({ metadata }) => KEYS.includes(metadata.name));
   return {
     revision: Number(body.metadata.resourceVersion),
     all: Object.fromEntries(own.map((object) => [object.metadata.name, read(object).value])),
@@ -90,38 +90,42 @@ async function changesIn(file: string): Promise<Change[]> {
 }
 
 export async function makeHistory(
-  built: Built,
+  built: BuiltPackage,
   state: string,
   random: () => number,
   { clients, watchers, operations: many, kills }: Size,
 ): Promise<History> {
   const operations: Operation[] = [];
-  const told = Array.from({ length: watchers }, (_, i) => ({ client: clients + i, after: 0, seen: [] as Change[] }));
+  const watchLogs = Array.from({ length: watchers }, (_, i) => ({
+    client: clients + i,
+    after: 0,
+    seen: [] as Change[],
+  }));
   const trouble = path.join(path.dirname(state), `${path.basename(state)}.json`);
   const env = { NODE_OPTIONS: `--require ${JSON.stringify(TROUBLE)}`, MOCKUBE_TROUBLE: trouble };
   let count = 0;
   /** Called when a client has ended, or one of its operations. */
   let onProgress = (): void => {};
 
-  async function client(api: Api, number: number, isOver: () => boolean): Promise<void> {
+  async function client(api: HttpClient, number: number, isOver: () => boolean): Promise<void> {
     for (let i = 0; i < many && !isOver(); i++) {
       const verb = VERBS[Math.floor(random() * VERBS.length)] as Operation["verb"];
       const key = verb === "list" ? "" : (KEYS[Math.floor(random() * KEYS.length)] as string);
       const value = `v${++count}`;
       const writes = verb === "create" || verb === "replace" || verb === "patch";
       const asked = { client: number, verb, key, ...(writes ? { value } : {}), began: performance.now() };
-      const answer = await ask(api, verb, key, value).catch(() => undefined);
+      const answer = await request(api, verb, key, value).catch(() => undefined);
       operations.push(answer ? { ...asked, ended: performance.now(), answer } : asked);
       onProgress();
       // the connection is cut: so is everything else
       if (!answer) return;
     }
   }
-  async function watcher(api: Api, watching: (typeof told)[number]): Promise<void> {
+  async function watcher(api: HttpClient, watching: (typeof watchLogs)[number]): Promise<void> {
     const from = watching.seen.at(-1)?.revision ?? watching.after;
     const events = await api.watch(`${PLACE}?watch=true&resourceVersion=${from}`, () => false, 60_000).catch(() => []);
     for (const { type, object } of events) {
-      if (type === "ERROR") throw new Error(`a watch from ${from} on ended with ${(object as Doc).message}`);
+      if (type === "ERROR") throw new Error(`a watch from ${from} on ended with ${(object as Json).message}`);
       if (!KEYS.includes(object.metadata.name ?? "")) continue;
       const { revision, value } = read(object);
       watching.seen.push({ revision, key: object.metadata.name as string, ...(type === "DELETED" ? {} : { value }) });
@@ -129,7 +133,7 @@ export async function makeHistory(
   }
 
   for (let round = 0; round <= kills; round++) {
-    const server = new Server(
+    const server = new ServerProcess(
       built,
       state,
       ["--controllers", "none", "--environment", "none", "--nodes", "0", "--no-page"],
@@ -138,10 +142,10 @@ export async function makeHistory(
     const api = await server.ready();
     if (round === 0) {
       const { body } = await api.get(PLACE);
-      for (const watch of told) watch.after = Number(body.metadata.resourceVersion);
+      for (const watch of watchLogs) watch.after = Number(body.metadata.resourceVersion);
     }
     let isOver = false;
-    const watching = told.map((watch) => watcher(api, watch));
+    const watching = watchLogs.map((watch) => watcher(api, watch));
     const disturb = (jump: number, full: boolean): void => {
       // the server may be reading what was there before
       writeFileSync(`${trouble}.new`, JSON.stringify({ jump, full }));
@@ -174,8 +178,8 @@ export async function makeHistory(
     await server.child.kill();
     await Promise.all([working, ...watching]);
     api.close();
-    if (server.child.complaint !== "") throw new Error(server.child.complaint);
+    if (server.child.stderr !== "") throw new Error(server.child.stderr);
   }
-  const watches: Watching[] = told;
+  const watches: Watching[] = watchLogs;
   return { changes: await changesIn(path.join(state, "store.db")), operations, watches };
 }

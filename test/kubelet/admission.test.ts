@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceRef } from "../../client/client.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, restartKubelet } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
 const asking = (requests: object): object => ({ containers: [{ name: "c", image: "i:1", resources: { requests } }] });
@@ -11,8 +11,8 @@ const port = (hostPort: number, more: object = {}): object => ({
 });
 
 /** A second pod, `q`, for the node that has `p`. */
-async function second(w: World, spec: object, metadata: object = {}): Promise<KubeObject> {
-  await w.add(PODS, {
+async function second(cluster: FakeControlPlane, spec: object, metadata: object = {}): Promise<KubeObject> {
+  await cluster.add(PODS, {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name: "q", namespace: "default", ...metadata },
@@ -26,14 +26,14 @@ async function second(w: World, spec: object, metadata: object = {}): Promise<Ku
       ],
     },
   });
-  await w.settle();
-  return w.store(PODS).get("default", "q") as KubeObject;
+  await cluster.settle();
+  return cluster.store(PODS).get("default", "q") as KubeObject;
 }
 const verdict = ({ status }: KubeObject): string =>
   [status.phase, status.reason, status.message].filter(Boolean).join(" | ");
-const setNode = async (w: World, change: (node: KubeObject) => KubeObject): Promise<void> => {
-  await w.ctx.client.resource(NODES).modify("", "node-0", change);
-  await w.settle();
+const setNode = async (cluster: FakeControlPlane, change: (node: KubeObject) => KubeObject): Promise<void> => {
+  await cluster.ctx.client.resource(NODES).modify("", "node-0", change);
+  await cluster.settle();
 };
 const refused = (reason: string, message: string): string => `Failed | ${reason} | Pod was rejected: ${message}`;
 const PORTS = refused(
@@ -43,8 +43,8 @@ const PORTS = refused(
 
 describe("kubelet pod admission", () => {
   it("marks a rejected pod as Failed without container statuses, and emits an Event", async () => {
-    const w = await onePod("instant", port(8080), {});
-    const pod = await second(w, port(8080));
+    const cluster = await onePod("instant", port(8080), {});
+    const pod = await second(cluster, port(8080));
     expect(pod.status).toEqual({
       observedGeneration: 1,
       phase: "Failed",
@@ -55,7 +55,7 @@ describe("kubelet pod admission", () => {
       startTime: "2025-01-01T00:00:00Z",
       qosClass: "Burstable",
     });
-    expect(w.events.filter((e) => e.about === "Pod/q").map((e) => `${e.type} ${e.reason} ${e.message}`)).toEqual([
+    expect(cluster.events.filter((e) => e.about === "Pod/q").map((e) => `${e.type} ${e.reason} ${e.message}`)).toEqual([
       "Warning NodePorts Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
     ]);
   });
@@ -74,8 +74,8 @@ describe("kubelet pod admission", () => {
       PORTS,
     ],
   ])("%s", async (_, spec, expected) => {
-    const w = await onePod("instant", port(8080), {});
-    expect(verdict(await second(w, spec))).toBe(expected);
+    const cluster = await onePod("instant", port(8080), {});
+    expect(verdict(await second(cluster, spec))).toBe(expected);
   });
 
   it.each([
@@ -132,76 +132,76 @@ describe("kubelet pod admission", () => {
       refused("PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"),
     ],
   ])("%s", async (_title, spec, expected) => {
-    const w = await onePod("instant", asking({ cpu: "2" }), {});
-    expect(verdict(await second(w, spec))).toBe(expected);
+    const cluster = await onePod("instant", asking({ cpu: "2" }), {});
+    expect(verdict(await second(cluster, spec))).toBe(expected);
   });
 
   it("rejects an untolerated NoExecute taint, but ignores NoSchedule", async () => {
-    const w = await onePod("instant", {}, {});
+    const cluster = await onePod("instant", {}, {});
     const taint = (effect: string) =>
-      setNode(w, (node) => ({ ...node, spec: { ...node.spec, taints: [{ key: "k", value: "v", effect }] } }));
+      setNode(cluster, (node) => ({ ...node, spec: { ...node.spec, taints: [{ key: "k", value: "v", effect }] } }));
     await taint("NoSchedule");
-    expect(verdict(await second(w, {}))).toBe("Running");
+    expect(verdict(await second(cluster, {}))).toBe("Running");
     await taint("NoExecute");
-    const tolerant = await second(w, { tolerations: [{ key: "k", operator: "Exists" }] }, { name: "r" }).then(() =>
-      w.store(PODS).get("default", "r"),
+    const tolerant = await second(cluster, { tolerations: [{ key: "k", operator: "Exists" }] }, { name: "r" }).then(
+      () => cluster.store(PODS).get("default", "r"),
     );
     expect(verdict(tolerant as KubeObject)).toBe("Running");
-    await second(w, {}, { name: "s" });
-    expect(verdict(w.store(PODS).get("default", "s") as KubeObject)).toBe(
+    await second(cluster, {}, { name: "s" });
+    expect(verdict(cluster.store(PODS).get("default", "s") as KubeObject)).toBe(
       refused("TaintToleration", "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"),
     );
   });
 
   it("rejects a pod above the node's pod limit", async () => {
-    const w = await onePod("instant", {}, {});
-    await setNode(w, (node) => ({
+    const cluster = await onePod("instant", {}, {});
+    await setNode(cluster, (node) => ({
       ...node,
       status: { ...node.status, allocatable: { ...node.status.allocatable, pods: "1" } },
     }));
-    expect(verdict(await second(w, {}))).toBe(
+    expect(verdict(await second(cluster, {}))).toBe(
       refused("OutOfpods", "Node didn't have enough resource: pods, requested: 1, used: 1, capacity: 1"),
     );
   });
 
   it("checks extended resources, unless the pod has a claim for them", async () => {
-    const w = await onePod("instant", {}, {});
-    await setNode(w, (node) => ({
+    const cluster = await onePod("instant", {}, {});
+    await setNode(cluster, (node) => ({
       ...node,
       status: { ...node.status, capacity: { ...node.status.capacity, "example.com/gpu": "1" } },
     }));
     const spec = asking({ "example.com/gpu": "2" });
-    expect(verdict(await second(w, spec))).toBe(
+    expect(verdict(await second(cluster, spec))).toBe(
       refused(
         "OutOfexample.com/gpu",
         "Node didn't have enough resource: example.com/gpu, requested: 2, used: 0, capacity: 1",
       ),
     );
     const requestMappings = [{ containerName: "c", resourceName: "example.com/gpu", requestName: "r" }];
-    await w.add(PODS, {
+    await cluster.add(PODS, {
       metadata: { name: "r", namespace: "default" },
       spec: { nodeName: "node-0", ...spec },
       status: { phase: "Pending", extendedResourceClaimStatus: { requestMappings, resourceClaimName: "c" } },
     });
-    await w.settle();
-    expect(w.store(PODS).get("default", "r")?.status.phase).toBe("Running");
+    await cluster.settle();
+    expect(cluster.store(PODS).get("default", "r")?.status.phase).toBe("Running");
   });
 
   it("tracks host ports across a restart, and frees them when pods finish or are deleted", async () => {
-    const w = await onePod(
+    const cluster = await onePod(
       "instant",
       { ...port(8080), restartPolicy: "Never" },
       { annotations: { "simulate.mockube.dev/exit": "0 after 60s" } },
     );
-    await restartKubelet(w, "instant");
-    expect(verdict(await second(w, port(8080)))).toBe(PORTS);
-    await w.pass(61_000);
-    await second(w, port(8080), { name: "r" });
-    const running = w.store(PODS).get("default", "r") as KubeObject;
+    await restartKubelet(cluster, "instant");
+    expect(verdict(await second(cluster, port(8080)))).toBe(PORTS);
+    await cluster.advance(61_000);
+    await second(cluster, port(8080), { name: "r" });
+    const running = cluster.store(PODS).get("default", "r") as KubeObject;
     expect(verdict(running)).toBe("Running");
-    await w.ctx.client.resource(PODS).delete("default", "r", { gracePeriodSeconds: 0 });
-    await w.settle();
-    await second(w, port(8080), { name: "s" });
-    expect(verdict(w.store(PODS).get("default", "s") as KubeObject)).toBe("Running");
+    await cluster.ctx.client.resource(PODS).delete("default", "r", { gracePeriodSeconds: 0 });
+    await cluster.settle();
+    await second(cluster, port(8080), { name: "s" });
+    expect(verdict(cluster.store(PODS).get("default", "s") as KubeObject)).toBe("Running");
   });
 });

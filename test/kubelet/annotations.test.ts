@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parseExit } from "../../kubelet/annotations.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 /** A pod with these annotations (their common prefix left out) on a node, at pace instant. */
-const run = (annotations: Record<string, string>, spec: object = {}): Promise<World> =>
+const run = (annotations: Record<string, string>, spec: object = {}): Promise<FakeControlPlane> =>
   onePod("instant", spec, {
     annotations: Object.fromEntries(
       Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
@@ -12,8 +12,8 @@ const run = (annotations: Record<string, string>, spec: object = {}): Promise<Wo
   });
 
 /** State, exit code, restarts and readiness of each container, as `kubectl get pods` would sum them up. */
-const seen = (w: World): string[] =>
-  statusOf(w).containerStatuses.map(({ state, lastState, restartCount, ready }: Record<string, never>) => {
+const seen = (cluster: FakeControlPlane): string[] =>
+  statusOf(cluster).containerStatuses.map(({ state, lastState, restartCount, ready }: Record<string, never>) => {
     const { waiting, running, terminated } = state as Record<string, { reason: string; exitCode: number } | undefined>;
     const last = (lastState as { terminated?: { exitCode: number; reason: string } }).terminated;
     return [
@@ -28,22 +28,22 @@ const seen = (w: World): string[] =>
 
 describe("pod simulation annotations", () => {
   it("crash-loops with an immediate restart, then 10 s and 20 s of backoff", async () => {
-    const w = await run({ exit: "1 after 2s" });
-    expect(seen(w)).toEqual(["running, 0, true"]);
-    await w.pass(2_000);
-    expect(seen(w)).toEqual(["running, last Error 1, 1, true"]);
-    await w.pass(2_000);
-    expect(seen(w)).toEqual(["CrashLoopBackOff, last Error 1, 1, false"]);
-    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(
+    const cluster = await run({ exit: "1 after 2s" });
+    expect(seen(cluster)).toEqual(["running, 0, true"]);
+    await cluster.advance(2_000);
+    expect(seen(cluster)).toEqual(["running, last Error 1, 1, true"]);
+    await cluster.advance(2_000);
+    expect(seen(cluster)).toEqual(["CrashLoopBackOff, last Error 1, 1, false"]);
+    expect(statusOf(cluster).containerStatuses[0].state.waiting.message).toMatch(
       /^back-off 10s restarting failed container=c pod=p_default\(/,
     );
-    await w.pass(10_000);
-    expect(seen(w)).toEqual(["running, last Error 1, 2, true"]);
-    await w.pass(21_000);
-    expect(seen(w)).toEqual(["CrashLoopBackOff, last Error 1, 2, false"]);
-    await w.pass(1_000);
-    expect(seen(w)).toEqual(["running, last Error 1, 3, true"]);
-    expect(w.events.filter((e) => e.reason === "BackOff").map((e) => e.message)[0]).toMatch(
+    await cluster.advance(10_000);
+    expect(seen(cluster)).toEqual(["running, last Error 1, 2, true"]);
+    await cluster.advance(21_000);
+    expect(seen(cluster)).toEqual(["CrashLoopBackOff, last Error 1, 2, false"]);
+    await cluster.advance(1_000);
+    expect(seen(cluster)).toEqual(["running, last Error 1, 3, true"]);
+    expect(cluster.events.filter((e) => e.reason === "BackOff").map((e) => e.message)[0]).toMatch(
       /^Back-off restarting failed container c in pod p_default\(/,
     );
   });
@@ -83,28 +83,28 @@ describe("pod simulation annotations", () => {
     ],
     ["ignores malformed values", { exit: "soon", ready: "later", oom: "yes" }, {}, "Running", "running, 0, true"],
   ])("%s", async (_what, annotations, spec, phase, container) => {
-    const w = await run(annotations, spec);
-    await w.pass(2_000);
-    expect([statusOf(w).phase, ...seen(w)]).toEqual([phase, container]);
+    const cluster = await run(annotations, spec);
+    await cluster.advance(2_000);
+    expect([statusOf(cluster).phase, ...seen(cluster)]).toEqual([phase, container]);
   });
 
   it("sets the Ready condition after the ready delay", async () => {
-    const w = await run({ ready: "30s" });
-    const ready = () => statusOf(w).conditions.find((c: { type: string }) => c.type === "Ready");
-    await w.pass(29_000);
+    const cluster = await run({ ready: "30s" });
+    const ready = () => statusOf(cluster).conditions.find((c: { type: string }) => c.type === "Ready");
+    await cluster.advance(29_000);
     expect(ready()).toMatchObject({
       status: "False",
       reason: "ContainersNotReady",
       message: "containers with unready status: [c]",
     });
-    await w.pass(1_000);
+    await cluster.advance(1_000);
     expect(ready()).toMatchObject({ status: "True" });
   });
 
   it("applies an annotation with a container suffix only to that container", async () => {
     const containers = ["a", "b"].map((name) => ({ name, image: "nginx:1.27" }));
-    const w = await run({ "ready.b": "never" }, { containers });
-    expect(seen(w)).toEqual(["running, 0, true", "running, 0, false"]);
+    const cluster = await run({ "ready.b": "never" }, { containers });
+    expect(seen(cluster)).toEqual(["running, 0, true", "running, 0, false"]);
   });
 
   it.each([
@@ -120,20 +120,20 @@ describe("pod simulation annotations", () => {
     ],
     ["nginx:1.27", { "pull-error": "no basic auth credentials" }, /^no basic auth credentials$/],
   ])("fails and retries the pull of %s", async (image, annotations, message) => {
-    const w = await run(annotations, { containers: [{ name: "c", image }] });
-    const waiting = () => statusOf(w).containerStatuses[0].state.waiting;
-    expect(statusOf(w).phase).toBe("Pending");
+    const cluster = await run(annotations, { containers: [{ name: "c", image }] });
+    const waiting = () => statusOf(cluster).containerStatuses[0].state.waiting;
+    expect(statusOf(cluster).phase).toBe("Pending");
     expect(["ErrImagePull", "ImagePullBackOff"]).toContain(waiting().reason);
-    await w.pass(5_000);
+    await cluster.advance(5_000);
     expect(waiting().reason).toBe("ImagePullBackOff");
     expect(
-      w.events
+      cluster.events
         .find((e) => e.message.startsWith("Failed to pull image"))
         ?.message.replace(`Failed to pull image "${image}": `, ""),
     ).toMatch(message);
-    const before = w.events.filter((e) => e.reason === "Pulling").length;
-    await w.pass(30_000);
-    expect(w.events.filter((e) => e.reason === "Pulling").length).toBeGreaterThan(before);
+    const before = cluster.events.filter((e) => e.reason === "Pulling").length;
+    await cluster.advance(30_000);
+    expect(cluster.events.filter((e) => e.reason === "Pulling").length).toBeGreaterThan(before);
   });
 });
 

@@ -10,8 +10,8 @@ import { type ManualClock, manualClock } from "../../client/clock/clock.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { scratch } from "../storage/helpers.js";
-import { until } from "../support/cluster.js";
-import { CA, issuedStatus, MINUTE, outcome, SIGNER } from "../support/pod-signer.js";
+import { pollUntil } from "../support/cluster.js";
+import { CA, issuedStatus, MINUTE, SIGNER, statusWithCondition } from "../support/pod-signer.js";
 
 const OTHER_CA = generateCertificates(["other"], [], Date.now()).ca;
 const CERTIFICATE: VolumeProjection = {
@@ -156,7 +156,7 @@ describe("podCertificate sources", () => {
   it("does not repeat a denied request", async () => {
     await start();
     await createPod([CERTIFICATE]);
-    await respond(() => outcome("Denied"));
+    await respond(() => statusWithCondition("Denied"));
     await advance(16 * MINUTE);
     expect(await listRequests()).toEqual([]);
     expect(await eventReasons()).toContain("Denied");
@@ -212,7 +212,7 @@ describe("podCertificate sources", () => {
     );
     await respond((spec) => issuedStatus(spec, clock.now(), { ca: spec.signerName === SIGNER ? CA : OTHER_CA }));
     const firstLog = (container: string) =>
-      until(() => advance(1000).then(() => cluster.logs("pod/web", { container })), Boolean);
+      pollUntil(() => advance(1000).then(() => cluster.logs("pod/web", { container })), Boolean);
     expect(await firstLog("bundle")).toContain("Client Identity: spiffe://example.com/web");
     expect(await firstLog("other")).toContain("non-2xx status 401");
     expect(await firstLog("by-address")).toContain("certificate is not valid for 127.0.0.1");

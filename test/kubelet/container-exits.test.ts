@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { analyzeCommand } from "../../kubelet/command.js";
 import type { Pace } from "../../kubelet/index.js";
 import type { Fixture } from "../support/fixture.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
 
@@ -59,13 +59,13 @@ describe("predicting a command's exit code and duration", () => {
   });
 });
 
-const run = (pace: Pace, spec: object = {}, metadata: object = OF_JOB): Promise<World> =>
+const run = (pace: Pace, spec: object = {}, metadata: object = OF_JOB): Promise<FakeControlPlane> =>
   onePod(pace, { restartPolicy: "Never", ...spec }, metadata);
-const phases = (w: World): string[] =>
-  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status.phase);
+const phases = (cluster: FakeControlPlane): string[] =>
+  cluster.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status.phase);
 const command = (...words: string[]) => ({ containers: [{ name: "c", image: "busybox:1", command: words }] });
-const container = (w: World) => {
-  const { state, lastState, restartCount, ready } = statusOf(w).containerStatuses[0];
+const container = (cluster: FakeControlPlane) => {
+  const { state, lastState, restartCount, ready } = statusOf(cluster).containerStatuses[0];
   const { waiting, running, terminated } = state;
   return [
     waiting?.reason ?? (running ? "running" : terminated?.reason),
@@ -77,8 +77,8 @@ const container = (w: World) => {
 
 describe("kubelet: a container that crashes", () => {
   /** The state and restarts of the container after each status write, without repetitions. */
-  const shown = (w: World): string[] =>
-    w.writes
+  const shown = (cluster: FakeControlPlane): string[] =>
+    cluster.writes
       .filter((x) => x.resource === "pods" && x.subresource === "status")
       .flatMap(({ object }) => object?.status.containerStatuses ?? [])
       .map(
@@ -99,43 +99,43 @@ describe("kubelet: a container that crashes", () => {
     ["brisk", "exit 0", "Completed"],
     ["real", "exit 1", "Error"],
   ])("is reported as terminated before each restart (pace %s, %s)", async (pace, script, name) => {
-    const w = await run(pace, { restartPolicy: "Always", ...command("sh", "-c", script) }, {});
-    await w.pass(30_000);
-    expect(shown(w).slice(0, 7)).toEqual(["ContainerCreating 0", ...again(name)]);
-    expect(statusOf(w).phase).toBe("Running");
+    const cluster = await run(pace, { restartPolicy: "Always", ...command("sh", "-c", script) }, {});
+    await cluster.advance(30_000);
+    expect(shown(cluster).slice(0, 7)).toEqual(["ContainerCreating 0", ...again(name)]);
+    expect(statusOf(cluster).phase).toBe("Running");
   });
   it("is reported as terminated before each restart as an init container", async () => {
     const initContainers = [{ name: "i", image: "busybox:1", command: ["false"] }];
-    const w = await run("brisk", { restartPolicy: "Always", initContainers }, {});
+    const cluster = await run("brisk", { restartPolicy: "Always", initContainers }, {});
     const states = new Set<string>();
     for (let i = 0; i < 40; i++) {
-      await w.pass(200);
-      const { state } = statusOf(w).initContainerStatuses?.[0] ?? { state: {} };
+      await cluster.advance(200);
+      const { state } = statusOf(cluster).initContainerStatuses?.[0] ?? { state: {} };
       states.add(state.terminated?.reason ?? state.waiting?.reason ?? "Running");
     }
     expect([...states]).toEqual(["PodInitializing", "Running", "Error", "CrashLoopBackOff"]);
-    expect(statusOf(w).phase).toBe("Pending");
+    expect(statusOf(cluster).phase).toBe("Pending");
   });
   it("restarts without backoff when its image changes", async () => {
-    const w = await run("real", { restartPolicy: "Always", ...command("false") }, {});
-    await w.pass(16_000);
-    expect(container(w)).toEqual(["Error", 1, 1, false]);
+    const cluster = await run("real", { restartPolicy: "Always", ...command("false") }, {});
+    await cluster.advance(16_000);
+    expect(container(cluster)).toEqual(["Error", 1, 1, false]);
     const containers = [{ name: "c", image: "busybox:1.36", command: ["sleep", "3600"] }];
-    await w.ctx.client
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, containers } }));
-    await w.pass(2_000);
-    expect(container(w)).toEqual(["running", 1, 2, true]);
+    await cluster.advance(2_000);
+    expect(container(cluster)).toEqual(["running", 1, 2, true]);
   });
 });
 
 describe("kubelet: pod completion", () => {
   it("completes a Job's pod immediately at the instant pace", async () => {
-    const w = await run("instant");
-    expect(phases(w)).toEqual(["Succeeded"]);
-    expect(container(w)).toEqual(["Completed", 0, 0, false]);
+    const cluster = await run("instant");
+    expect(phases(cluster)).toEqual(["Succeeded"]);
+    expect(container(cluster)).toEqual(["Completed", 0, 0, false]);
     const conditions = Object.fromEntries(
-      statusOf(w).conditions.map((c: { type: string; status: string; reason?: string }) => [
+      statusOf(cluster).conditions.map((c: { type: string; status: string; reason?: string }) => [
         c.type,
         `${c.status} ${c.reason ?? ""}`,
       ]),
@@ -145,70 +145,70 @@ describe("kubelet: pod completion", () => {
       Initialized: "True PodCompleted",
       Ready: "False PodCompleted",
     });
-    expect(statusOf(w).podIP).toBe("10.244.0.2");
+    expect(statusOf(cluster).podIP).toBe("10.244.0.2");
   });
   it("completes a Job's pod after a delay at the brisk pace", async () => {
-    const w = await run("brisk");
-    await w.pass(1500);
-    expect(phases(w).at(-1)).toBe("Running");
-    await w.pass(1_000);
-    expect(phases(w).at(-1)).toBe("Succeeded");
+    const cluster = await run("brisk");
+    await cluster.advance(1500);
+    expect(phases(cluster).at(-1)).toBe("Running");
+    await cluster.advance(1_000);
+    expect(phases(cluster).at(-1)).toBe("Succeeded");
   });
   it("waits for a sleep command even at the instant pace", async () => {
-    const w = await run("instant", command("sleep", "30"));
-    expect(container(w)).toEqual(["running", undefined, 0, true]);
-    await w.pass(29_000);
-    expect(statusOf(w).phase).toBe("Running");
-    await w.pass(1_000);
-    expect(statusOf(w).phase).toBe("Succeeded");
+    const cluster = await run("instant", command("sleep", "30"));
+    expect(container(cluster)).toEqual(["running", undefined, 0, true]);
+    await cluster.advance(29_000);
+    expect(statusOf(cluster).phase).toBe("Running");
+    await cluster.advance(1_000);
+    expect(statusOf(cluster).phase).toBe("Succeeded");
   });
   it("fails the pod on a non-zero exit with restartPolicy Never", async () => {
-    const w = await run("instant", command("sh", "-c", "exit 3"));
-    expect([statusOf(w).phase, ...container(w)]).toEqual(["Failed", "Error", 3, 0, false]);
+    const cluster = await run("instant", command("sh", "-c", "exit 3"));
+    expect([statusOf(cluster).phase, ...container(cluster)]).toEqual(["Failed", "Error", 3, 0, false]);
   });
   it("restarts immediately once and then with backoff with restartPolicy OnFailure", async () => {
-    const w = await run("instant", { restartPolicy: "OnFailure", ...command("false") });
-    expect([statusOf(w).phase, ...container(w)]).toEqual(["Running", "CrashLoopBackOff", 1, 1, false]);
-    expect(statusOf(w).containerStatuses[0].state.waiting.message).toMatch(
+    const cluster = await run("instant", { restartPolicy: "OnFailure", ...command("false") });
+    expect([statusOf(cluster).phase, ...container(cluster)]).toEqual(["Running", "CrashLoopBackOff", 1, 1, false]);
+    expect(statusOf(cluster).containerStatuses[0].state.waiting.message).toMatch(
       /^back-off 10s restarting failed container=c pod=p_default\(.+\)$/,
     );
-    await w.pass(9_000);
-    expect(container(w)[2]).toBe(1);
-    await w.pass(1_000);
-    expect(container(w)).toEqual(["CrashLoopBackOff", 1, 2, false]);
-    expect(statusOf(w).containerStatuses[0].state.waiting.message).toContain("back-off 20s");
-    expect(w.events.filter((e) => e.reason === "BackOff").map((e) => e.message.replace(/\(.*/, ""))).toEqual([
+    await cluster.advance(9_000);
+    expect(container(cluster)[2]).toBe(1);
+    await cluster.advance(1_000);
+    expect(container(cluster)).toEqual(["CrashLoopBackOff", 1, 2, false]);
+    expect(statusOf(cluster).containerStatuses[0].state.waiting.message).toContain("back-off 20s");
+    expect(cluster.events.filter((e) => e.reason === "BackOff").map((e) => e.message.replace(/\(.*/, ""))).toEqual([
       "Back-off restarting failed container c in pod p_default",
       "Back-off restarting failed container c in pod p_default",
     ]);
   });
   it("completes the pod and stops sidecars when the last container exits", async () => {
-    const w = await run("instant", {
+    const cluster = await run("instant", {
       initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }],
       containers: [
         { name: "a", image: "i:1", command: ["sleep", "2"] },
         { name: "b", image: "i:1", command: ["sleep", "4"] },
       ],
     });
-    await w.pass(2_000);
-    const states = () => statusOf(w).containerStatuses.map((c: { state: object }) => Object.keys(c.state)[0]);
-    expect([statusOf(w).phase, states()]).toEqual(["Running", ["terminated", "running"]]);
-    await w.pass(2_000);
-    expect([statusOf(w).phase, states(), Object.keys(statusOf(w).initContainerStatuses[0].state)]).toEqual([
+    await cluster.advance(2_000);
+    const states = () => statusOf(cluster).containerStatuses.map((c: { state: object }) => Object.keys(c.state)[0]);
+    expect([statusOf(cluster).phase, states()]).toEqual(["Running", ["terminated", "running"]]);
+    await cluster.advance(2_000);
+    expect([statusOf(cluster).phase, states(), Object.keys(statusOf(cluster).initContainerStatuses[0].state)]).toEqual([
       "Succeeded",
       ["terminated", "terminated"],
       ["terminated"],
     ]);
   });
   it("keeps an unknown command running outside a Job", async () => {
-    const w = await run("instant", command("./serve"), {});
-    await w.pass(5_000);
-    expect(statusOf(w).phase).toBe("Running");
+    const cluster = await run("instant", command("./serve"), {});
+    await cluster.advance(5_000);
+    expect(statusOf(cluster).phase).toBe("Running");
   });
   it("removes a completed pod when it is deleted", async () => {
-    const w = await run("instant");
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.settle();
-    expect(w.store(PODS).get("default", "p")).toBeUndefined();
+    const cluster = await run("instant");
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.settle();
+    expect(cluster.store(PODS).get("default", "p")).toBeUndefined();
   });
 });

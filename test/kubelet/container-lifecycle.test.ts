@@ -1,16 +1,18 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
 import type { Fixture } from "../support/fixture.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
 const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
-const annotated = (told: Record<string, string>): object => ({
-  annotations: Object.fromEntries(Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value])),
+const annotated = (annotations: Record<string, string>): object => ({
+  annotations: Object.fromEntries(
+    Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+  ),
 });
-const run = (told: Record<string, string>, spec: object = {}): Promise<World> =>
-  onePod("instant", spec, annotated(told));
+const run = (annotations: Record<string, string>, spec: object = {}): Promise<FakeControlPlane> =>
+  onePod("instant", spec, annotated(annotations));
 const mounting = (...names: string[]): object[] => [
   { name: "c", image: "i:1", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) },
 ];
@@ -23,11 +25,12 @@ const state = ({ state, restartCount }: Status): string => {
   const [[kind, { reason, exitCode }]] = Object.entries(state);
   return [kind, reason, exitCode, restartCount].filter((part) => part !== undefined).join(" ");
 };
-const mains = (w: World): string[] => statusOf(w).containerStatuses.map(state);
-const inits = (w: World): string[] => statusOf(w).initContainerStatuses.map(state);
-const messages = (w: World, ...reasons: string[]): string[] =>
-  w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
-const condition = (w: World, type: string) => statusOf(w).conditions.find((c: { type: string }) => c.type === type);
+const mains = (cluster: FakeControlPlane): string[] => statusOf(cluster).containerStatuses.map(state);
+const inits = (cluster: FakeControlPlane): string[] => statusOf(cluster).initContainerStatuses.map(state);
+const messages = (cluster: FakeControlPlane, ...reasons: string[]): string[] =>
+  cluster.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
+const condition = (cluster: FakeControlPlane, type: string) =>
+  statusOf(cluster).conditions.find((c: { type: string }) => c.type === type);
 
 describe("init containers and sidecars", () => {
   const two = {
@@ -37,66 +40,66 @@ describe("init containers and sidecars", () => {
     ],
   };
   it("runs init containers in order before the main containers", async () => {
-    const w = await run({ "exit.a": "0 after 5s" }, two);
-    expect([inits(w), mains(w), condition(w, "Initialized").message]).toEqual([
+    const cluster = await run({ "exit.a": "0 after 5s" }, two);
+    expect([inits(cluster), mains(cluster), condition(cluster, "Initialized").message]).toEqual([
       ["running 0", "waiting PodInitializing 0"],
       ["waiting PodInitializing 0"],
       "containers with incomplete status: [a b]",
     ]);
-    await w.pass(5_000);
-    expect([inits(w), mains(w), statusOf(w).phase]).toEqual([
+    await cluster.advance(5_000);
+    expect([inits(cluster), mains(cluster), statusOf(cluster).phase]).toEqual([
       ["terminated Completed 0 0", "terminated Completed 0 0"],
       ["running 0"],
       "Running",
     ]);
   });
   it("restarts a failed init container with backoff, and starts nothing after it", async () => {
-    const w = await run({ "exit.a": "1" }, two);
-    expect([inits(w), mains(w), statusOf(w).phase]).toEqual([
+    const cluster = await run({ "exit.a": "1" }, two);
+    expect([inits(cluster), mains(cluster), statusOf(cluster).phase]).toEqual([
       ["waiting CrashLoopBackOff 1", "waiting PodInitializing 0"],
       ["waiting PodInitializing 0"],
       "Pending",
     ]);
-    await w.pass(10_000);
-    expect(inits(w)[0]).toBe("waiting CrashLoopBackOff 2");
+    await cluster.advance(10_000);
+    expect(inits(cluster)[0]).toBe("waiting CrashLoopBackOff 2");
   });
   it("fails the pod when an init container fails with restartPolicy Never", async () => {
-    const w = await run({ "exit.a": "1" }, { ...two, restartPolicy: "Never" });
-    expect([inits(w), statusOf(w).phase, condition(w, "Ready").reason]).toEqual([
+    const cluster = await run({ "exit.a": "1" }, { ...two, restartPolicy: "Never" });
+    expect([inits(cluster), statusOf(cluster).phase, condition(cluster, "Ready").reason]).toEqual([
       ["terminated Error 1 0", "waiting PodInitializing 0"],
       "Failed",
       "PodFailed",
     ]);
-    expect(mains(w)).toEqual(["waiting PodInitializing 0"]);
+    expect(mains(cluster)).toEqual(["waiting PodInitializing 0"]);
   });
   it("does not apply a pod-wide exit annotation to init containers", async () => {
-    const w = await run({ exit: "1 after 1h" }, two);
-    expect(mains(w)).toEqual(["running 0"]);
+    const cluster = await run({ exit: "1 after 1h" }, two);
+    expect(mains(cluster)).toEqual(["running 0"]);
   });
   it("restarts a sidecar even with restartPolicy Never", async () => {
     const sidecar = {
       initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always" }],
       restartPolicy: "Never",
     };
-    const w = await run({ "exit.side": "3 after 20s" }, sidecar);
-    await w.pass(21_000);
-    expect([inits(w), mains(w)]).toEqual([["running 1"], ["running 0"]]);
+    const cluster = await run({ "exit.side": "3 after 20s" }, sidecar);
+    await cluster.advance(21_000);
+    expect([inits(cluster), mains(cluster)]).toEqual([["running 1"], ["running 0"]]);
   });
   it("waits for a sidecar's startup probe before starting later containers", async () => {
     const startupProbe = { httpGet: { port: 80 }, periodSeconds: 5, failureThreshold: 9 };
-    const w = await run(
+    const cluster = await run(
       { "startup.side": "12s" },
       { initContainers: [{ name: "side", image: "i:1", restartPolicy: "Always", startupProbe }] },
     );
-    expect([inits(w), mains(w)]).toEqual([["running 0"], ["waiting PodInitializing 0"]]);
-    await w.pass(15_000);
-    expect(mains(w)).toEqual(["running 0"]);
+    expect([inits(cluster), mains(cluster)]).toEqual([["running 0"], ["waiting PodInitializing 0"]]);
+    await cluster.advance(15_000);
+    expect(mains(cluster)).toEqual(["running 0"]);
   });
   it("stops sidecars in reverse order after the last main container exits", async () => {
     const initContainers = ["one", "two"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" }));
-    const w = await run({ exit: "0 after 3s" }, { initContainers, restartPolicy: "Never" });
-    await w.pass(3_000);
-    expect([statusOf(w).phase, messages(w, "Killing")]).toEqual([
+    const cluster = await run({ exit: "0 after 3s" }, { initContainers, restartPolicy: "Never" });
+    await cluster.advance(3_000);
+    expect([statusOf(cluster).phase, messages(cluster, "Killing")]).toEqual([
       "Succeeded",
       ["Killing: Stopping container two", "Killing: Stopping container one"],
     ]);
@@ -105,20 +108,20 @@ describe("init containers and sidecars", () => {
 
 describe("container restarts", () => {
   it("resets the backoff after ten minutes of running", async () => {
-    const w = await run({ exit: "1 after 11m" });
+    const cluster = await run({ exit: "1 after 11m" });
     for (const restarts of [1, 2, 3]) {
-      await w.pass(660_000);
-      expect(mains(w)).toEqual([`running ${restarts}`]);
+      await cluster.advance(660_000);
+      expect(mains(cluster)).toEqual([`running ${restarts}`]);
     }
   });
   it("gives restartPolicyRules precedence over the restart policy", async () => {
     const rules = [{ action: "Restart", exitCodes: { operator: "In", values: [42] } }];
     const containers = [{ name: "c", image: "i:1", restartPolicy: "Never", restartPolicyRules: rules }];
     const again = await run({ exit: "42 after 5s" }, { containers, restartPolicy: "Never" });
-    await again.pass(6_000);
+    await again.advance(6_000);
     expect([statusOf(again).phase, ...mains(again)]).toEqual(["Running", "running 1"]);
     const over = await run({ exit: "43 after 5s" }, { containers, restartPolicy: "Never" });
-    await over.pass(6_000);
+    await over.advance(6_000);
     expect([statusOf(over).phase, ...mains(over)]).toEqual(["Failed", "terminated Error 43 0"]);
   });
   it("restarts the whole pod for a RestartAllContainers rule", async () => {
@@ -131,86 +134,93 @@ describe("container restarts", () => {
         { name: "other", image: "i:1" },
       ],
     };
-    const w = await run({ "exit.asks": "42 after 5s" }, spec);
-    const restarting = () => condition(w, "AllContainersRestarting");
-    expect([mains(w), restarting().status]).toEqual([["running 0", "running 0"], "False"]);
-    await w.pass(5_500);
-    expect([mains(w), statusOf(w).phase]).toEqual([["terminated Error 42 0", "running 0"], "Running"]);
+    const cluster = await run({ "exit.asks": "42 after 5s" }, spec);
+    const restarting = () => condition(cluster, "AllContainersRestarting");
+    expect([mains(cluster), restarting().status]).toEqual([["running 0", "running 0"], "False"]);
+    await cluster.advance(5_500);
+    expect([mains(cluster), statusOf(cluster).phase]).toEqual([["terminated Error 42 0", "running 0"], "Running"]);
     expect(restarting()).toMatchObject({
       status: "True",
       reason: "RestartAllContainersStarted",
       message: "container exited with restart policy rule",
     });
-    await w.pass(500);
-    expect([inits(w), mains(w), restarting().status]).toEqual([
+    await cluster.advance(500);
+    expect([inits(cluster), mains(cluster), restarting().status]).toEqual([
       ["terminated Completed 0 1"],
       ["running 1", "running 1"],
       "False",
     ]);
-    expect(statusOf(w).containerStatuses[1].lastState.terminated).toMatchObject({
+    expect(statusOf(cluster).containerStatuses[1].lastState.terminated).toMatchObject({
       exitCode: 137,
       reason: "RestartingAllContainers",
     });
-    expect(messages(w, "Killing")).toEqual(["Killing: killing"]);
+    expect(messages(cluster, "Killing")).toEqual(["Killing: killing"]);
     // it repeats indefinitely, without backoff
-    await w.pass(60_000);
-    expect(mains(w)).toEqual(["running 11", "running 11"]);
+    await cluster.advance(60_000);
+    expect(mains(cluster)).toEqual(["running 11", "running 11"]);
   });
   it("keeps restartCount and lastState but resets the backoff after a kubelet restart", async () => {
-    const w = await run({ exit: "1 after 5s" });
-    await w.pass(10_000);
-    expect(mains(w)).toEqual(["waiting CrashLoopBackOff 1"]);
-    await restartKubelet(w, "instant");
-    expect(mains(w)).toEqual(["running 2"]);
-    expect(statusOf(w).containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 1, reason: "Error" });
+    const cluster = await run({ exit: "1 after 5s" });
+    await cluster.advance(10_000);
+    expect(mains(cluster)).toEqual(["waiting CrashLoopBackOff 1"]);
+    await restartKubelet(cluster, "instant");
+    expect(mains(cluster)).toEqual(["running 2"]);
+    expect(statusOf(cluster).containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 1, reason: "Error" });
   });
 });
 
 describe("pod deadlines and eviction", () => {
   it("fails a running pod at activeDeadlineSeconds", async () => {
-    const w = await run({}, { activeDeadlineSeconds: 30 });
-    await w.pass(29_000);
-    expect(statusOf(w).phase).toBe("Running");
-    await w.pass(1_000);
-    expect(statusOf(w)).toMatchObject({
+    const cluster = await run({}, { activeDeadlineSeconds: 30 });
+    await cluster.advance(29_000);
+    expect(statusOf(cluster).phase).toBe("Running");
+    await cluster.advance(1_000);
+    expect(statusOf(cluster)).toMatchObject({
       phase: "Failed",
       reason: "DeadlineExceeded",
       message: "Pod was active on the node longer than the specified deadline",
     });
-    expect(mains(w)).toEqual(["terminated Completed 0 0"]);
-    expect(messages(w, "DeadlineExceeded", "Killing")).toEqual([
+    expect(mains(cluster)).toEqual(["terminated Completed 0 0"]);
+    expect(messages(cluster, "DeadlineExceeded", "Killing")).toEqual([
       "DeadlineExceeded: Pod was active on the node longer than the specified deadline",
       "Killing: Stopping container c",
     ]);
-    expect(condition(w, "Ready")).toMatchObject({ status: "False", reason: "PodFailed" });
+    expect(condition(cluster, "Ready")).toMatchObject({ status: "False", reason: "PodFailed" });
   });
   it("fails a Pending pod at activeDeadlineSeconds", async () => {
-    const w = await run({}, { activeDeadlineSeconds: 30, containers: [{ name: "c", image: "nginx:no-such-tag" }] });
-    await w.pass(30_000);
-    expect([statusOf(w).phase, statusOf(w).reason]).toEqual(["Failed", "DeadlineExceeded"]);
+    const cluster = await run(
+      {},
+      { activeDeadlineSeconds: 30, containers: [{ name: "c", image: "nginx:no-such-tag" }] },
+    );
+    await cluster.advance(30_000);
+    expect([statusOf(cluster).phase, statusOf(cluster).reason]).toEqual(["Failed", "DeadlineExceeded"]);
   });
   it("evicts a pod under simulated memory pressure", async () => {
-    const w = await run(
+    const cluster = await run(
       { evict: "30s" },
       { containers: [{ name: "c", image: "i:1", resources: { requests: { memory: "64Mi" } } }] },
     );
-    await w.pass(30_000);
+    await cluster.advance(30_000);
     const message =
       "The node was low on resource: memory. Threshold quantity: 100Mi, available: 89364Ki. Container c was using 1048576Ki, request is 64Mi, has larger consumption of memory. ";
-    expect(statusOf(w)).toMatchObject({ phase: "Failed", reason: "Evicted", message });
-    expect(condition(w, "DisruptionTarget")).toMatchObject({ status: "True", reason: "TerminationByKubelet", message });
-    expect(messages(w, "Evicted")).toEqual([`Evicted: ${message}`]);
+    expect(statusOf(cluster)).toMatchObject({ phase: "Failed", reason: "Evicted", message });
+    expect(condition(cluster, "DisruptionTarget")).toMatchObject({
+      status: "True",
+      reason: "TerminationByKubelet",
+      message,
+    });
+    expect(messages(cluster, "Evicted")).toEqual([`Evicted: ${message}`]);
   });
-  const memory = (w: World) =>
-    w
+  const memory = (cluster: FakeControlPlane) =>
+    cluster
       .store(NODES)
       .get("", "node-0")
       ?.status.conditions.find((c: { type: string }) => c.type === "MemoryPressure");
   it("reports MemoryPressure for five minutes after an eviction", async () => {
-    const w = await run({ evict: "30s" });
-    await w.pass(30_000);
+    const cluster = await run({ evict: "30s" });
+    await cluster.advance(30_000);
     const at = "2025-01-01T00:00:30Z";
-    expect(memory(w)).toEqual({
+    expect(memory(cluster)).toEqual({
       type: "MemoryPressure",
       status: "True",
       lastHeartbeatTime: at,
@@ -218,18 +228,18 @@ describe("pod deadlines and eviction", () => {
       reason: "KubeletHasInsufficientMemory",
       message: "kubelet has insufficient memory available",
     });
-    await w.pass(299_000);
-    expect(memory(w).status).toBe("True");
-    await w.pass(1_000);
-    expect(memory(w)).toMatchObject({
+    await cluster.advance(299_000);
+    expect(memory(cluster).status).toBe("True");
+    await cluster.advance(1_000);
+    expect(memory(cluster)).toMatchObject({
       status: "False",
       reason: "KubeletHasSufficientMemory",
       lastTransitionTime: "2025-01-01T00:05:30Z",
     });
-    const told = w.events
+    const events = cluster.events
       .filter((e) => e.about === "Node/node-0" && /Memory|Eviction/.test(e.reason))
       .map((e) => `${e.type} ${e.reason}: ${e.message}`);
-    expect(told).toEqual([
+    expect(events).toEqual([
       "Normal NodeHasSufficientMemory: Node node-0 status is now: NodeHasSufficientMemory",
       "Warning EvictionThresholdMet: Attempting to reclaim memory",
       "Normal NodeHasInsufficientMemory: Node node-0 status is now: NodeHasInsufficientMemory",
@@ -237,22 +247,22 @@ describe("pod deadlines and eviction", () => {
     ]);
   });
   it("clears MemoryPressure on a kubelet restart", async () => {
-    const w = await run({ evict: "30s" });
-    await w.pass(31_000);
-    await restartKubelet(w, "instant");
-    expect(memory(w).status).toBe("False");
+    const cluster = await run({ evict: "30s" });
+    await cluster.advance(31_000);
+    await restartKubelet(cluster, "instant");
+    expect(memory(cluster).status).toBe("False");
   });
 });
 
 describe("pod termination", () => {
-  const deleted = async (told: Record<string, string>, spec: object = {}): Promise<World> => {
-    const w = await run(told, { terminationGracePeriodSeconds: 30, ...spec });
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
-    await w.settle();
-    return w;
+  const deleted = async (annotations: Record<string, string>, spec: object = {}): Promise<FakeControlPlane> => {
+    const cluster = await run(annotations, { terminationGracePeriodSeconds: 30, ...spec });
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
+    await cluster.settle();
+    return cluster;
   };
-  const exitCodes = (w: World): number[] => {
-    const last = w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object
+  const exitCodes = (cluster: FakeControlPlane): number[] => {
+    const last = cluster.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object
       ?.status.containerStatuses;
     return last.map((c: { state: { terminated?: { exitCode: number } } }) => c.state.terminated?.exitCode);
   };
@@ -260,33 +270,35 @@ describe("pod termination", () => {
     ["143", 143],
     ["0", 0],
   ])("reports the exit code %s from the stop annotation", async (stop, code) => {
-    const w = await deleted({ stop });
-    await w.pass(2_000);
-    expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [code]]);
+    const cluster = await deleted({ stop });
+    await cluster.advance(2_000);
+    expect([cluster.store(PODS).get("default", "p"), exitCodes(cluster)]).toEqual([undefined, [code]]);
   });
   it("stops sidecars after the main containers, in reverse order", async () => {
-    const w = await deleted(
+    const cluster = await deleted(
       {},
       { initContainers: ["s1", "s2"].map((name) => ({ name, image: "i:1", restartPolicy: "Always" })) },
     );
-    expect(messages(w, "Killing")).toEqual(["c", "s2", "s1"].map((name) => `Killing: Stopping container ${name}`));
+    expect(messages(cluster, "Killing")).toEqual(
+      ["c", "s2", "s1"].map((name) => `Killing: Stopping container ${name}`),
+    );
   });
   it("kills a container that ignores SIGTERM after the grace period", async () => {
-    const w = await deleted({ stop: "ignored" });
-    await w.pass(29_000);
-    expect(w.store(PODS).get("default", "p")).toBeDefined();
-    await w.pass(1_000);
-    expect([w.store(PODS).get("default", "p"), exitCodes(w)]).toEqual([undefined, [137]]);
+    const cluster = await deleted({ stop: "ignored" });
+    await cluster.advance(29_000);
+    expect(cluster.store(PODS).get("default", "p")).toBeDefined();
+    await cluster.advance(1_000);
+    expect([cluster.store(PODS).get("default", "p"), exitCodes(cluster)]).toEqual([undefined, [137]]);
   });
   it.each([
     ["sleep", { sleep: { seconds: 10 } }],
     ["exec", { exec: { command: ["sh", "-c", "sleep 10"] } }],
   ])("waits for a preStop %s hook", async (_title, preStop) => {
-    const w = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
-    await w.pass(9_000);
-    expect(w.store(PODS).get("default", "p")).toBeDefined();
-    await w.pass(3_000);
-    expect(w.store(PODS).get("default", "p")).toBeUndefined();
+    const cluster = await deleted({}, { containers: [{ name: "c", image: "i:1", lifecycle: { preStop } }] });
+    await cluster.advance(9_000);
+    expect(cluster.store(PODS).get("default", "p")).toBeDefined();
+    await cluster.advance(3_000);
+    expect(cluster.store(PODS).get("default", "p")).toBeUndefined();
   });
 });
 
@@ -314,9 +326,12 @@ describe("missing images, ConfigMaps and Secrets", () => {
       'Container image "nginx:no-such-tag" is not present with pull policy of Never',
     ],
   ])("reports %s", async (_title, image, imagePullPolicy, reason, message) => {
-    const w = await run({}, { containers: [{ name: "c", image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }] });
-    expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason, message } });
-    expect(messages(w, "InspectFailed", "ErrImageNeverPull", "Failed")).toEqual([
+    const cluster = await run(
+      {},
+      { containers: [{ name: "c", image, ...(imagePullPolicy ? { imagePullPolicy } : {}) }] },
+    );
+    expect(statusOf(cluster).containerStatuses[0].state).toEqual({ waiting: { reason, message } });
+    expect(messages(cluster, "InspectFailed", "ErrImageNeverPull", "Failed")).toEqual([
       `${reason === "InvalidImageName" ? "InspectFailed" : reason}: ${message}`,
       `Failed: Error: ${reason}`,
     ]);
@@ -330,29 +345,29 @@ describe("missing images, ConfigMaps and Secrets", () => {
       "couldn't find key no in ConfigMap default/there",
     ],
   ])("reports CreateContainerConfigError for a missing %s", async (_title, container, message) => {
-    const w = await run({}, { containers: [{ name: "c", image: "nginx:no-such-tag" }] });
-    await w.add(CONFIG_MAPS, {
+    const cluster = await run({}, { containers: [{ name: "c", image: "nginx:no-such-tag" }] });
+    await cluster.add(CONFIG_MAPS, {
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { name: "there", namespace: "default" },
       data: { yes: "1" },
     });
-    await w.add(PODS, {
+    await cluster.add(PODS, {
       apiVersion: "v1",
       kind: "Pod",
       metadata: { name: "q", namespace: "default", uid: "q" },
       spec: { nodeName: "node-0", containers: [{ name: "c", image: "i:1", ...container }] },
       status: { phase: "Pending", conditions: [] },
     });
-    await w.settle();
-    const status = () => w.store(PODS).get("default", "q")?.status;
+    await cluster.settle();
+    const status = () => cluster.store(PODS).get("default", "q")?.status;
     expect(status().containerStatuses[0].state).toEqual({ waiting: { reason: "CreateContainerConfigError", message } });
     expect(
-      w.events.filter((e) => e.about === "Pod/q" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`),
+      cluster.events.filter((e) => e.about === "Pod/q" && e.type === "Warning").map((e) => `${e.reason}: ${e.message}`),
     ).toEqual([`Failed: Error: ${message}`]);
   });
   it("starts the container once its envFrom ConfigMap is created", async () => {
-    const w = await run(
+    const cluster = await run(
       {},
       {
         containers: [
@@ -364,46 +379,50 @@ describe("missing images, ConfigMaps and Secrets", () => {
         ],
       },
     );
-    expect(mains(w)).toEqual(["waiting CreateContainerConfigError 0"]);
-    await w.add(CONFIG_MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "m", namespace: "default" } });
-    await w.settle();
-    expect(mains(w)).toEqual(["running 0"]);
+    expect(mains(cluster)).toEqual(["waiting CreateContainerConfigError 0"]);
+    await cluster.add(CONFIG_MAPS, {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name: "m", namespace: "default" },
+    });
+    await cluster.settle();
+    expect(mains(cluster)).toEqual(["running 0"]);
   });
   it.each([
     ["ConfigMap", { configMap: { name: "m" } }, 'configmap "m" not found'],
     ["Secret", { secret: { secretName: "m" } }, 'secret "m" not found'],
     ["projected ConfigMap", { projected: { sources: [{ configMap: { name: "m" } }] } }, 'configmap "m" not found'],
   ])("emits FailedMount for a missing %s", async (_title, source, message) => {
-    const w = await run({}, { containers: mounting("v"), volumes: [{ name: "v", ...source }] });
-    await w.pass(1_600);
-    expect(messages(w, "FailedMount")).toEqual(
+    const cluster = await run({}, { containers: mounting("v"), volumes: [{ name: "v", ...source }] });
+    await cluster.advance(1_600);
+    expect(messages(cluster, "FailedMount")).toEqual(
       Array.from({ length: 3 }, () => `FailedMount: MountVolume.SetUp failed for volume "v" : ${message}`),
     );
-    expect([statusOf(w).phase, ...mains(w)]).toEqual(["Pending", "waiting ContainerCreating 0"]);
+    expect([statusOf(cluster).phase, ...mains(cluster)]).toEqual(["Pending", "waiting ContainerCreating 0"]);
   });
   it("starts the container once its volume's ConfigMap is created", async () => {
-    const w = await run(
+    const cluster = await run(
       {},
       {
         containers: mounting("v"),
         volumes: [{ name: "v", configMap: { name: "m", items: [{ key: "k", path: "k" }] } }],
       },
     );
-    await w.add(CONFIG_MAPS, {
+    await cluster.add(CONFIG_MAPS, {
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { name: "m", namespace: "default" },
       data: { k: "v" },
     });
-    await w.settle();
-    expect(mains(w)).toEqual(["running 0"]);
+    await cluster.settle();
+    expect(mains(cluster)).toEqual(["running 0"]);
   });
 });
 
 describe("a pod status written by a client", () => {
   it("is kept until the kubelet's own status changes", async () => {
-    const w = await run({ exit: "1 after 30s" });
-    await w.ctx.client
+    const cluster = await run({ exit: "1 after 30s" });
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify(
         "default",
@@ -411,9 +430,9 @@ describe("a pod status written by a client", () => {
         (pod) => ({ ...pod, status: { ...pod.status, phase: "Unknown", message: "so says a client" } }),
         { subresource: "status" },
       );
-    await w.pass(29_000);
-    expect(statusOf(w)).toMatchObject({ phase: "Unknown", message: "so says a client" });
-    await w.pass(2_000);
-    expect([statusOf(w).phase, ...mains(w)]).toEqual(["Running", "running 1"]);
+    await cluster.advance(29_000);
+    expect(statusOf(cluster)).toMatchObject({ phase: "Unknown", message: "so says a client" });
+    await cluster.advance(2_000);
+    expect([statusOf(cluster).phase, ...mains(cluster)]).toEqual(["Running", "running 1"]);
   });
 });

@@ -2,26 +2,33 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pace } from "../../kubelet/index.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, restartKubelet, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
-const run = (container: object, spec: object = {}, metadata: object = {}, pace: Pace = "instant"): Promise<World> =>
+const run = (
+  container: object,
+  spec: object = {},
+  metadata: object = {},
+  pace: Pace = "instant",
+): Promise<FakeControlPlane> =>
   onePod(pace, { containers: [{ name: "c", image: "i:1", ...container }], ...spec }, metadata);
 /** The phase, and the container's state, exit code and restarts. */
-const now = (w: World): string => {
-  const { phase, containerStatuses } = statusOf(w);
+const now = (cluster: FakeControlPlane): string => {
+  const { phase, containerStatuses } = statusOf(cluster);
   const { state, lastState, restartCount } = containerStatuses[0];
   const { reason, exitCode } = state.terminated ?? state.waiting ?? { reason: "running" };
   return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount]
     .filter((part) => part !== undefined)
     .join(" ");
 };
-const change = (w: World, made: (pod: KubeObject) => object): Promise<KubeObject> =>
-  w.ctx.client.resource(PODS).modify("default", "p", (pod) => ({ ...pod, ...made(pod) }), { subresource: "status" });
+const change = (cluster: FakeControlPlane, expected: (pod: KubeObject) => object): Promise<KubeObject> =>
+  cluster.ctx.client
+    .resource(PODS)
+    .modify("default", "p", (pod) => ({ ...pod, ...expected(pod) }), { subresource: "status" });
 const NEVER = { restartPolicy: "Never" };
-const last = (w: World) =>
-  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status;
+const last = (cluster: FakeControlPlane) =>
+  cluster.writes.filter((x) => x.resource === "pods" && x.subresource === "status").at(-1)?.object?.status;
 
 describe("a nonexistent image", () => {
   const tag = (image: string): string =>
@@ -34,22 +41,22 @@ describe("a nonexistent image", () => {
       'rpc error: code = Unknown desc = failed to pull and unpack image "docker.io/library/ngnix:latest": failed to resolve image: pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed',
     ],
   ])("causes ErrImagePull and then ImagePullBackOff for %s", async (image, message) => {
-    const w = await run({ image }, {}, {}, "brisk");
-    await w.pass(1_200);
-    expect(statusOf(w).containerStatuses[0].state).toEqual({ waiting: { reason: "ErrImagePull", message } });
-    await w.pass(2_000);
-    expect(statusOf(w).containerStatuses[0].state).toEqual({
+    const cluster = await run({ image }, {}, {}, "brisk");
+    await cluster.advance(1_200);
+    expect(statusOf(cluster).containerStatuses[0].state).toEqual({ waiting: { reason: "ErrImagePull", message } });
+    await cluster.advance(2_000);
+    expect(statusOf(cluster).containerStatuses[0].state).toEqual({
       waiting: { reason: "ImagePullBackOff", message: `Back-off pulling image "${image}": ErrImagePull: ${message}` },
     });
-    expect(w.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([
+    expect(cluster.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([
       `Failed to pull image "${image}": ${message}`,
       "Error: ErrImagePull",
       "Error: ImagePullBackOff",
     ]);
   });
   it("causes ErrImageNeverPull with imagePullPolicy Never", async () => {
-    const w = await run({ image: "nginx:1.161", imagePullPolicy: "Never" });
-    expect(statusOf(w).containerStatuses[0].state.waiting).toEqual({
+    const cluster = await run({ image: "nginx:1.161", imagePullPolicy: "Never" });
+    expect(statusOf(cluster).containerStatuses[0].state.waiting).toEqual({
       reason: "ErrImageNeverPull",
       message: 'Container image "nginx:1.161" is not present with pull policy of Never',
     });
@@ -58,8 +65,8 @@ describe("a nonexistent image", () => {
 
 it("runs anyway on a node with KWOK's annotation", async () => {
   const containers = [{ name: "c", image: "nginx:1.161" }];
-  const w = await onePod("instant", { containers }, {}, { "kwok.x-k8s.io/node": "fake" });
-  expect(statusOf(w).phase).toBe("Running");
+  const cluster = await onePod("instant", { containers }, {}, { "kwok.x-k8s.io/node": "fake" });
+  expect(statusOf(cluster).phase).toBe("Running");
 });
 
 describe("a container outside a Job", () => {
@@ -104,37 +111,37 @@ describe("a container outside a Job", () => {
     ["keeps running with an unknown image", { image: "own/app", args: ["serve"] }, {}, "Running running 0"],
   ])("%s", async (_title, container, spec, state) => expect(now(await run(container, spec))).toBe(state));
   it("is restarted when its sleep command ends", async () => {
-    const w = await run({ command: ["sleep", "5"] });
-    expect(now(w)).toBe("Running running 0");
-    await w.pass(5_000);
-    expect(now(w)).toBe("Running running 0 1");
+    const cluster = await run({ command: ["sleep", "5"] });
+    expect(now(cluster)).toBe("Running running 0");
+    await cluster.advance(5_000);
+    expect(now(cluster)).toBe("Running running 0 1");
   });
   it("is restarted independently of a long-running sibling", async () => {
     const containers = [
       { name: "a", image: "i:1", command: ["sleep", "3600"] },
       { name: "b", image: "i:1", command: ["sh", "-c", "sleep 2; exit 1"] },
     ];
-    const w = await run({}, { containers });
-    await w.pass(20_000);
-    expect(statusOf(w).containerStatuses.map((c: { restartCount: number }) => c.restartCount)).toEqual([0, 2]);
+    const cluster = await run({}, { containers });
+    await cluster.advance(20_000);
+    expect(statusOf(cluster).containerStatuses.map((c: { restartCount: number }) => c.restartCount)).toEqual([0, 2]);
   });
   it("fails with StartError for a command named 'notexist'", async () => {
-    const w = await run({ args: ["notexist"] }, NEVER);
-    expect(now(w)).toBe("Failed StartError 128 0");
-    const { message, startedAt } = statusOf(w).containerStatuses[0].state.terminated;
+    const cluster = await run({ args: ["notexist"] }, NEVER);
+    expect(now(cluster)).toBe("Failed StartError 128 0");
+    const { message, startedAt } = statusOf(cluster).containerStatuses[0].state.terminated;
     expect([message, startedAt]).toEqual([
       expect.stringMatching(/: exec: "notexist": executable file not found in \$PATH$/),
       "1970-01-01T00:00:00Z",
     ]);
-    expect(w.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([`Error: ${message}`]);
-    expect(w.events.map((e) => e.reason)).not.toContain("Started");
+    expect(cluster.events.filter((e) => e.type === "Warning").map((e) => e.message)).toEqual([`Error: ${message}`]);
+    expect(cluster.events.map((e) => e.reason)).not.toContain("Started");
   });
   it("goes from RunContainerError to CrashLoopBackOff if it cannot start", async () => {
-    const w = await run({ args: ["notexist"] }, {}, {}, "brisk");
+    const cluster = await run({ args: ["notexist"] }, {}, {}, "brisk");
     const seen = new Set<string>();
     for (let i = 0; i < 50; i++) {
-      await w.pass(100);
-      seen.add(now(w));
+      await cluster.advance(100);
+      seen.add(now(cluster));
     }
     expect([...seen]).toEqual([
       "Pending ContainerCreating 0",
@@ -142,7 +149,7 @@ describe("a container outside a Job", () => {
       "Running RunContainerError 128 1",
       "Running CrashLoopBackOff 128 1",
     ]);
-    const { lastState, state } = statusOf(w).containerStatuses[0];
+    const { lastState, state } = statusOf(cluster).containerStatuses[0];
     expect([lastState.terminated.reason, state.waiting.message]).toEqual([
       "StartError",
       expect.stringMatching(/^back-off 10s restarting failed container=c /),
@@ -153,10 +160,10 @@ describe("a container outside a Job", () => {
     expect(statusOf(failed).phase).toBe("Failed");
     const slow = await run({}, { initContainers: [{ name: "i", image: "busybox", command: ["sleep", "30"] }] });
     expect(statusOf(slow).phase).toBe("Pending");
-    await slow.pass(30_000);
+    await slow.advance(30_000);
     expect(statusOf(slow).phase).toBe("Running");
     const server = await run({}, { initContainers: [{ name: "i", image: "nginx" }] });
-    await server.pass(600_000);
+    await server.advance(600_000);
     expect(statusOf(server).phase).toBe("Pending");
   });
 });
@@ -188,9 +195,9 @@ describe("a network probe", () => {
       true,
     ],
   ])("%s", async (_what, container, spec, isReady) => {
-    const w = await run(container, { ...spec, volumes: [{ name: "v", emptyDir: {} }] });
-    await w.pass(30_000);
-    expect(statusOf(w).containerStatuses[0].ready).toBe(isReady);
+    const cluster = await run(container, { ...spec, volumes: [{ name: "v", emptyDir: {} }] });
+    await cluster.advance(30_000);
+    expect(statusOf(cluster).containerStatuses[0].ready).toBe(isReady);
   });
   it.each<[string, object, boolean]>([
     [
@@ -209,17 +216,17 @@ describe("a network probe", () => {
       true,
     ],
   ])("%s", async (_what, container, isReady) => {
-    const w = await run({ image: "busybox", ...container });
-    await w.pass(30_000);
-    expect(statusOf(w).containerStatuses[0].ready).toBe(isReady);
+    const cluster = await run({ image: "busybox", ...container });
+    await cluster.advance(30_000);
+    expect(statusOf(cluster).containerStatuses[0].ready).toBe(isReady);
   });
   it("emits Unhealthy and restarts the container when liveness fails", async () => {
-    const w = await run({ image: "nginx", livenessProbe: { ...http(8080), failureThreshold: 1 } });
-    await w.pass(15_000);
-    expect(now(w)).toMatch(/^Running \S+ 0 [1-9]$/);
+    const cluster = await run({ image: "nginx", livenessProbe: { ...http(8080), failureThreshold: 1 } });
+    await cluster.advance(15_000);
+    expect(now(cluster)).toMatch(/^Running \S+ 0 [1-9]$/);
     const refused =
       'Liveness probe failed: Get "http://10.244.0.2:8080/up": dial tcp 10.244.0.2:8080: connect: connection refused';
-    expect(w.events.find((e) => e.reason === "Unhealthy")?.message).toBe(refused);
+    expect(cluster.events.find((e) => e.reason === "Unhealthy")?.message).toBe(refused);
   });
 });
 
@@ -231,9 +238,9 @@ describe("a Job's container", () => {
     ["completes with an unknown image", { image: "own/work" }, "Succeeded Completed 0 0"],
     ["completes with an unknown command", { command: ["./work"] }, "Succeeded Completed 0 0"],
   ])("%s", async (_title, container, state) => {
-    const w = await run(container, NEVER, OF_JOB);
-    await w.pass(600_000);
-    expect(now(w)).toBe(state);
+    const cluster = await run(container, NEVER, OF_JOB);
+    await cluster.advance(600_000);
+    expect(now(cluster)).toBe(state);
   });
 });
 
@@ -251,9 +258,9 @@ describe("a Helm hook's container", () => {
     ["keeps running with nginx", { image: "nginx" }, NEVER, "Running running 0"],
     ["keeps running with restartPolicy Always", { command: ["./serve"] }, {}, "Running running 0"],
   ])("%s", async (_title, container, spec, state) => {
-    const w = await run(container, spec, HOOK);
-    await w.pass(60_000);
-    expect(now(w)).toBe(state);
+    const cluster = await run(container, spec, HOOK);
+    await cluster.advance(60_000);
+    expect(now(cluster)).toBe(state);
   });
 });
 
@@ -265,44 +272,44 @@ describe("a deleted pod's container", () => {
     ["143 for tomcat", { image: "tomcat" }, {}, 143],
     ["0 for an unknown image", { image: "own/app" }, {}, 0],
   ])("exits with %s", async (_title, container, metadata, code) => {
-    const w = await run(container, NEVER, metadata);
-    await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
-    await w.settle();
-    expect([last(w).phase, last(w).containerStatuses[0].state.terminated.exitCode]).toEqual([
+    const cluster = await run(container, NEVER, metadata);
+    await cluster.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
+    await cluster.settle();
+    expect([last(cluster).phase, last(cluster).containerStatuses[0].state.terminated.exitCode]).toEqual([
       code === 0 ? "Succeeded" : "Failed",
       code,
     ]);
   });
   it("uses the full grace period at the real pace if it ignores SIGTERM", async () => {
-    const w = await run({ command: ["sleep", "600"] }, {}, {}, "real");
-    await w.pass(10_000);
-    await w.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
-    await w.pass(29_000);
-    expect(w.store(PODS).get("default", "p")).toBeDefined();
-    await w.pass(2_000);
-    expect(w.store(PODS).get("default", "p")).toBeUndefined();
+    const cluster = await run({ command: ["sleep", "600"] }, {}, {}, "real");
+    await cluster.advance(10_000);
+    await cluster.ctx.client.resource(PODS).delete("default", "p", { gracePeriodSeconds: 30 });
+    await cluster.advance(29_000);
+    expect(cluster.store(PODS).get("default", "p")).toBeDefined();
+    await cluster.advance(2_000);
+    expect(cluster.store(PODS).get("default", "p")).toBeUndefined();
   });
 });
 
 describe("a restarted kubelet", () => {
   it("completes a running container at its original time", async () => {
-    const w = await run({ command: ["sleep", "30"] }, NEVER);
-    await w.pass(10_000);
-    await restartKubelet(w, "instant");
-    await w.pass(19_000);
-    expect(now(w)).toBe("Running running 0");
-    await w.pass(1_000);
-    expect(now(w)).toBe("Succeeded Completed 0 0");
+    const cluster = await run({ command: ["sleep", "30"] }, NEVER);
+    await cluster.advance(10_000);
+    await restartKubelet(cluster, "instant");
+    await cluster.advance(19_000);
+    expect(now(cluster)).toBe("Running running 0");
+    await cluster.advance(1_000);
+    expect(now(cluster)).toBe("Succeeded Completed 0 0");
   });
   it("keeps a container running that an earlier release started", async () => {
     const id = `containerd://${createHash("sha256").update("old/c/0").digest("hex")}`;
-    const w = await run({ image: "busybox", stdin: true }, {}, { uid: "old" });
-    await change(w, (pod) => ({
+    const cluster = await run({ image: "busybox", stdin: true }, {}, { uid: "old" });
+    await change(cluster, (pod) => ({
       spec: { ...pod.spec, containers: [{ name: "c", image: "busybox", command: ["sleep", "30"] }] },
       status: { ...pod.status, containerStatuses: [{ ...pod.status.containerStatuses[0], containerID: id }] },
     }));
-    await restartKubelet(w, "instant");
-    await w.pass(3_600_000);
-    expect(now(w)).toBe("Running running 0");
+    await restartKubelet(cluster, "instant");
+    await cluster.advance(3_600_000);
+    expect(now(cluster)).toBe("Running running 0");
   });
 });

@@ -4,15 +4,15 @@ import { NODES, PODS } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/client.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const keyOf = ({ metadata: { namespace = "", name } }: KubeObject): string => `${namespace}/${name}`;
 
 /** The delay of informer events, as on a slow connection. A pod changes state several times meanwhile. */
 const LATE_MS = 700;
 
-function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Informers {
-  const seen = new World();
+function lateInformers({ store, clock }: Pick<FakeControlPlane, "store" | "clock">): Informers {
+  const seen = new FakeControlPlane();
   const followed = new Set<string>();
   const informer = (ref: ResourceRef) => {
     const late = seen.store(ref);
@@ -31,29 +31,29 @@ function lateInformers({ store, clock }: Pick<World, "store" | "clock">): Inform
 
 /** All of the kubelet's writes and Events for a pod, until it is deleted. */
 async function lifeOf(spec: object, isLate: boolean): Promise<object> {
-  const world = new World();
+  const cluster = new FakeControlPlane();
   const ctx: ControllerContext = isLate
-    ? { ...world.ctx, informers: lateInformers({ store: (ref) => world.store(ref), clock: world.clock }) }
-    : world.ctx;
+    ? { ...cluster.ctx, informers: lateInformers({ store: (ref) => cluster.store(ref), clock: cluster.clock }) }
+    : cluster.ctx;
   const kubelet = createKubelet({ pace: "brisk" }).start(ctx);
-  for (const node of defaultNodes(1)) await world.add(NODES, node);
-  await world.pass(5000);
+  for (const node of defaultNodes(1)) await cluster.add(NODES, node);
+  await cluster.advance(5000);
   const metadata = { name: "p", namespace: "default", uid: "u" };
-  await world.add(PODS, {
+  await cluster.add(PODS, {
     metadata,
     spec: { nodeName: "node-0", containers: [{ name: "c", image: "nginx" }], ...spec },
     status: { phase: "Pending" },
   });
-  await world.pass(30_000);
-  const { phase, reason } = world.store(PODS).get("default", "p")?.status ?? {};
-  await world.ctx.client.resource(PODS).delete("default", "p");
-  await world.pass(5000);
+  await cluster.advance(30_000);
+  const { phase, reason } = cluster.store(PODS).get("default", "p")?.status ?? {};
+  await cluster.ctx.client.resource(PODS).delete("default", "p");
+  await cluster.advance(5000);
   kubelet.stop();
-  const writes = world.writes
+  const writes = cluster.writes
     .filter((w) => w.resource === "pods")
     .map(({ verb, user, subresource }) => `${user}: ${verb} ${subresource}`);
-  const said = world.events.filter(({ about }) => about === "Pod/p").map((event) => event.message);
-  return { phase, reason, writes, said, isGone: world.store(PODS).get("default", "p") === undefined };
+  const messages = cluster.events.filter(({ about }) => about === "Pod/p").map((event) => event.message);
+  return { phase, reason, writes, said: messages, isGone: cluster.store(PODS).get("default", "p") === undefined };
 }
 
 describe("a kubelet with delayed informers", () => {

@@ -4,7 +4,7 @@ import type { ResourceRef } from "../../client/client.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { type Behaviour, createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
 import type { Fixture } from "../support/fixture.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const PODS: ResourceRef = { group: "", version: "v1", resource: "pods" };
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };
@@ -26,31 +26,32 @@ const pod = (name: string, spec: object = {}, more: object = {}): KubeObject => 
   },
 });
 
-async function world(pace: Pace, behaviour?: Behaviour): Promise<World> {
-  const w = new World();
-  createKubelet({ pace, ...(behaviour ? { behaviour } : {}) }).start(w.ctx);
-  for (const node of defaultNodes(2)) await w.add(NODES, node);
-  await w.settle();
-  return w;
+async function createCluster(pace: Pace, behaviour?: Behaviour): Promise<FakeControlPlane> {
+  const cluster = new FakeControlPlane();
+  createKubelet({ pace, ...(behaviour ? { behaviour } : {}) }).start(cluster.ctx);
+  for (const node of defaultNodes(2)) await cluster.add(NODES, node);
+  await cluster.settle();
+  return cluster;
 }
-const get = (w: World, name: string): KubeObject => w.store(PODS).get("default", name) as KubeObject;
+const get = (cluster: FakeControlPlane, name: string): KubeObject =>
+  cluster.store(PODS).get("default", name) as KubeObject;
 const condition = (
   o: KubeObject,
   type: string,
 ): { status: string; reason?: string; message?: string; lastTransitionTime?: string } =>
   o.status.conditions.find((c: { type: string }) => c.type === type);
-const statusWrites = (w: World, name: string): string[] =>
-  w.writes
+const statusWrites = (cluster: FakeControlPlane, name: string): string[] =>
+  cluster.writes
     .filter((x) => x.resource === "pods" && x.subresource === "status" && x.key === `default/${name}`)
     .map((x) => x.object?.status.phase);
 
 describe("kubelet: pod startup", () => {
   it("takes a pod from Pending to Running and Ready in one write at instant pace", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("web-0"));
-    await w.settle();
-    expect(statusWrites(w, "web-0")).toEqual(["Running"]);
-    const { status } = get(w, "web-0");
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("web-0"));
+    await cluster.settle();
+    expect(statusWrites(cluster, "web-0")).toEqual(["Running"]);
+    const { status } = get(cluster, "web-0");
     expect(status.conditions.map((c: { type: string; status: string }) => [c.type, c.status])).toEqual([
       ["PodReadyToStartContainers", "True"],
       ["Initialized", "True"],
@@ -78,18 +79,18 @@ describe("kubelet: pod startup", () => {
     expect(c.imageID).toMatch(/^docker\.io\/library\/nginx@sha256:[0-9a-f]{64}$/);
     expect(c.containerID).toMatch(/^containerd:\/\/[0-9a-f]{64}$/);
     expect(
-      w.writes
+      cluster.writes
         .filter((x) => x.resource === "pods" && x.subresource === "status")
         .every((x) => x.user === "system:node:node-0"),
     ).toBe(true);
   });
 
   it("emits Pulled, Created and Started Events", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("web-0"));
-    await w.settle();
-    const told = w.events.filter((e) => e.about === "Pod/web-0");
-    expect(told.map((e) => [e.reason, e.message, e.fieldPath])).toEqual([
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("web-0"));
+    await cluster.settle();
+    const events = cluster.events.filter((e) => e.about === "Pod/web-0");
+    expect(events.map((e) => [e.reason, e.message, e.fieldPath])).toEqual([
       [
         "Pulled",
         'Container image "nginx:1.27" already present on machine and can be accessed by the pod',
@@ -98,14 +99,14 @@ describe("kubelet: pod startup", () => {
       ["Created", "Container created", "spec.containers{c}"],
       ["Started", "Container started", "spec.containers{c}"],
     ]);
-    expect(told[0]).toMatchObject({ component: "kubelet", host: "node-0", type: "Normal" });
+    expect(events[0]).toMatchObject({ component: "kubelet", host: "node-0", type: "Normal" });
   });
 
   it("reports each startup step at the brisk pace", async () => {
-    const w = await world("brisk");
-    await w.add(PODS, pod("web-0"));
-    await w.settle();
-    const first = get(w, "web-0");
+    const cluster = await createCluster("brisk");
+    await cluster.add(PODS, pod("web-0"));
+    await cluster.settle();
+    const first = get(cluster, "web-0");
     expect(first.status.phase).toBe("Pending");
     expect(first.status.containerStatuses[0].state).toEqual({ waiting: { reason: "ContainerCreating" } });
     expect(condition(first, "Ready")).toMatchObject({
@@ -114,47 +115,47 @@ describe("kubelet: pod startup", () => {
       message: "containers with unready status: [c]",
     });
     expect(condition(first, "PodReadyToStartContainers").status).toBe("False");
-    await w.pass(600);
+    await cluster.advance(600);
     // the IP is reported with the first container, as on a real node
-    const { phase, podIP } = get(w, "web-0").status;
-    expect([phase, podIP, condition(get(w, "web-0"), "PodReadyToStartContainers").status]).toEqual([
+    const { phase, podIP } = get(cluster, "web-0").status;
+    expect([phase, podIP, condition(get(cluster, "web-0"), "PodReadyToStartContainers").status]).toEqual([
       "Pending",
       undefined,
       "True",
     ]);
-    await w.pass(600);
-    expect(get(w, "web-0").status.phase).toBe("Running");
-    expect(condition(get(w, "web-0"), "Ready").status).toBe("True");
-    expect(w.events.map((e) => e.reason)).toContain("Pulling");
-    expect(w.events.find((e) => e.reason === "Pulled")?.message).toMatch(
+    await cluster.advance(600);
+    expect(get(cluster, "web-0").status.phase).toBe("Running");
+    expect(condition(get(cluster, "web-0"), "Ready").status).toBe("True");
+    expect(cluster.events.map((e) => e.reason)).toContain("Pulling");
+    expect(cluster.events.find((e) => e.reason === "Pulled")?.message).toMatch(
       /^Successfully pulled image "nginx:1\.27" in \S+ \(\S+ including waiting\)\. Image size: \d+ bytes\.$/,
     );
   });
 
   it("runs init containers in order, and keeps sidecars", async () => {
-    const w = await world("brisk");
+    const cluster = await createCluster("brisk");
     const inits = [
       { name: "one", image: "busybox" },
       { name: "side", image: "envoy", restartPolicy: "Always" },
       { name: "two", image: "busybox" },
     ];
-    await w.add(PODS, pod("p", { initContainers: inits }));
-    await w.settle();
-    expect(get(w, "p").status.containerStatuses[0].state.waiting.reason).toBe("PodInitializing");
-    expect(condition(get(w, "p"), "Initialized")).toMatchObject({
+    await cluster.add(PODS, pod("p", { initContainers: inits }));
+    await cluster.settle();
+    expect(get(cluster, "p").status.containerStatuses[0].state.waiting.reason).toBe("PodInitializing");
+    expect(condition(get(cluster, "p"), "Initialized")).toMatchObject({
       status: "False",
       reason: "ContainersNotInitialized",
       message: "containers with incomplete status: [one side two]",
     });
-    const order = (): string[] => w.events.filter((e) => e.reason === "Started").map((e) => e.fieldPath ?? "");
-    await w.pass(10_000);
+    const order = (): string[] => cluster.events.filter((e) => e.reason === "Started").map((e) => e.fieldPath ?? "");
+    await cluster.advance(10_000);
     expect(order()).toEqual([
       "spec.initContainers{one}",
       "spec.initContainers{side}",
       "spec.initContainers{two}",
       "spec.containers{c}",
     ]);
-    const { status } = get(w, "p");
+    const { status } = get(cluster, "p");
     expect(status.initContainerStatuses.map((c: { state: object }) => Object.keys(c.state)[0])).toEqual([
       "terminated",
       "running",
@@ -166,61 +167,61 @@ describe("kubelet: pod startup", () => {
       state: { terminated: { exitCode: 0, reason: "Completed" } },
     });
     expect(status.phase).toBe("Running");
-    expect(condition(get(w, "p"), "Initialized").status).toBe("True");
+    expect(condition(get(cluster, "p"), "Initialized").status).toBe("True");
   });
 
   it("starts a pod once its claims are bound", async () => {
-    const w = await world("instant");
+    const cluster = await createCluster("instant");
     const containers = [{ name: "c", image: "nginx:1.27", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
-    await w.add(
+    await cluster.add(
       PODS,
       pod("p", { containers, volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-p" } }] }),
     );
-    await w.settle();
-    expect(get(w, "p").status.phase).toBe("Pending");
-    await w.add(VOLUMES, { metadata: { name: "pv-1" }, spec: { claimRef: { uid: "claim" } } });
-    await w.add(CLAIMS, {
+    await cluster.settle();
+    expect(get(cluster, "p").status.phase).toBe("Pending");
+    await cluster.add(VOLUMES, { metadata: { name: "pv-1" }, spec: { claimRef: { uid: "claim" } } });
+    await cluster.add(CLAIMS, {
       metadata: { name: "data-p", namespace: "default", uid: "claim" },
       spec: { volumeName: "pv-1" },
       status: { phase: "Bound" },
     });
-    await w.settle();
-    expect(get(w, "p").status.phase).toBe("Running");
+    await cluster.settle();
+    expect(get(cluster, "p").status.phase).toBe("Running");
   });
 
   it("keeps a pod unready until its readiness gates are True", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p", { readinessGates: [{ conditionType: "example.com/in" }] }));
-    await w.settle();
-    expect(condition(get(w, "p"), "Ready")).toMatchObject({
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p", { readinessGates: [{ conditionType: "example.com/in" }] }));
+    await cluster.settle();
+    expect(condition(get(cluster, "p"), "Ready")).toMatchObject({
       status: "False",
       reason: "ReadinessGatesNotReady",
       message: 'corresponding condition of pod readiness gate "example.com/in" does not exist.',
     });
-    const conditions = [...get(w, "p").status.conditions, { type: "example.com/in", status: "True" }];
-    await w.ctx.client
+    const conditions = [...get(cluster, "p").status.conditions, { type: "example.com/in", status: "True" }];
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, status: { ...o.status, conditions } }), { subresource: "status" });
-    await w.settle();
-    expect(condition(get(w, "p"), "Ready").status).toBe("True");
+    await cluster.settle();
+    expect(condition(get(cluster, "p"), "Ready").status).toBe("True");
   });
 
   it("leaves pods without a node, and those of a missing one, alone", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("none", { nodeName: undefined }));
-    await w.add(PODS, pod("lost", { nodeName: "node-9" }));
-    await w.settle();
-    expect(statusWrites(w, "none")).toEqual([]);
-    expect(statusWrites(w, "lost")).toEqual([]);
-    await w.add(NODES, { kind: "Node", metadata: { name: "node-9" } });
-    await w.settle();
-    expect(get(w, "lost").status.phase).toBe("Running");
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("none", { nodeName: undefined }));
+    await cluster.add(PODS, pod("lost", { nodeName: "node-9" }));
+    await cluster.settle();
+    expect(statusWrites(cluster, "none")).toEqual([]);
+    expect(statusWrites(cluster, "lost")).toEqual([]);
+    await cluster.add(NODES, { kind: "Node", metadata: { name: "node-9" } });
+    await cluster.settle();
+    expect(get(cluster, "lost").status.phase).toBe("Running");
   });
 
   it("does not undo what a client writes into status", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p"));
-    await w.settle();
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p"));
+    await cluster.settle();
     const unready = (o: KubeObject): KubeObject => ({
       ...o,
       status: {
@@ -230,143 +231,143 @@ describe("kubelet: pod startup", () => {
         ),
       },
     });
-    await w.ctx.client.resource<Fixture>(PODS).modify("default", "p", unready, { subresource: "status" });
-    await w.pass(60_000);
-    expect(condition(get(w, "p"), "Ready").status).toBe("False");
-    await w.ctx.client
+    await cluster.ctx.client.resource<Fixture>(PODS).modify("default", "p", unready, { subresource: "status" });
+    await cluster.advance(60_000);
+    expect(condition(get(cluster, "p"), "Ready").status).toBe("False");
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, status: { ...o.status, phase: "Failed" } }), { subresource: "status" });
-    await w.pass(60_000);
-    expect(get(w, "p").status.phase).toBe("Failed");
+    await cluster.advance(60_000);
+    expect(get(cluster, "p").status.phase).toBe("Failed");
   });
 
   it("restarts a container whose image is replaced in place", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p"));
-    await w.settle();
-    await w.ctx.client
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p"));
+    await cluster.settle();
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify("default", "p", (o) => ({ ...o, spec: { ...o.spec, containers: [{ name: "c", image: "nginx:1.28" }] } }));
-    await w.settle();
-    const [c] = get(w, "p").status.containerStatuses;
+    await cluster.settle();
+    const [c] = get(cluster, "p").status.containerStatuses;
     expect(c).toMatchObject({
       restartCount: 1,
       image: "docker.io/library/nginx:1.28",
       ready: true,
       lastState: { terminated: { exitCode: 0 } },
     });
-    expect(get(w, "p").status.observedGeneration).toBe(2);
-    expect(w.events.find((e) => e.reason === "Killing")?.message).toBe(
+    expect(get(cluster, "p").status.observedGeneration).toBe(2);
+    expect(cluster.events.find((e) => e.reason === "Killing")?.message).toBe(
       "Container c definition changed, will be restarted",
     );
   });
 
   it("reports ErrImagePull and ImagePullBackOff until the pull succeeds", async () => {
     let broken = true;
-    const w = await world("brisk", {
+    const cluster = await createCluster("brisk", {
       ...createImageBehaviour("known"),
       predictPull: () => (broken ? { ok: false, message: "no such image" } : { ok: true }),
     });
-    await w.add(PODS, pod("p"));
-    await w.pass(1000);
-    expect(get(w, "p").status.containerStatuses[0].state.waiting).toEqual({
+    await cluster.add(PODS, pod("p"));
+    await cluster.advance(1000);
+    expect(get(cluster, "p").status.containerStatuses[0].state.waiting).toEqual({
       reason: "ErrImagePull",
       message: "no such image",
     });
-    await w.pass(2000);
-    expect(get(w, "p").status.containerStatuses[0].state.waiting).toEqual({
+    await cluster.advance(2000);
+    expect(get(cluster, "p").status.containerStatuses[0].state.waiting).toEqual({
       reason: "ImagePullBackOff",
       message: 'Back-off pulling image "nginx:1.27": ErrImagePull: no such image',
     });
-    expect(get(w, "p").status.phase).toBe("Pending");
+    expect(get(cluster, "p").status.phase).toBe("Pending");
     broken = false;
-    await w.pass(20_000);
-    expect(get(w, "p").status.phase).toBe("Running");
+    await cluster.advance(20_000);
+    expect(get(cluster, "p").status.phase).toBe("Running");
   });
 
   it("recovers running pods from their status after a restart, without writes", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p"));
-    await w.settle();
-    const before = get(w, "p");
-    const writes = w.writes.length;
-    createKubelet({ pace: "instant" }).start(w.ctx);
-    await w.settle();
-    expect(w.writes.slice(writes).filter((x) => x.resource === "pods")).toEqual([]);
-    expect(get(w, "p")).toEqual(before);
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p"));
+    await cluster.settle();
+    const before = get(cluster, "p");
+    const writes = cluster.writes.length;
+    createKubelet({ pace: "instant" }).start(cluster.ctx);
+    await cluster.settle();
+    expect(cluster.writes.slice(writes).filter((x) => x.resource === "pods")).toEqual([]);
+    expect(get(cluster, "p")).toEqual(before);
   });
 });
 
 describe("kubelet: pod deletion", () => {
   it("stops the containers, reports the final phase, and then removes the pod", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p"));
-    await w.settle();
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p"));
+    await cluster.settle();
     const seen: string[] = [];
-    w.store(PODS).handle({
+    cluster.store(PODS).handle({
       update: (o) => seen.push(`${o.status.phase}/${o.metadata.deletionGracePeriodSeconds}`),
       delete: () => seen.push("gone"),
     });
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.settle();
     expect(seen).toEqual(["Running/30", "Succeeded/30", "gone"]);
-    expect(w.events.find((e) => e.reason === "Killing")).toMatchObject({
+    expect(cluster.events.find((e) => e.reason === "Killing")).toMatchObject({
       message: "Stopping container c",
       fieldPath: "spec.containers{c}",
     });
   });
 
   it("takes time to stop a pod at the real pace", async () => {
-    const w = await world("real");
-    await w.add(PODS, pod("p"));
-    await w.pass(10_000);
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.pass(500);
-    expect(get(w, "p").status.phase).toBe("Running");
-    await w.pass(1500);
-    expect(get(w, "p")).toBeUndefined();
+    const cluster = await createCluster("real");
+    await cluster.add(PODS, pod("p"));
+    await cluster.advance(10_000);
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.advance(500);
+    expect(get(cluster, "p").status.phase).toBe("Running");
+    await cluster.advance(1500);
+    expect(get(cluster, "p")).toBeUndefined();
   });
 
   it("keeps a terminating pod for shortestStopMs even at the instant pace", async () => {
-    const w = new World();
-    createKubelet({ pace: "instant", shortestStopMs: 250 }).start(w.ctx);
-    for (const node of defaultNodes(1)) await w.add(NODES, node);
-    await w.add(PODS, pod("p"));
-    await w.settle();
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.pass(200);
-    expect(get(w, "p").status.phase).toBe("Running");
-    await w.pass(100);
-    expect(get(w, "p")).toBeUndefined();
+    const cluster = new FakeControlPlane();
+    createKubelet({ pace: "instant", shortestStopMs: 250 }).start(cluster.ctx);
+    for (const node of defaultNodes(1)) await cluster.add(NODES, node);
+    await cluster.add(PODS, pod("p"));
+    await cluster.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.advance(200);
+    expect(get(cluster, "p").status.phase).toBe("Running");
+    await cluster.advance(100);
+    expect(get(cluster, "p")).toBeUndefined();
   });
 
   it.each(["instant", "brisk"] as const)(
     "removes pods together that were deleted in quick succession (%s pace)",
     async (pace) => {
-      const w = new World();
-      createKubelet({ pace, shortestStopMs: 250 }).start(w.ctx);
-      for (const node of defaultNodes(1)) await w.add(NODES, node);
-      for (const name of ["a", "b"]) await w.add(PODS, pod(name));
-      await w.pass(10_020);
-      const there = (): readonly boolean[] => ["a", "b"].map((name) => get(w, name) !== undefined);
-      await w.ctx.client.resource<Fixture>(PODS).delete("default", "a");
-      await w.pass(30);
-      await w.ctx.client.resource<Fixture>(PODS).delete("default", "b");
+      const cluster = new FakeControlPlane();
+      createKubelet({ pace, shortestStopMs: 250 }).start(cluster.ctx);
+      for (const node of defaultNodes(1)) await cluster.add(NODES, node);
+      for (const name of ["a", "b"]) await cluster.add(PODS, pod(name));
+      await cluster.advance(10_020);
+      const there = (): readonly boolean[] => ["a", "b"].map((name) => get(cluster, name) !== undefined);
+      await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "a");
+      await cluster.advance(30);
+      await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "b");
       const seen = new Set<string>();
       for (let i = 0; i < 50; i++) {
         seen.add(there().join());
-        await w.pass(10);
+        await cluster.advance(10);
       }
       expect([...seen]).toEqual(["true,true", "false,false"]);
     },
   );
 
   it("removes a pod without running containers immediately", async () => {
-    const w = new World();
-    createKubelet({ pace: "instant", shortestStopMs: 250 }).start(w.ctx);
-    for (const node of defaultNodes(1)) await w.add(NODES, node);
-    await w.pass(20);
-    await w.add(
+    const cluster = new FakeControlPlane();
+    createKubelet({ pace: "instant", shortestStopMs: 250 }).start(cluster.ctx);
+    for (const node of defaultNodes(1)) await cluster.add(NODES, node);
+    await cluster.advance(20);
+    await cluster.add(
       PODS,
       pod(
         "crash",
@@ -374,41 +375,44 @@ describe("kubelet: pod deletion", () => {
         { annotations: { "simulate.mockube.dev/exit": "1" } },
       ),
     );
-    await w.settle();
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "crash");
-    await w.settle();
-    expect(get(w, "crash")).toBeUndefined();
+    await cluster.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "crash");
+    await cluster.settle();
+    expect(get(cluster, "crash")).toBeUndefined();
   });
 
   it("terminates a pod with finalizers once, and then stops writing", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
-    await w.settle();
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.settle();
-    const writes = w.writes.length;
-    expect(get(w, "p")).toMatchObject({ metadata: { deletionGracePeriodSeconds: 0 }, status: { phase: "Succeeded" } });
-    expect(condition(get(w, "p"), "Ready")).toMatchObject({ status: "False", reason: "PodCompleted" });
-    expect(condition(get(w, "p"), "PodReadyToStartContainers").status).toBe("False");
-    await w.pass(60_000);
-    expect(w.writes.slice(writes).filter((x) => x.resource === "pods")).toEqual([]);
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
+    await cluster.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.settle();
+    const writes = cluster.writes.length;
+    expect(get(cluster, "p")).toMatchObject({
+      metadata: { deletionGracePeriodSeconds: 0 },
+      status: { phase: "Succeeded" },
+    });
+    expect(condition(get(cluster, "p"), "Ready")).toMatchObject({ status: "False", reason: "PodCompleted" });
+    expect(condition(get(cluster, "p"), "PodReadyToStartContainers").status).toBe("False");
+    await cluster.advance(60_000);
+    expect(cluster.writes.slice(writes).filter((x) => x.resource === "pods")).toEqual([]);
   });
 
   it("marks a pod that never ran as Failed", async () => {
-    const w = await world("real");
-    await w.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
-    await w.settle();
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "p");
-    await w.settle();
-    expect(get(w, "p").status.phase).toBe("Failed");
+    const cluster = await createCluster("real");
+    await cluster.add(PODS, pod("p", {}, { finalizers: ["example.com/hold"] }));
+    await cluster.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p");
+    await cluster.settle();
+    expect(get(cluster, "p").status.phase).toBe("Failed");
   });
 
   it("does not reassign a running pod's IP after a restart", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("b"));
-    await w.settle();
-    const running = get(w, "b");
-    const next = new World();
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("b"));
+    await cluster.settle();
+    const running = get(cluster, "b");
+    const next = new FakeControlPlane();
     for (const node of defaultNodes(2)) await next.add(NODES, node);
     await next.add(PODS, pod("a"));
     await next.add(PODS, running);
@@ -418,29 +422,29 @@ describe("kubelet: pod deletion", () => {
   });
 
   it("does not reuse a released IP immediately, and gives hostNetwork pods the node's IP", async () => {
-    const w = await world("instant");
-    await w.add(PODS, pod("a"));
-    await w.settle();
-    await w.ctx.client.resource<Fixture>(PODS).delete("default", "a");
-    await w.settle();
-    await w.add(PODS, pod("a"));
-    await w.add(PODS, pod("h", { hostNetwork: true }));
-    await w.settle();
-    expect(get(w, "a").status.podIP).toBe("10.244.0.3");
-    expect(get(w, "h").status.podIP).toBe("172.18.0.2");
+    const cluster = await createCluster("instant");
+    await cluster.add(PODS, pod("a"));
+    await cluster.settle();
+    await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "a");
+    await cluster.settle();
+    await cluster.add(PODS, pod("a"));
+    await cluster.add(PODS, pod("h", { hostNetwork: true }));
+    await cluster.settle();
+    expect(get(cluster, "a").status.podIP).toBe("10.244.0.3");
+    expect(get(cluster, "h").status.podIP).toBe("172.18.0.2");
   });
 });
 
 describe("kubelet: nodes", () => {
   it("reports any Node that is applied, with an address and a Lease of its own", async () => {
-    const w = await world("instant");
-    await w.add(NODES, {
+    const cluster = await createCluster("instant");
+    await cluster.add(NODES, {
       kind: "Node",
       metadata: { name: "mine", annotations: { "kwok.x-k8s.io/node": "fake" } },
       status: { capacity: { cpu: "4" }, allocatable: { cpu: "3" } },
     });
-    await w.settle();
-    const mine = w.store(NODES).get("", "mine") as KubeObject;
+    await cluster.settle();
+    const mine = cluster.store(NODES).get("", "mine") as KubeObject;
     expect(mine.status).toMatchObject({
       capacity: { cpu: "4" },
       allocatable: { cpu: "3" },
@@ -451,20 +455,20 @@ describe("kubelet: nodes", () => {
       reason: "KubeletReady",
       message: "kubelet is posting ready status",
     });
-    const ips = w
+    const ips = cluster
       .store(NODES)
       .list()
       .map((n) => n.status.addresses[0].address);
     expect(new Set(ips).size).toBe(3);
-    const lease = w.store(LEASES).get("kube-node-lease", "mine") as KubeObject;
+    const lease = cluster.store(LEASES).get("kube-node-lease", "mine") as KubeObject;
     expect(lease.spec).toMatchObject({
       holderIdentity: "mine",
       leaseDurationSeconds: 40,
       renewTime: "2025-01-01T00:00:00.000000Z",
     });
-    await w.pass(10_000);
-    await w.ctx.heartbeats.renewLeases();
-    expect(w.store(LEASES).get("kube-node-lease", "mine")?.spec.renewTime).toBe("2025-01-01T00:00:10.000000Z");
+    await cluster.advance(10_000);
+    await cluster.ctx.heartbeats.renewLeases();
+    expect(cluster.store(LEASES).get("kube-node-lease", "mine")?.spec.renewTime).toBe("2025-01-01T00:00:10.000000Z");
   });
 
   it("spreads the default nodes over three zones", () => {

@@ -5,26 +5,26 @@ import { createAddressAllocator } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
 import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import type { Fixture } from "../support/fixture.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 
 /** A cluster with one node, `n`, whose kubelet runs. */
 async function clusterWith(node: Partial<Node> & { annotations?: Record<string, string> } = {}) {
-  const world = new World();
+  const cluster = new FakeControlPlane();
   const { annotations = {}, ...more } = node;
-  const running = runNodes(world.ctx, {
+  const running = runNodes(cluster.ctx, {
     network: createAddressAllocator(),
     release: DEFAULT_RELEASE,
     leaseRenewMs: 10_000,
   });
-  await world.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
-  await world.settle();
+  await cluster.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
+  await cluster.settle();
   return {
-    world,
+    cluster,
     running,
-    status: () => world.store(NODES).get("", "n")?.status,
-    lease: () => world.store(LEASES).get("kube-node-lease", "n")?.spec,
+    status: () => cluster.store(NODES).get("", "n")?.status,
+    lease: () => cluster.store(LEASES).get("kube-node-lease", "n")?.spec,
   };
 }
 
@@ -57,13 +57,15 @@ describe("a node", () => {
     running.stop();
   });
   it("mirrors added and removed extended resources in allocatable", async () => {
-    const { world, status, running } = await clusterWith();
+    const { cluster, status, running } = await clusterWith();
     const change = async (gpus: string | undefined) => {
-      const node = world.store(NODES).get("", "n") as Node;
+      const node = cluster.store(NODES).get("", "n") as Node;
       const { "nvidia.com/gpu": _, ...others } = node.status?.capacity ?? {};
       const capacity = { ...others, ...(gpus ? { "nvidia.com/gpu": gpus } : {}) };
-      await world.ctx.client.resource<Node>(NODES).updateStatus("", { ...node, status: { ...node.status, capacity } });
-      await world.settle();
+      await cluster.ctx.client
+        .resource<Node>(NODES)
+        .updateStatus("", { ...node, status: { ...node.status, capacity } });
+      await cluster.settle();
       return status()?.allocatable;
     };
     expect(await change("4")).toMatchObject({ "nvidia.com/gpu": "4", cpu: "32" });
@@ -78,50 +80,50 @@ describe("a node", () => {
   });
 
   it("renews its Lease when a client reads it, at most every ten seconds", async () => {
-    const { world, lease, running } = await clusterWith();
+    const { cluster, lease, running } = await clusterWith();
     expect(lease()).toMatchObject({ holderIdentity: "n", leaseDurationSeconds: 40, renewTime: at(0) });
-    await world.pass(20_000);
+    await cluster.advance(20_000);
     expect(lease().renewTime).toBe(at(0));
-    await world.ctx.heartbeats.renewLeases();
+    await cluster.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(20));
-    await world.pass(9000);
-    await world.ctx.heartbeats.renewLeases();
+    await cluster.advance(9000);
+    await cluster.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(20));
-    expect(new Set(world.writes.filter((w) => w.resource === "leases").map((w) => w.user))).toEqual(
+    expect(new Set(cluster.writes.filter((w) => w.resource === "leases").map((w) => w.user))).toEqual(
       new Set(["system:node:n"]),
     );
     running.stop();
   });
   it("renews its lease regularly while a client watches it", async () => {
-    const { world, lease, running } = await clusterWith();
-    const leave = world.ctx.heartbeats.registerWatch();
+    const { cluster, lease, running } = await clusterWith();
+    const leave = cluster.ctx.heartbeats.registerWatch();
     for (const second of [10, 20, 30]) {
-      await world.pass(10_000);
+      await cluster.advance(10_000);
       expect(lease().renewTime).toBe(at(second));
     }
     leave();
-    await world.pass(10_000);
+    await cluster.advance(10_000);
     expect(lease().renewTime).toBe(at(30));
     running.stop();
   });
   it("renews a Lease whose renewTime is in the future", async () => {
-    const { world, lease, running } = await clusterWith();
-    await world.ctx.client
+    const { cluster, lease, running } = await clusterWith();
+    await cluster.ctx.client
       .resource<Fixture>(LEASES)
       .modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
-    await world.pass(10_000);
-    await world.ctx.heartbeats.renewLeases();
+    await cluster.advance(10_000);
+    await cluster.ctx.heartbeats.renewLeases();
     expect(lease().renewTime).toBe(at(10));
     running.stop();
   });
   it("keeps its stop time as the Lease's renewTime", async () => {
-    const { world, lease, running } = await clusterWith();
-    expect(world.ctx.heartbeats.isBeating("n")).toBe(true);
-    await world.pass(20_000);
-    await world.ctx.client.resource<Fixture>(NODES).modify("", "n", stop);
-    await world.pass(20_000);
-    await world.ctx.heartbeats.renewLeases();
-    expect([lease().renewTime, world.ctx.heartbeats.isBeating("n")]).toEqual([at(20), false]);
+    const { cluster, lease, running } = await clusterWith();
+    expect(cluster.ctx.heartbeats.isBeating("n")).toBe(true);
+    await cluster.advance(20_000);
+    await cluster.ctx.client.resource<Fixture>(NODES).modify("", "n", stop);
+    await cluster.advance(20_000);
+    await cluster.ctx.heartbeats.renewLeases();
+    expect([lease().renewTime, cluster.ctx.heartbeats.isBeating("n")]).toEqual([at(20), false]);
     running.stop();
   });
 });

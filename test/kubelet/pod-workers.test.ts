@@ -3,7 +3,7 @@ import type { Node, Pod } from "../../client/api.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { createPodWorkers, type PodWorkersOptions } from "../../kubelet/pod-workers/index.js";
 import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/runtime.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const node: Node = { metadata: { name: "n" }, spec: {} };
 const created: Pod = {
@@ -17,16 +17,16 @@ const deleted: Pod = {
 
 /** Pod workers whose dependencies record their calls. The API always returns `pod`. */
 function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
-  const world = new World();
+  const cluster = new FakeControlPlane();
   const runtimes = new Map<string, PodRuntime>();
   const calls: string[] = [];
   const api = { pod: created };
   const of = (pod: Pod): PodRuntime => {
-    const runtime = runtimes.get(pod.metadata.uid ?? "") ?? newRuntime(pod, world.clock.now());
+    const runtime = runtimes.get(pod.metadata.uid ?? "") ?? newRuntime(pod, cluster.clock.now());
     runtimes.set(runtime.uid, runtime);
     return runtime;
   };
-  const workers = createPodWorkers(world.ctx, {
+  const workers = createPodWorkers(cluster.ctx, {
     pace: "instant",
     shortestStopMs: 0,
     podOf: () => api.pod,
@@ -75,10 +75,10 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
   const update = async (pod = api.pod): Promise<string[]> => {
     api.pod = pod;
     workers.update("a/p");
-    await world.settle();
+    await cluster.settle();
     return calls.splice(0);
   };
-  return { workers, world, calls, update };
+  return { workers, cluster, calls, update };
 }
 
 describe("a pod worker", () => {
@@ -88,10 +88,10 @@ describe("a pod worker", () => {
     expect(await update()).toEqual([]);
   });
   it("writes intermediate statuses while a step takes time", async () => {
-    const { update, workers, world, calls } = workersWith({ pace: "real" });
+    const { update, workers, cluster, calls } = workersWith({ pace: "real" });
     expect(await update()).toEqual(["status: waiting"]);
-    expect(workers.stageEndsAt(created)).toBe(world.clock.now() + 1000);
-    await world.pass(10_000);
+    expect(workers.stageEndsAt(created)).toBe(cluster.clock.now() + 1000);
+    await cluster.advance(10_000);
     expect(calls).toEqual(["status: waiting", "status: running, ready"]);
   });
   it("terminates a deleted pod, and then removes it with a UID precondition", async () => {
@@ -132,14 +132,14 @@ describe("a pod worker", () => {
       setUp: () => [],
       onMountsChanged: () => {},
     };
-    const { update, workers, world, calls } = workersWith({ volumes });
+    const { update, workers, cluster, calls } = workersWith({ volumes });
     await update();
     areReady = true;
     workers.retry("volumes", "other");
-    await world.settle();
+    await cluster.settle();
     expect(calls).toEqual([]);
     workers.retry("volumes", "a");
-    await world.settle();
+    await cluster.settle();
     expect(calls).toEqual(["status: running, ready"]);
   });
 });

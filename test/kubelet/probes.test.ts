@@ -1,72 +1,79 @@
 import { describe, expect, it } from "vitest";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const HTTP = { httpGet: { path: "/", port: 80 }, periodSeconds: 5, failureThreshold: 2 };
 
 /** A pod with probes, and annotations that make them fail. */
-const run = (told: Record<string, string>, container: object, spec: object = {}): Promise<World> =>
+const run = (annotations: Record<string, string>, container: object, spec: object = {}): Promise<FakeControlPlane> =>
   onePod(
     "instant",
     { containers: [{ name: "c", image: "i:1", ...container }], ...spec },
     {
       annotations: Object.fromEntries(
-        Object.entries(told).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
+        Object.entries(annotations).map(([what, value]) => [`simulate.mockube.dev/${what}`, value]),
       ),
     },
   );
-const now = (w: World) => {
-  const { state, started, ready, restartCount } = statusOf(w).containerStatuses[0];
+const now = (cluster: FakeControlPlane) => {
+  const { state, started, ready, restartCount } = statusOf(cluster).containerStatuses[0];
   return [state.waiting?.reason ?? Object.keys(state)[0], started, ready, restartCount];
 };
-const said = (w: World): string[] =>
-  w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => `${e.type} ${e.reason} ${e.message}`);
+const probeEvents = (cluster: FakeControlPlane): string[] =>
+  cluster.events
+    .filter((e) => ["Unhealthy", "Killing"].includes(e.reason))
+    .map((e) => `${e.type} ${e.reason} ${e.message}`);
 
 describe("probe periods and thresholds", () => {
   it("probes readiness each period, emits an Event per failure, and honours successThreshold", async () => {
-    const w = await run({ ready: "12s" }, { readinessProbe: { ...HTTP, successThreshold: 2, initialDelaySeconds: 3 } });
-    expect(now(w)).toEqual(["running", true, false, 0]);
-    expect(said(w)).toEqual([]);
-    await w.pass(3_000);
-    expect(said(w)).toEqual(["Warning Unhealthy Readiness probe failed: HTTP probe failed with statuscode: 503"]);
-    expect(w.events.find((e) => e.reason === "Unhealthy")?.fieldPath).toBe("spec.containers{c}");
+    const cluster = await run(
+      { ready: "12s" },
+      { readinessProbe: { ...HTTP, successThreshold: 2, initialDelaySeconds: 3 } },
+    );
+    expect(now(cluster)).toEqual(["running", true, false, 0]);
+    expect(probeEvents(cluster)).toEqual([]);
+    await cluster.advance(3_000);
+    expect(probeEvents(cluster)).toEqual([
+      "Warning Unhealthy Readiness probe failed: HTTP probe failed with statuscode: 503",
+    ]);
+    expect(cluster.events.find((e) => e.reason === "Unhealthy")?.fieldPath).toBe("spec.containers{c}");
     // rounds at 3 and 8 s fail, those at 13 and 18 s pass
-    await w.pass(10_000);
-    expect([said(w).length, ...now(w)]).toEqual([2, "running", true, false, 0]);
-    await w.pass(5_000);
-    expect(now(w)).toEqual(["running", true, true, 0]);
-    await w.pass(60_000);
-    expect(said(w)).toHaveLength(2);
+    await cluster.advance(10_000);
+    expect([probeEvents(cluster).length, ...now(cluster)]).toEqual([2, "running", true, false, 0]);
+    await cluster.advance(5_000);
+    expect(now(cluster)).toEqual(["running", true, true, 0]);
+    await cluster.advance(60_000);
+    expect(probeEvents(cluster)).toHaveLength(2);
   });
 
   it.each(["instant", "brisk"] as const)(
     "honours initialDelaySeconds only above five minutes at the %s pace",
     async (pace) => {
-      const started = (initialDelaySeconds: number): Promise<World> =>
+      const started = (initialDelaySeconds: number): Promise<FakeControlPlane> =>
         onePod(
           pace,
           { containers: [{ name: "c", image: "i:1", readinessProbe: { ...HTTP, initialDelaySeconds } }] },
           {},
         );
       const usual = await started(300);
-      await usual.pass(5_000);
+      await usual.advance(5_000);
       expect(now(usual)).toEqual(["running", true, true, 0]);
       const held = await started(330);
-      await held.pass(329_000);
+      await held.advance(329_000);
       expect(now(held)).toEqual(["running", true, false, 0]);
-      await held.pass(5_000);
+      await held.advance(5_000);
       expect(now(held)).toEqual(["running", true, true, 0]);
     },
   );
 
   it("does not restart a container for readiness failures", async () => {
-    const w = await run({ ready: "never" }, { readinessProbe: HTTP });
-    await w.pass(60_000);
-    expect([said(w).length, ...now(w)]).toEqual([13, "running", true, false, 0]);
+    const cluster = await run({ ready: "never" }, { readinessProbe: HTTP });
+    await cluster.advance(60_000);
+    expect([probeEvents(cluster).length, ...now(cluster)]).toEqual([13, "running", true, false, 0]);
   });
 
   it("runs no other probe until the startup probe passes", async () => {
-    const w = await run(
+    const cluster = await run(
       { startup: "7s", live: "0s" },
       {
         startupProbe: { ...HTTP, failureThreshold: 30 },
@@ -74,23 +81,30 @@ describe("probe periods and thresholds", () => {
         readinessProbe: HTTP,
       },
     );
-    await w.pass(5_000);
-    expect(now(w)).toEqual(["running", false, false, 0]);
-    expect(said(w)).toEqual(
+    await cluster.advance(5_000);
+    expect(now(cluster)).toEqual(["running", false, false, 0]);
+    expect(probeEvents(cluster)).toEqual(
       Array.from({ length: 2 }, () => "Warning Unhealthy Startup probe failed: HTTP probe failed with statuscode: 503"),
     );
-    await w.pass(5_000);
-    expect(now(w)).toEqual(["running", true, true, 0]);
-    expect(said(w).at(-1)).toBe("Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500");
+    await cluster.advance(5_000);
+    expect(now(cluster)).toEqual(["running", true, true, 0]);
+    expect(probeEvents(cluster).at(-1)).toBe(
+      "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
+    );
   });
 
   it("restarts the container when the startup probe reaches failureThreshold", async () => {
-    const w = await run({ startup: "never" }, { startupProbe: HTTP });
-    await w.pass(5_000);
+    const cluster = await run({ startup: "never" }, { startupProbe: HTTP });
+    await cluster.advance(5_000);
     // the new container is probed immediately
-    expect(said(w).map((text) => text.split(" ")[1])).toEqual(["Unhealthy", "Unhealthy", "Killing", "Unhealthy"]);
-    expect(said(w)[2]).toBe("Normal Killing Container c failed startup probe, will be restarted");
-    expect(now(w)).toEqual(["running", false, false, 1]);
+    expect(probeEvents(cluster).map((text) => text.split(" ")[1])).toEqual([
+      "Unhealthy",
+      "Unhealthy",
+      "Killing",
+      "Unhealthy",
+    ]);
+    expect(probeEvents(cluster)[2]).toBe("Normal Killing Container c failed startup probe, will be restarted");
+    expect(now(cluster)).toEqual(["running", false, false, 1]);
   });
 
   it.each([
@@ -102,24 +116,27 @@ describe("probe periods and thresholds", () => {
   ])(
     "kills the container on liveness failure with restartPolicy %s",
     async (restartPolicy, message, phase, container) => {
-      const w = await run({ live: "8s" }, { livenessProbe: HTTP }, { restartPolicy });
-      await w.pass(9_000);
-      expect(said(w)).toEqual([]);
-      await w.pass(6_000);
-      expect(said(w)).toEqual([
+      const cluster = await run({ live: "8s" }, { livenessProbe: HTTP }, { restartPolicy });
+      await cluster.advance(9_000);
+      expect(probeEvents(cluster)).toEqual([]);
+      await cluster.advance(6_000);
+      expect(probeEvents(cluster)).toEqual([
         "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
         "Warning Unhealthy Liveness probe failed: HTTP probe failed with statuscode: 500",
         `Normal Killing ${message}`,
       ]);
-      expect([statusOf(w).phase, now(w)]).toEqual([phase, container]);
+      expect([statusOf(cluster).phase, now(cluster)]).toEqual([phase, container]);
     },
   );
 
   it("enters CrashLoopBackOff after repeated liveness failures", async () => {
-    const w = await run({ live: "0s" }, { livenessProbe: HTTP });
-    await w.pass(10_000);
-    expect(now(w)).toEqual(["CrashLoopBackOff", false, false, 1]);
-    expect(statusOf(w).containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 0, reason: "Completed" });
+    const cluster = await run({ live: "0s" }, { livenessProbe: HTTP });
+    await cluster.advance(10_000);
+    expect(now(cluster)).toEqual(["CrashLoopBackOff", false, false, 1]);
+    expect(statusOf(cluster).containerStatuses[0].lastState.terminated).toMatchObject({
+      exitCode: 0,
+      reason: "Completed",
+    });
   });
 
   it.each([
@@ -127,16 +144,16 @@ describe("probe periods and thresholds", () => {
     ["a gRPC", { grpc: { port: 1 } }, 'service unhealthy (responded with "NOT_SERVING")'],
     ["an exec", { exec: { command: ["false"] } }, ""],
   ])("reports the failure message of %s probe", async (_title, probe, output) => {
-    const w = await run({ ready: "never" }, { readinessProbe: { ...probe, periodSeconds: 5 } });
-    expect(said(w)).toEqual([`Warning Unhealthy Readiness probe failed: ${output}`]);
+    const cluster = await run({ ready: "never" }, { readinessProbe: { ...probe, periodSeconds: 5 } });
+    expect(probeEvents(cluster)).toEqual([`Warning Unhealthy Readiness probe failed: ${output}`]);
   });
 
   it("causes no writes or Events for passing probes", async () => {
-    const w = await run({}, { readinessProbe: HTTP, livenessProbe: HTTP, startupProbe: HTTP });
-    expect(now(w)).toEqual(["running", true, true, 0]);
-    const writes = (): number => w.writes.filter(({ resource }) => resource === "pods").length;
+    const cluster = await run({}, { readinessProbe: HTTP, livenessProbe: HTTP, startupProbe: HTTP });
+    expect(now(cluster)).toEqual(["running", true, true, 0]);
+    const writes = (): number => cluster.writes.filter(({ resource }) => resource === "pods").length;
     const before = writes();
-    await w.pass(3_600_000);
-    expect([writes(), said(w).length]).toEqual([before, 0]);
+    await cluster.advance(3_600_000);
+    expect([writes(), probeEvents(cluster).length]).toEqual([before, 0]);
   });
 });

@@ -3,7 +3,7 @@ import { createInformers } from "../../client/informers.js";
 import { createAddressIndex } from "../../kubelet/addresses.js";
 import { STOPPED_ANNOTATION as STOPPED_NODE } from "../../kubelet/node/status.js";
 import { createProxyPorts, type ProxyPorts } from "../../kubelet/proxy-server.js";
-import { world } from "../server/pipeline/world.js";
+import { createPipeline } from "../server/pipeline/test-pipeline.js";
 
 const [NODE_1, NODE_2, STOPPED, LEAVING] = ["172.18.0.2", "172.18.0.3", "172.18.0.4", "172.18.0.5"];
 const LOOPBACK = "127.0.0.1";
@@ -12,9 +12,9 @@ const CLIENT = "10.244.1.9";
 let ports: ProxyPorts;
 
 beforeAll(async () => {
-  const made = await world();
+  const pipeline = await createPipeline();
   const node = (name: string, address: string, more: object = {}) =>
-    made.create(`nodes/${name}`, { ...more, status: { addresses: [{ type: "InternalIP", address }] } });
+    pipeline.create(`nodes/${name}`, { ...more, status: { addresses: [{ type: "InternalIP", address }] } });
   await node("node-1", NODE_1);
   await node("node-2", NODE_2);
   await node("stopped", STOPPED, { metadata: { annotations: { [STOPPED_NODE]: "true" } } });
@@ -22,14 +22,14 @@ beforeAll(async () => {
     spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler", effect: "NoSchedule" }] },
   });
   const service = (name: string, healthCheckNodePort: number, more: object = {}) =>
-    made.create(`services/${name}`, {
+    pipeline.create(`services/${name}`, {
       ...more,
       spec: { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort, ports: [{ port: 80 }] },
     });
   await service("web", 30100);
   await service("other", 30101, { metadata: { labels: { "service.kubernetes.io/service-proxy-name": "mine" } } });
   const slice = (name: string, addressType: string, endpoints: readonly object[]) =>
-    made.create(`endpointslices/${name}`, {
+    pipeline.create(`endpointslices/${name}`, {
       metadata: { labels: { "kubernetes.io/service-name": "web" } },
       addressType,
       ports: [{ port: 80 }],
@@ -48,7 +48,7 @@ beforeAll(async () => {
   // the same address with another port counts once
   await slice("web-2", "IPv4", [at("10.244.1.2", "node-1")]);
   await slice("web-6", "IPv6", [at("fd00::1", "node-2")]);
-  const informers = createInformers(made.services);
+  const informers = createInformers(pipeline.services);
   ports = createProxyPorts({
     informers,
     addresses: createAddressIndex(informers, () => undefined),
@@ -79,7 +79,7 @@ describe("kube-proxy's HTTP endpoints", () => {
     expect(ports(address, port, from)).toBeUndefined();
   });
   it("reports node eligibility at /healthz, but not at /livez", () => {
-    const ask = (address: string, path: string) => {
+    const request = (address: string, path: string) => {
       const { status, body } = ports(address, 10256, CLIENT)?.(path) ?? {};
       return [status, body?.startsWith("{") ? JSON.parse(body) : body];
     };
@@ -90,15 +90,15 @@ describe("kube-proxy's HTTP endpoints", () => {
       healthy: true,
       status: { IPv4: { lastUpdated: time, healthy: true } },
     };
-    expect(ask(NODE_1, "/healthz")).toEqual([200, { ...health, nodeEligible: true }]);
-    expect(ask(LEAVING, "/healthz")).toEqual([503, { ...health, nodeEligible: false }]);
-    expect(ask(LEAVING, "/livez")).toEqual([200, health]);
-    expect(ask(NODE_1, "/nothing")).toEqual([404, "404 page not found\n"]);
+    expect(request(NODE_1, "/healthz")).toEqual([200, { ...health, nodeEligible: true }]);
+    expect(request(LEAVING, "/healthz")).toEqual([503, { ...health, nodeEligible: false }]);
+    expect(request(LEAVING, "/livez")).toEqual([200, health]);
+    expect(request(NODE_1, "/nothing")).toEqual([404, "404 page not found\n"]);
   });
   it("serves /proxyMode on the node's loopback", () => {
-    const ask = (path: string) => ports(NODE_1, 10249, LOOPBACK)?.(path);
-    expect(ask("/proxyMode")).toMatchObject({ status: 200, body: "iptables" });
-    expect(ask("/metrics")).toMatchObject({ status: 501, body: "mockube has no metrics of kube-proxy\n" });
-    expect(ask("/nothing")?.status).toBe(404);
+    const request = (path: string) => ports(NODE_1, 10249, LOOPBACK)?.(path);
+    expect(request("/proxyMode")).toMatchObject({ status: 200, body: "iptables" });
+    expect(request("/metrics")).toMatchObject({ status: 501, body: "mockube has no metrics of kube-proxy\n" });
+    expect(request("/nothing")?.status).toBe(404);
   });
 });

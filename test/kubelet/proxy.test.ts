@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { createInformers } from "../../client/informers.js";
 import { createAddressIndex } from "../../kubelet/addresses.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
-import { world } from "../server/pipeline/world.js";
+import { createPipeline } from "../server/pipeline/test-pipeline.js";
 
 const WEB = "10.96.0.9";
 const LOCAL = "10.96.0.12";
@@ -16,8 +16,9 @@ let route: ServiceProxy;
 let now = 0;
 
 beforeAll(async () => {
-  const made = await world();
-  const service = (name: string, spec: object, more: object = {}) => made.create(`services/${name}`, { spec, ...more });
+  const pipeline = await createPipeline();
+  const service = (name: string, spec: object, more: object = {}) =>
+    pipeline.create(`services/${name}`, { spec, ...more });
   const slice = (
     name: string,
     service: string,
@@ -25,7 +26,7 @@ beforeAll(async () => {
     endpoints: readonly object[],
     more: object = {},
   ) =>
-    made.create(`endpointslices/${name}`, {
+    pipeline.create(`endpointslices/${name}`, {
       metadata: { labels: { "kubernetes.io/service-name": service } },
       addressType: "IPv4",
       ports,
@@ -42,7 +43,7 @@ beforeAll(async () => {
     ["node-1", NODE_1, "a"],
     ["node-2", NODE_2, "b"],
   ])
-    await made.create(`nodes/${name}`, {
+    await pipeline.create(`nodes/${name}`, {
       metadata: { labels: { "topology.kubernetes.io/zone": zone } },
       status: { addresses: [{ type: "InternalIP", address }] },
     });
@@ -50,8 +51,8 @@ beforeAll(async () => {
     ["one", "node-1", ONE],
     ["two", "node-2", TWO],
   ]) {
-    const pod = await made.create(`pods/${name}`, { spec: { nodeName, containers: [{ name: "c", image: "i" }] } });
-    await made.put(`pods/${name}/status`, { ...pod, status: { phase: "Running", podIP, podIPs: [{ ip: podIP }] } });
+    const pod = await pipeline.create(`pods/${name}`, { spec: { nodeName, containers: [{ name: "c", image: "i" }] } });
+    await pipeline.put(`pods/${name}/status`, { ...pod, status: { phase: "Running", podIP, podIPs: [{ ip: podIP }] } });
   }
   const ports = [
     { containerPort: 8080, hostPort: 5000, hostIP: "127.0.0.1" },
@@ -59,10 +60,10 @@ beforeAll(async () => {
     { containerPort: 8082, hostPort: 5000, hostIP: NODE_1, protocol: "UDP" },
     { containerPort: 8083, hostPort: 5001 },
   ];
-  const open = await made.create("pods/open", {
+  const open = await pipeline.create("pods/open", {
     spec: { nodeName: "node-1", containers: [{ name: "c", image: "i", ports }] },
   });
-  await made.put("pods/open/status", {
+  await pipeline.put("pods/open/status", {
     ...open,
     status: { phase: "Running", podIP: "10.244.1.30", podIPs: [{ ip: "10.244.1.30" }] },
   });
@@ -141,7 +142,7 @@ beforeAll(async () => {
     [{ port: 80 }],
     Array.from({ length: 50 }, (_, i) => at(`10.0.2.${i + 1}`, READY)),
   );
-  const informers = createInformers(made.services);
+  const informers = createInformers(pipeline.services);
   route = createProxy({
     informers,
     addresses: createAddressIndex(informers, () => undefined),

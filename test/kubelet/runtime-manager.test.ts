@@ -14,7 +14,7 @@ import {
   stopContainer,
 } from "../../kubelet/runtime-manager/runtime.js";
 import { startPodContainer } from "../../kubelet/runtime-manager/starting.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const NOW = Date.parse("2025-01-01T00:00:00Z");
 const pod: Pod = {
@@ -130,9 +130,9 @@ describe("the runtime manager", () => {
   });
 
   it("recovers a running pod's state once, and drops it when the pod is removed", () => {
-    const world = new World();
+    const cluster = new FakeControlPlane();
     const recovered: string[] = [];
-    const manager = createRuntimeManager(world.ctx, {
+    const manager = createRuntimeManager(cluster.ctx, {
       network: createAddressAllocator(),
       behaviourOn: () => createImageBehaviour("any"),
       configLookup: () => () => undefined,

@@ -10,8 +10,8 @@ import { createLogs } from "../../kubelet/logs/index.js";
 import { createFolders } from "../../kubelet/programs/folders.js";
 import { createStreamingRuntime } from "../../kubelet/serving.js";
 import type { Fixture } from "../support/fixture.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 import { PODS } from "./one-pod.js";
-import { World } from "./world.js";
 
 export interface SimulatedNodeOptions {
   readonly pace?: Pace;
@@ -23,13 +23,13 @@ export interface SimulatedNodeOptions {
 export const sh = (script: string): string[] => ["sh", "-c", script];
 
 export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: SimulatedNodeOptions = {}) {
-  const world = new World();
+  const cluster = new FakeControlPlane();
   const folder = mkdtempSync(path.join(tmpdir(), "mockube-node-"));
-  const now = () => world.clock.now();
+  const now = () => cluster.clock.now();
   const runtime = createContainers({
-    clock: world.clock,
+    clock: cluster.clock,
     stateFolder: folder,
-    activity: world.activity,
+    activity: cluster.activity,
     strict,
     ask: async () => undefined,
     wake: (address) => kubelet.containerAccess.wakeAddress(address),
@@ -50,16 +50,16 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
   const dns = { address: "10.96.0.10", domain: "cluster.local" };
   const environment = { folders: createFolders(folder, containers.hostPath), dns };
   const kubelet = createKubelet({ pace, programRuntime: { containers, logs, environment } });
-  let running = await kubelet.start(world.ctx);
+  let running = await kubelet.start(cluster.ctx);
   onTestFinished(() => {
     running.stop();
     logs.stop();
     rmSync(folder, { recursive: true, force: true });
   });
-  await world.add({ group: "", version: "v1", resource: "nodes" }, defaultNodes(1)[0]);
+  await cluster.add({ group: "", version: "v1", resource: "nodes" }, defaultNodes(1)[0]);
 
-  const pods = world.ctx.client.resource<Fixture>(PODS);
-  const pod = (name = "p") => world.store(PODS).get("default", name) as Fixture;
+  const pods = cluster.ctx.client.resource<Fixture>(PODS);
+  const pod = (name = "p") => cluster.store(PODS).get("default", name) as Fixture;
   const streams = createStreamingRuntime({
     containerAccess: kubelet.containerAccess,
     logs,
@@ -75,7 +75,7 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
   });
   /** The statuses that the kubelet has written, oldest first. */
   const statuses = () =>
-    world.writes
+    cluster.writes
       .filter(({ resource, subresource }) => resource === "pods" && subresource === "status")
       .map(({ object }) => object?.status);
 
@@ -84,28 +84,28 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
     statuses,
     /** How many programs have been started. */
     startCount: () => startCount,
-    pass: (seconds: number) => world.pass(seconds * 1000),
+    pass: (seconds: number) => cluster.advance(seconds * 1000),
     /** The last status that was written for a container, even if its pod is gone. */
     status(container = "c") {
       const { initContainerStatuses = [], containerStatuses } = statuses().at(-1);
       return [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container);
     },
     events: (...reasons: string[]) =>
-      world.events
+      cluster.events
         .filter(({ about, reason }) => about.startsWith("Pod/") && (reasons.length === 0 || reasons.includes(reason)))
         .map(({ reason, message }) => `${reason}: ${message}`),
     skipped: (container = "c") => kubelet.containerAccess.skippedCommands(keyOf(container).uid, container),
     /** The host path of a file on the node's disk. */
     nodeFile: (file: string) => path.join(environment.folders.path("node", "node-0"), file),
     async create(spec: object, metadata: object = {}) {
-      await world.add(PODS, {
+      await cluster.add(PODS, {
         apiVersion: "v1",
         kind: "Pod",
         metadata: { name: "p", namespace: "default", uid: "00000000-0000-4000-8000-000000000000", ...metadata },
         spec: { nodeName: "node-0", ...spec },
         status: { phase: "Pending", conditions: [] },
       });
-      await world.settle();
+      await cluster.settle();
     },
     async setImage(container: string, image: string) {
       const update = (specs?: Fixture[]) => specs?.map((spec) => (spec.name === container ? { ...spec, image } : spec));
@@ -113,32 +113,32 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict }: 
         ...rest,
         spec: { ...spec, containers: update(spec.containers), initContainers: update(spec.initContainers) },
       }));
-      await world.settle();
+      await cluster.settle();
     },
     async annotate(annotations: Record<string, string>) {
       await pods.modify("default", "p", (current) => ({ ...current, metadata: { ...current.metadata, annotations } }));
-      await world.settle();
+      await cluster.settle();
     },
     async delete(gracePeriodSeconds?: number) {
       await pods.delete("default", "p", { gracePeriodSeconds });
-      await world.settle();
+      await cluster.settle();
     },
     async log(container = "c", options: { previous?: boolean; timestamps?: boolean } = {}) {
       let text = "";
       for await (const chunk of await streams.logs(keyOf(container), options)) text += Buffer.from(chunk).toString();
-      await world.settle();
+      await cluster.settle();
       return text;
     },
     async exec(container: string, script: string) {
       const exitCode = await (await streams.exec(keyOf(container), sh(script), {}, undefined)).exited;
-      await world.settle();
+      await cluster.settle();
       return exitCode;
     },
     /** Stops the kubelet and its programs, and starts another one. */
     async restart() {
       running.stop();
-      running = await kubelet.start(world.ctx);
-      await world.settle();
+      running = await kubelet.start(cluster.ctx);
+      await cluster.settle();
     },
   };
 }

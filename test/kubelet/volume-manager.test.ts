@@ -4,7 +4,7 @@ import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Pod } from "../../client/api.js";
 import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
 import { createVolumeManager } from "../../kubelet/volume-manager/index.js";
-import { World } from "./world.js";
+import { FakeControlPlane } from "./fake-control-plane.js";
 
 const podWith = (volume: Omit<Volume, "name">): Pod => ({
   metadata: { namespace: "a", name: "p", uid: "u" },
@@ -27,16 +27,16 @@ const volume = (spec: object = {}): KubeObject => ({
 
 /** The manager of a cluster that has these objects, and on each node a file `/data/file`. */
 async function managerOf(objects: readonly KubeObject[] = []) {
-  const world = new World();
+  const cluster = new FakeControlPlane();
   const woken: string[] = [];
   const refOf = ({ metadata: { namespace }, spec }: KubeObject) =>
     namespace ? PERSISTENT_VOLUME_CLAIMS : spec.claimRef ? PERSISTENT_VOLUMES : NODES;
-  for (const object of objects) await world.add(refOf(object), object);
-  const manager = createVolumeManager(world.ctx, {
+  for (const object of objects) await cluster.add(refOf(object), object);
+  const manager = createVolumeManager(cluster.ctx, {
     pace: "instant",
     nodeIP: () => "",
-    client: () => world.ctx.client,
-    recorder: (node) => world.ctx.recorder("kubelet", node),
+    client: () => cluster.ctx.client,
+    recorder: (node) => cluster.ctx.recorder("kubelet", node),
     configLookup: (namespace) => (_, name) =>
       namespace === "a" && name === "there" ? { metadata: { name }, data: { key: "1" } } : undefined,
     isPrepared: () => true,
@@ -45,7 +45,7 @@ async function managerOf(objects: readonly KubeObject[] = []) {
     findRuntime: () => undefined,
     wake: (key) => woken.push(key),
   });
-  return { manager, world, woken };
+  return { manager, cluster, woken };
 }
 
 describe("the volume manager", () => {
@@ -92,7 +92,7 @@ describe("the volume manager", () => {
       spec: {},
       status: {},
     };
-    const { manager, world, woken } = await managerOf([
+    const { manager, cluster, woken } = await managerOf([
       node,
       claim("Bound"),
       volume({ csi: { driver: "d", volumeHandle: "h" } }),
@@ -103,8 +103,8 @@ describe("the volume manager", () => {
       ["pv"],
     ]);
     const status = { volumesAttached: [{ name: "kubernetes.io/csi/d^h", devicePath: "" }] };
-    await world.ctx.client.resource(NODES).modify("", "n", (now) => ({ ...now, status }));
-    await world.settle();
+    await cluster.ctx.client.resource(NODES).modify("", "n", (now) => ({ ...now, status }));
+    await cluster.settle();
     expect([manager.areReady(claimed), woken]).toEqual([true, ["a/p"]]);
     manager.stop();
   });

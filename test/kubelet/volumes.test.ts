@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
 import type { Fixture } from "../support/fixture.js";
+import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
-import type { World } from "./world.js";
 
 const ref = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });
 const [CLAIMS, VOLUMES, CONFIG_MAPS, SECRETS] = [
@@ -18,49 +18,49 @@ const mounting = (...names: string[]): object => ({
   volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })),
 });
 const claimed = (name: string): object => ({ name, persistentVolumeClaim: { claimName: `${name}-claim` } });
-const run = (spec: object): Promise<World> => onePod("instant", spec, { uid: "pod" });
+const run = (spec: object): Promise<FakeControlPlane> => onePod("instant", spec, { uid: "pod" });
 /** The pod's warning Events, each with its count. */
-const warnings = (w: World): string[] => {
-  const all = w.events
+const warnings = (cluster: FakeControlPlane): string[] => {
+  const all = cluster.events
     .filter((e) => e.about === "Pod/p" && e.type === "Warning")
     .map((e) => `${e.reason}: ${e.message}`);
   return [...new Set(all)].map((text) => `${all.filter((t) => t === text).length} ${text}`);
 };
 /** A claim `d-claim` that is bound to a volume. */
-async function bind(w: World, volume: object = {}, claim: object = {}): Promise<void> {
-  await w.add(VOLUMES, { metadata: { name: "pv" }, spec: { claimRef: { uid: "claim" }, ...volume } });
-  await w.add(CLAIMS, {
+async function bind(cluster: FakeControlPlane, volume: object = {}, claim: object = {}): Promise<void> {
+  await cluster.add(VOLUMES, { metadata: { name: "pv" }, spec: { claimRef: { uid: "claim" }, ...volume } });
+  await cluster.add(CLAIMS, {
     metadata: { name: "d-claim", namespace: "default", uid: "claim", ...claim },
     spec: { volumeName: "pv" },
     status: { phase: "Bound" },
   });
-  await w.settle();
+  await cluster.settle();
 }
 const unable = (volumes: string, why: string): string =>
   `FailedMount: Unable to attach or mount volumes: unmounted volumes=[${volumes}], unattached volumes=[], failed to process volumes=[${volumes}]: ${why}`;
 
 describe("kubelet: unusable claims", () => {
   it("emits FailedMount for missing and unbound claims every ten seconds", async () => {
-    const w = await run({ containers: [mounting("d", "e")], volumes: [claimed("d"), claimed("e")] });
-    await w.add(CLAIMS, { metadata: { name: "e-claim", namespace: "default" }, status: { phase: "Pending" } });
-    expect(warnings(w)).toEqual([]);
-    await w.pass(20_400);
+    const cluster = await run({ containers: [mounting("d", "e")], volumes: [claimed("d"), claimed("e")] });
+    await cluster.add(CLAIMS, { metadata: { name: "e-claim", namespace: "default" }, status: { phase: "Pending" } });
+    expect(warnings(cluster)).toEqual([]);
+    await cluster.advance(20_400);
     const absent =
       'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
-    expect(warnings(w)).toEqual([
+    expect(warnings(cluster)).toEqual([
       `3 ${unable("d e", `${absent}; error processing PVC default/e-claim: PVC is not bound`)}`,
     ]);
-    expect([statusOf(w).phase, statusOf(w).containerStatuses[0].state]).toEqual([
+    expect([statusOf(cluster).phase, statusOf(cluster).containerStatuses[0].state]).toEqual([
       "Pending",
       { waiting: { reason: "ContainerCreating" } },
     ]);
   });
 
   it("rejects a Block volume in volumeMounts and a Filesystem volume in volumeDevices", async () => {
-    const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
-    await bind(w, { volumeMode: "Block" });
-    await w.pass(300);
-    expect(warnings(w)).toEqual([
+    const cluster = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
+    await bind(cluster, { volumeMode: "Block" });
+    await cluster.advance(300);
+    expect(warnings(cluster)).toEqual([
       `1 ${unable("d", "volume d has volumeMode Block, but is specified in volumeMounts")}`,
     ]);
     const other = await run({
@@ -68,41 +68,41 @@ describe("kubelet: unusable claims", () => {
       volumes: [claimed("d")],
     });
     await bind(other);
-    await other.pass(300);
+    await other.advance(300);
     expect(warnings(other)).toEqual([
       `1 ${unable("d", "volume d has volumeMode Filesystem, but is specified in volumeDevices")}`,
     ]);
-    expect([statusOf(w).phase, statusOf(other).phase]).toEqual(["Pending", "Pending"]);
+    expect([statusOf(cluster).phase, statusOf(other).phase]).toEqual(["Pending", "Pending"]);
   });
 
   it("rejects an ephemeral volume's claim that the pod does not own", async () => {
-    const w = await run({ containers: [mounting("d")], volumes: [{ name: "d", ephemeral: {} }] });
-    await bind(w, {}, { name: "p-d" });
-    await w.pass(300);
-    expect(warnings(w)).toEqual([
+    const cluster = await run({ containers: [mounting("d")], volumes: [{ name: "d", ephemeral: {} }] });
+    await bind(cluster, {}, { name: "p-d" });
+    await cluster.advance(300);
+    expect(warnings(cluster)).toEqual([
       `1 ${unable("d", "PVC default/p-d was not created for pod default/p (pod is not owner)")}`,
     ]);
   });
 
   it("rejects a PV whose claimRef has another UID", async () => {
-    const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
-    await bind(w, { claimRef: { uid: "old" } });
-    await w.pass(300);
+    const cluster = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
+    await bind(cluster, { claimRef: { uid: "old" } });
+    await cluster.advance(300);
     const why = "found PV object pv but its pv.Spec.ClaimRef.UID old does not point to claim.UID claim";
-    expect(warnings(w)).toEqual([`1 ${unable("d", `error processing PVC default/d-claim: ${why}`)}`]);
+    expect(warnings(cluster)).toEqual([`1 ${unable("d", `error processing PVC default/d-claim: ${why}`)}`]);
   });
 
   it("starts the pod without warnings once the claim is bound", async () => {
-    const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
-    await bind(w);
-    await w.pass(60_000);
-    expect([statusOf(w).phase, warnings(w)]).toEqual(["Running", []]);
+    const cluster = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
+    await bind(cluster);
+    await cluster.advance(60_000);
+    expect([statusOf(cluster).phase, warnings(cluster)]).toEqual(["Running", []]);
   });
 
   it("ignores a volume that no container mounts", async () => {
-    const w = await run({ volumes: [claimed("d"), { name: "e", configMap: { name: "absent" } }] });
-    await w.pass(1_000);
-    expect([statusOf(w).phase, warnings(w)]).toEqual(["Running", []]);
+    const cluster = await run({ volumes: [claimed("d"), { name: "e", configMap: { name: "absent" } }] });
+    await cluster.advance(1_000);
+    expect([statusOf(cluster).phase, warnings(cluster)]).toEqual(["Running", []]);
   });
 });
 
@@ -127,28 +127,28 @@ describe("kubelet: missing volume sources", () => {
       "[configmap references non-existent config key: no, container other not found]",
     ],
   ])("reports a projected volume's %s", async (_, sources, why) => {
-    const w = await run({
+    const cluster = await run({
       nodeName: undefined,
       containers: [mounting("v")],
       volumes: [{ name: "v", projected: { sources } }],
     });
-    await w.add(CONFIG_MAPS, { metadata: { name: "there", namespace: "default" }, data: { yes: "1" } });
-    await w.ctx.client
+    await cluster.add(CONFIG_MAPS, { metadata: { name: "there", namespace: "default" }, data: { yes: "1" } });
+    await cluster.ctx.client
       .resource<Fixture>(PODS)
       .modify("default", "p", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "node-0" } }));
-    await w.settle();
-    expect(warnings(w)).toEqual([failed(why)]);
+    await cluster.settle();
+    expect(warnings(cluster)).toEqual([failed(why)]);
   });
 
   it("reports a setup error and a missing claim in separate Events", async () => {
-    const w = await run({
+    const cluster = await run({
       containers: [mounting("v", "d")],
       volumes: [{ name: "v", downwardAPI: { items: [resource] } }, claimed("d")],
     });
-    await w.pass(400);
+    await cluster.advance(400);
     const why =
       'error processing PVC default/d-claim: failed to fetch PVC from API server: persistentvolumeclaims "d-claim" not found';
-    expect(warnings(w)).toEqual([
+    expect(warnings(cluster)).toEqual([
       failed("container other not found"),
       `1 FailedMount: Unable to attach or mount volumes: unmounted volumes=[d v], unattached volumes=[], failed to process volumes=[d]: ${why}`,
     ]);
@@ -169,11 +169,11 @@ describe("kubelet: missing volume sources", () => {
       "container other not found",
     ],
   ])("reports CreateContainerConfigError for %s", async (_title, container, message) => {
-    const w = await run({
+    const cluster = await run({
       containers: [{ name: "c", image: "i:1", ...container }],
       volumes: [{ name: "v", emptyDir: {} }],
     });
-    expect(statusOf(w).containerStatuses[0].state).toEqual({
+    expect(statusOf(cluster).containerStatuses[0].state).toEqual({
       waiting: { reason: "CreateContainerConfigError", message },
     });
   });
@@ -183,16 +183,16 @@ describe("a missing image pull Secret", () => {
   const text =
     "Unable to retrieve some image pull secrets (absent, gone); attempting to pull the image may not succeed.";
   it("causes a warning at every sync until it exists, but does not block the pod", async () => {
-    const w = await run({ imagePullSecrets: [{ name: "absent" }, {}, { name: "gone" }] });
-    expect([statusOf(w).phase, w.events.find((e) => e.about === "Pod/p")?.reason]).toEqual([
+    const cluster = await run({ imagePullSecrets: [{ name: "absent" }, {}, { name: "gone" }] });
+    expect([statusOf(cluster).phase, cluster.events.find((e) => e.about === "Pod/p")?.reason]).toEqual([
       "Running",
       "FailedToRetrieveImagePullSecret",
     ]);
-    await w.pass(121_000);
-    expect(warnings(w)).toEqual([`3 FailedToRetrieveImagePullSecret: ${text}`]);
-    for (const name of ["absent", "gone"]) await w.add(SECRETS, { metadata: { name, namespace: "default" } });
-    await w.pass(600_000);
-    expect(warnings(w)).toEqual([`3 FailedToRetrieveImagePullSecret: ${text}`]);
+    await cluster.advance(121_000);
+    expect(warnings(cluster)).toEqual([`3 FailedToRetrieveImagePullSecret: ${text}`]);
+    for (const name of ["absent", "gone"]) await cluster.add(SECRETS, { metadata: { name, namespace: "default" } });
+    await cluster.advance(600_000);
+    expect(warnings(cluster)).toEqual([`3 FailedToRetrieveImagePullSecret: ${text}`]);
   });
 });
 
@@ -202,18 +202,18 @@ describe("kubelet: node-specific volumes", () => {
   const failed = (why: string): string => `1 FailedMount: MountVolume.SetUp failed for volume "v" : ${why}`;
   const verdict = async (...sources: object[]): Promise<string[]> => {
     const volumes = sources.map((source, i) => ({ name: i === 0 ? "v" : `v${i}`, ...source }));
-    const w = await run({ containers: [mounting(...volumes.map((v) => v.name))], volumes });
-    return [statusOf(w).phase, ...warnings(w)];
+    const cluster = await run({ containers: [mounting(...volumes.map((v) => v.name))], volumes });
+    return [statusOf(cluster).phase, ...warnings(cluster)];
   };
   const path = (path: string, type?: string): object => ({ hostPath: { path, type } });
 
   it("rejects a PV whose node affinity does not match", async () => {
-    const w = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
+    const cluster = await run({ containers: [mounting("d")], volumes: [claimed("d")] });
     const terms = [
       { matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["elsewhere"] }] },
     ];
-    await bind(w, { nodeAffinity: { required: { nodeSelectorTerms: terms } } });
-    expect([statusOf(w).phase, ...warnings(w)]).toEqual([
+    await bind(cluster, { nodeAffinity: { required: { nodeSelectorTerms: terms } } });
+    expect([statusOf(cluster).phase, ...warnings(cluster)]).toEqual([
       "Pending",
       '1 FailedMount: MountVolume.NodeAffinity check failed for volume "pv" : no matching NodeSelectorTerms',
     ]);
@@ -246,8 +246,8 @@ describe("kubelet: node-specific volumes", () => {
         path("/data", "Directory"),
       ),
     ).toEqual(["Running"]);
-    const w = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...path("/data/a") }] });
-    await w.add(PODS, {
+    const cluster = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...path("/data/a") }] });
+    await cluster.add(PODS, {
       metadata: { name: "q", namespace: "default" },
       spec: {
         nodeName: "node-0",
@@ -256,8 +256,8 @@ describe("kubelet: node-specific volumes", () => {
       },
       status: { phase: "Pending" },
     });
-    await w.settle();
-    expect(w.store(PODS).get("default", "q")?.status.phase).toBe("Running");
+    await cluster.settle();
+    expect(cluster.store(PODS).get("default", "q")?.status.phase).toBe("Running");
   });
 
   it("rejects an inline CSI volume until its driver supports the Ephemeral mode", async () => {
@@ -267,32 +267,32 @@ describe("kubelet: node-specific volumes", () => {
       "Pending",
       failed(`kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: ${unknown}`),
     ]);
-    const w = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...csi }] });
-    await w.add(drivers, {
+    const cluster = await run({ containers: [mounting("v")], volumes: [{ name: "v", ...csi }] });
+    await cluster.add(drivers, {
       metadata: { name: "secrets-store.csi.k8s.io" },
       spec: { volumeLifecycleModes: ["Persistent"] },
     });
-    await w.pass(500);
-    expect(warnings(w)[1]).toBe(
+    await cluster.advance(500);
+    expect(warnings(cluster)[1]).toBe(
       failed(
         'kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver secrets-store.csi.k8s.io (only supports ["Persistent"])',
       ),
     );
-    await w.ctx.client
+    await cluster.ctx.client
       .resource<Fixture>(drivers)
       .modify("", "secrets-store.csi.k8s.io", (d) => ({ ...d, spec: { volumeLifecycleModes: ["Ephemeral"] } }));
-    await w.pass(2_000);
-    expect(statusOf(w).phase).toBe("Running");
+    await cluster.advance(2_000);
+    expect(statusOf(cluster).phase).toBe("Running");
   });
 
   it("emits two SuccessfulMountVolume Events for a block device", async () => {
-    const w = await run({
+    const cluster = await run({
       containers: [{ name: "c", image: "i:1", volumeDevices: [{ name: "d", devicePath: "/dev/x" }] }],
       volumes: [claimed("d")],
     });
-    await w.add(drivers, { metadata: { name: "x" }, spec: { attachRequired: false } });
-    await bind(w, { volumeMode: "Block", csi: { driver: "x", volumeHandle: "h" } });
-    expect(w.events.filter((e) => e.reason === "SuccessfulMountVolume").map((e) => e.message)).toEqual([
+    await cluster.add(drivers, { metadata: { name: "x" }, spec: { attachRequired: false } });
+    await bind(cluster, { volumeMode: "Block", csi: { driver: "x", volumeHandle: "h" } });
+    expect(cluster.events.filter((e) => e.reason === "SuccessfulMountVolume").map((e) => e.message)).toEqual([
       'MapVolume.MapPodDevice succeeded for volume "pv" globalMapPath "/var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/pv/dev"',
       'MapVolume.MapPodDevice succeeded for volume "pv" volumeMapPath "/var/lib/kubelet/pods/pod/volumeDevices/kubernetes.io~csi"',
     ]);
@@ -308,9 +308,9 @@ describe("an image volume", () => {
     ],
   });
   it("is pulled before the container's image", async () => {
-    const w = await onePod("instant", mounting("nginx:1.27"), {});
+    const cluster = await onePod("instant", mounting("nginx:1.27"), {});
     expect(
-      w.events
+      cluster.events
         .filter((e) => e.reason === "Pulling" || e.reason === "Pulled")
         .map((e) => e.message.replace(/ in .*/, "")),
     ).toEqual([
@@ -320,8 +320,8 @@ describe("an image volume", () => {
     ]);
   });
   it("causes ImagePullBackOff if its image does not exist", async () => {
-    const w = await onePod("instant", mounting("nginx:1.161"), {});
-    expect(statusOf(w).containerStatuses[0].state.waiting).toMatchObject({
+    const cluster = await onePod("instant", mounting("nginx:1.161"), {});
+    expect(statusOf(cluster).containerStatuses[0].state.waiting).toMatchObject({
       reason: "ImagePullBackOff",
       message: expect.stringMatching(/^Back-off pulling image "nginx:1.161": ErrImagePull: .*not found$/),
     });

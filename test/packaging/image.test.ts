@@ -15,7 +15,7 @@ const instructions = stage
   .trim()
   .split("\n")
   .map((line) => line.split(/ (.*)/s) as [string, string]);
-const said = (name: string): string => instructions.find(([word]) => word === name)?.[1] ?? "";
+const argumentsOf = (name: string): string => instructions.find(([word]) => word === name)?.[1] ?? "";
 
 /** Some builds of Node, such as conda-forge's, bring their own libraries. Those go where the loader looks by default. */
 const libraryPathInImage = (library: string): string =>
@@ -72,7 +72,7 @@ if (process.platform === "linux" && process.getuid?.() === 0)
         PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         HOME: "/home/node",
         ...Object.fromEntries(
-          said("ENV")
+          argumentsOf("ENV")
             .split(" ")
             .map((variable) => variable.split("=")),
         ),
@@ -80,19 +80,19 @@ if (process.platform === "linux" && process.getuid?.() === 0)
       for (const [instruction, words] of instructions) {
         if (instruction === "COPY") {
           const [, from, to] = /^--from=build (\S+) (\S+)$/.exec(words) ?? [];
-          copyBuilt(from, path.join(root, said("WORKDIR"), to));
+          copyBuilt(from, path.join(root, argumentsOf("WORKDIR"), to));
         }
         if (instruction === "RUN") execFileSync("chroot", [root, "/bin/sh", "-c", words], { env });
       }
-      expect(statSync(path.join(root, said("VOLUME"))).uid).toBe(1000);
-      expect(said("USER")).toBe("node");
+      expect(statSync(path.join(root, argumentsOf("VOLUME"))).uid).toBe(1000);
+      expect(argumentsOf("USER")).toBe("node");
 
       const enter = ["--userspec=1000:1000", root];
       expect(
         execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "lab", "list"], { env, encoding: "utf8" }),
       ).toContain("first-pod");
       // the image's command, but on any free port, and on a second loopback address in place of the container's
-      const command = [...JSON.parse(said("ENTRYPOINT")), ...JSON.parse(said("CMD"))].map((word) =>
+      const command = [...JSON.parse(argumentsOf("ENTRYPOINT")), ...JSON.parse(argumentsOf("CMD"))].map((word) =>
         word === "0.0.0.0" ? "127.0.0.2" : word,
       );
       const child = spawn("chroot", [...enter, "/usr/bin/env", ...command, "--port", "0", "--dns-port", "0"], {
@@ -100,18 +100,19 @@ if (process.platform === "linux" && process.getuid?.() === 0)
         stdio: ["ignore", "pipe", "pipe"],
       });
       const ended = once(child, "exit");
-      let [told, complaints] = ["", ""];
+      let [reported, complaints] = ["", ""];
       child.stderr.setEncoding("utf8").on("data", (text) => {
         complaints += text;
       });
       for await (const text of child.stdout.setEncoding("utf8")) {
-        told += text;
-        if (told.includes("export KUBECONFIG=")) break;
+        reported += text;
+        if (reported.includes("export KUBECONFIG=")) break;
       }
-      if (!told.includes("export KUBECONFIG=")) throw new Error(`it ended with ${await ended}: ${told}${complaints}`);
-      const port = /API +https:\/\/127\.0\.0\.2:(\d+)/.exec(told)?.[1];
-      const [node, ...args] = JSON.parse(/ CMD (\[.*\])$/.exec(said("HEALTHCHECK"))?.[1] ?? "[]").map((word: string) =>
-        word.replace("6443", String(port)).replace("127.0.0.1", "127.0.0.2"),
+      if (!reported.includes("export KUBECONFIG="))
+        throw new Error(`it ended with ${await ended}: ${reported}${complaints}`);
+      const port = /API +https:\/\/127\.0\.0\.2:(\d+)/.exec(reported)?.[1];
+      const [node, ...args] = JSON.parse(/ CMD (\[.*\])$/.exec(argumentsOf("HEALTHCHECK"))?.[1] ?? "[]").map(
+        (word: string) => word.replace("6443", String(port)).replace("127.0.0.1", "127.0.0.2"),
       );
       expect(spawnSync("chroot", [...enter, "/usr/bin/env", node, ...args], { env }).status).toBe(0);
       expect(readFileSync(path.join(root, "state/kubeconfig"), "utf8")).toContain(`:${port}`);
@@ -120,7 +121,7 @@ if (process.platform === "linux" && process.getuid?.() === 0)
         execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "status"], { env, encoding: "utf8" }),
       ).toContain(`:${port}`);
       expect(statSync(path.join(root, "shared")).uid).toBe(1000);
-      const [, page, token] = /(http:\/\/127\.0\.0\.2:\d+)\/#(\S+)/.exec(told) ?? [];
+      const [, page, token] = /(http:\/\/127\.0\.0\.2:\d+)\/#(\S+)/.exec(reported) ?? [];
       const nodes = async (authorization: string): Promise<number> =>
         (await fetch(`${page}/api/v1/nodes`, { headers: { authorization } })).status;
       expect([await nodes(""), await nodes(`Bearer ${token}`)]).toEqual([401, 200]);

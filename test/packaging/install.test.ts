@@ -49,10 +49,10 @@ func TestTheShopOpens(t *testing.T) {
 `;
 
 let packages: string;
-let told: string;
+let text: string;
 beforeAll(() => {
   packages = project({});
-  told = release(packages, REPOSITORY);
+  text = release(packages, REPOSITORY);
 });
 
 /** A user's project, with the release packages in it. */
@@ -102,10 +102,10 @@ describe("installing a release outside the repository", () => {
       stdio: ["ignore", "pipe", "ignore"],
     });
     const ended = once(child, "exit");
-    let said = "";
+    let output = "";
     for await (const text of child.stdout.setEncoding("utf8")) {
-      said += text;
-      if (!said.includes("export KUBECONFIG=")) continue;
+      output += text;
+      if (!output.includes("export KUBECONFIG=")) continue;
       expect(shell("kubectl --kubeconfig kubeconfig get nodes -o name", folder, surroundings())).toContain(
         "node/node-0",
       );
@@ -113,7 +113,7 @@ describe("installing a release outside the repository", () => {
       break;
     }
     await ended;
-    expect(said).toContain("mockube is ready");
+    expect(output).toContain("mockube is ready");
   });
 
   // the machine may have neither Python nor Go: .ci/run says which languages were tried
@@ -123,8 +123,8 @@ describe("installing a release outside the repository", () => {
     (job) => {
       const folder = shop(job === "python" ? { "test_shop.py": IN_PYTHON } : {});
       const env = job === "python" ? withPython(folder) : surroundings();
-      const said = jobs[job].steps.flatMap(({ run }) => (run ? [shell(run, folder, env)] : []));
-      expect(said.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
+      const output = jobs[job].steps.flatMap(({ run }) => (run ? [shell(run, folder, env)] : []));
+      expect(output.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
     },
   );
   it("pins the version of each action in the GitHub Actions example", () => {
@@ -155,7 +155,7 @@ describe("the release", () => {
     expect(sums.match(/\S+\.(tgz|whl|zip)$/gm)).toHaveLength(3);
   });
   it("prints the publish command for each package", () => {
-    const commands = told.split("\n").filter((line) => line.startsWith("  "));
+    const commands = text.split("\n").filter((line) => line.startsWith("  "));
     expect(commands.map((command) => command.trim().split(" /")[0])).toEqual([
       "npm publish",
       "python3 -m twine upload",

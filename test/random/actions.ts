@@ -3,15 +3,15 @@ import { setImmediate } from "node:timers/promises";
 import type { ManualClock } from "../../cluster/index.js";
 import { checkAtRest } from "./convergence.js";
 import { IMAGES, NAMESPACES, NODES, SERVICE_TYPES, WORKLOADS } from "./manifests.js";
+import type { Simulation } from "./simulation.js";
 import * as user from "./user-actions.js";
-import type { World } from "./world.js";
 
 export interface Action {
   /** How often it is chosen, relative to the other actions of its group. */
   readonly weight: number;
   /** The possible values of each argument. */
   readonly args: readonly (readonly (string | number)[])[];
-  run(world: World, ...args: string[]): unknown;
+  run(simulation: Simulation, ...args: string[]): unknown;
 }
 
 const action = (weight: number, args: Action["args"], run: Action["run"]): Action => ({ weight, args, run });
@@ -53,8 +53,8 @@ export const USER_ACTIONS: Readonly<Record<string, Action>> = {
   "crash-container": action(2, [INDEX], ({ current }, index) => user.crashContainer(current, Number(index))),
   "delete-claim": action(2, [INDEX], ({ current }, index) => user.deleteClaim(current, Number(index))),
   "delete-namespace": action(1, [["team"]], ({ current }, name) => user.deleteNamespace(current, name)),
-  write: action(12, [INDEX, ["a", "b"]], (world, index, file) =>
-    user.writeFile(world.current, Number(index), file, `content-${world.nextNumber()}`),
+  write: action(12, [INDEX, ["a", "b"]], (simulation, index, file) =>
+    user.writeFile(simulation.current, Number(index), file, `content-${simulation.nextNumber()}`),
   ),
   cordon: action(1, [NODES], ({ current }, node) => user.setCordoned(current, node, true)),
   drain: action(1, [NODES], ({ current }, node) => user.drain(current, node)),
@@ -65,12 +65,12 @@ export const USER_ACTIONS: Readonly<Record<string, Action>> = {
 
 /** These may interrupt a cluster that is still busy with a user's action. */
 export const CLUSTER_ACTIONS: Readonly<Record<string, Action>> = {
-  fork: action(3, [], (world) => world.fork()),
-  switch: action(2, [[0, 1, 2]], (world, index) => world.switchTo(Number(index))),
-  snapshot: action(2, [], (world) => world.snapshot()),
-  "save-snapshot": action(2, [], (world) => world.saveNamedSnapshot()),
-  restore: action(4, [INDEX], (world, index) => world.restore(Number(index))),
-  restart: action(3, [[0, 0, 0, 70, 4000, -70, -4000]], (world, downtime) => world.restart(ms(downtime))),
+  fork: action(3, [], (simulation) => simulation.fork()),
+  switch: action(2, [[0, 1, 2]], (simulation, index) => simulation.switchTo(Number(index))),
+  snapshot: action(2, [], (simulation) => simulation.snapshot()),
+  "save-snapshot": action(2, [], (simulation) => simulation.saveNamedSnapshot()),
+  restore: action(4, [INDEX], (simulation, index) => simulation.restore(Number(index))),
+  restart: action(3, [[0, 0, 0, 70, 4000, -70, -4000]], (simulation, downtime) => simulation.restart(ms(downtime))),
   advance: action(5, [SECONDS], ({ current }, seconds) => current.cluster.time.advance(ms(seconds))),
   // as after the machine has slept: all timers are late
   leap: action(1, [SECONDS], ({ current: { cluster } }, seconds) =>
@@ -103,7 +103,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   rest: action(0, [], ({ current }) => checkAtRest(current)),
 };
 
-export async function perform(world: World, line: string): Promise<void> {
+export async function perform(simulation: Simulation, line: string): Promise<void> {
   const [name, ...args] = line.split(" ");
-  await ACTIONS[name].run(world, ...args);
+  await ACTIONS[name].run(simulation, ...args);
 }

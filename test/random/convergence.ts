@@ -4,8 +4,9 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import type { Cluster } from "../../cluster/index.js";
-import type { Doc } from "../support/http.js";
+import type { Json } from "../support/http.js";
 import { NODES, WORKLOADS, workloadResource } from "./manifests.js";
+import type { Instance } from "./simulation.js";
 import {
   claimOf,
   isReady,
@@ -18,7 +19,6 @@ import {
   shell,
 } from "./state.js";
 import { requireEqual, Violation } from "./violation.js";
-import type { Instance } from "./world.js";
 
 /** Longer than the longest retry delay of a controller, which is 1000 s. */
 const QUIET_MS = 20 * 60_000;
@@ -50,7 +50,7 @@ async function waitForMinReady(cluster: Cluster): Promise<void> {
     (pod) => isReady(pod) && WORKLOADS[pod.metadata.labels.app].spec?.minReadySeconds,
   );
   const readySince = pods.map(({ status }) =>
-    Date.parse(status.conditions.find(({ type }: Doc) => type === "Ready").lastTransitionTime),
+    Date.parse(status.conditions.find(({ type }: Json) => type === "Ready").lastTransitionTime),
   );
   await cluster.time.advance(Math.max(0, ...readySince.map((time) => time - cluster.clock.now())));
 }
@@ -68,10 +68,10 @@ async function comeToRest(cluster: Cluster): Promise<void> {
   }
 }
 
-const podsOf = (pods: readonly Doc[], namespace: string, app: string): Doc[] =>
+const podsOf = (pods: readonly Json[], namespace: string, app: string): Json[] =>
   pods.filter(({ metadata }) => metadata.namespace === namespace && metadata.labels.app === app);
 
-async function checkEndpoints(cluster: Cluster, pods: readonly Doc[]): Promise<void> {
+async function checkEndpoints(cluster: Cluster, pods: readonly Json[]): Promise<void> {
   const slices = await listAll(cluster, "endpointslices", "discovery.k8s.io");
   for (const service of (await listAll(cluster, "services")).filter(({ spec }) => spec.selector?.app)) {
     const { selector, publishNotReadyAddresses } = service.spec;
@@ -88,20 +88,20 @@ async function checkEndpoints(cluster: Cluster, pods: readonly Doc[]): Promise<v
   }
 }
 
-async function checkReplicas({ cluster, model }: Instance, pods: readonly Doc[]): Promise<void> {
+async function checkReplicas({ cluster, model }: Instance, pods: readonly Json[]): Promise<void> {
   const invariant = "every workload has its pods";
   const expected: string[] = [];
   for (const [key, workload] of model.workloads) {
     const isDaemonSet = WORKLOADS[workload.name].kind === "DaemonSet";
     expected.push(...Array(isDaemonSet ? NODES.length : workload.replicas).fill(`${key} ${workload.image} ready`));
   }
-  const describe = (pod: Doc): string => {
+  const describe = (pod: Json): string => {
     const state = isTerminating(pod) ? "terminating" : isReady(pod) ? "ready" : pod.status.phase;
     return `${pod.metadata.namespace}/${pod.metadata.labels.app} ${pod.spec.containers[0].image} ${state}`;
   };
   requireEqual(invariant, "the list of pods", pods.map(describe).sort(), expected.sort());
   for (const [key, { namespace, name }] of model.workloads) {
-    const { status }: Doc = await cluster.client.resource(workloadResource(name)).get(namespace, name);
+    const { status }: Json = await cluster.client.resource(workloadResource(name)).get(namespace, name);
     requireEqual(
       invariant,
       `the available count of ${key}`,
@@ -123,11 +123,11 @@ async function checkConnections({ cluster, model }: Instance): Promise<void> {
   }
 }
 
-async function checkCleanUp(cluster: Cluster, pods: readonly Doc[]): Promise<void> {
+async function checkCleanUp(cluster: Cluster, pods: readonly Json[]): Promise<void> {
   const claims = await listAll(cluster, "persistentvolumeclaims");
   const used = pods.flatMap((pod) => claimOf(pod, claims) ?? []);
   const attachments = await listAll(cluster, "volumeattachments", "storage.k8s.io");
-  const isAttachedForPod = ({ spec }: Doc): boolean =>
+  const isAttachedForPod = ({ spec }: Json): boolean =>
     pods.some(
       (pod) =>
         pod.spec.nodeName === spec.nodeName &&

@@ -1,15 +1,15 @@
 /** Compares the answers of the cluster's DNS server with the Services and EndpointSlices. */
 import { Resolver } from "node:dns/promises";
-import type { Doc } from "../support/http.js";
+import type { Json } from "../support/http.js";
+import type { Instance } from "./simulation.js";
 import { listAll, readyEndpoints } from "./state.js";
 import { requireEqual } from "./violation.js";
-import type { Instance } from "./world.js";
 
 /**
  * The addresses by name, without `.svc.cluster.local`. Source: the Kubernetes DNS specification, sections 2.3.1 and
  * 2.4.1.
  */
-function expectedRecords(service: Doc, endpoints: readonly Doc[]): [string, string[]][] {
+function expectedRecords(service: Json, endpoints: readonly Json[]): [string, string[]][] {
   const name = `${service.metadata.name}.${service.metadata.namespace}`;
   const { clusterIP } = service.spec;
   return [

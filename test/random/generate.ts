@@ -1,7 +1,7 @@
 import { seededRandom } from "../../cluster/random.js";
 import { type Action, CLUSTER_ACTIONS, PAUSES, USER_ACTIONS } from "./actions.js";
 import { NODES } from "./manifests.js";
-import type { Settings } from "./world.js";
+import type { Settings } from "./simulation.js";
 
 export interface Sequence {
   readonly settings: Settings;

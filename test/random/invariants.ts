@@ -4,9 +4,9 @@ import path from "node:path";
 import { checkDns } from "./dns.js";
 import { CLAIM_PATH, EMPTY_DIR_PATH } from "./manifests.js";
 import type { Files } from "./model.js";
+import type { Instance } from "./simulation.js";
 import { claimOf, isTerminating, keyOf, listAll, reachablePods, shell } from "./state.js";
 import { requireEqual, requireUnique, Violation } from "./violation.js";
-import type { Instance } from "./world.js";
 
 async function checkAddresses({ cluster, model }: Instance): Promise<void> {
   const invariant = "a running pod has a unique IP";

@@ -1,8 +1,8 @@
 import { perform } from "./actions.js";
 import type { Sequence } from "./generate.js";
 import { checkInvariants } from "./invariants.js";
+import { Simulation } from "./simulation.js";
 import { Violation } from "./violation.js";
-import { World } from "./world.js";
 
 export interface Failure {
   /** The index of the step that failed. */
@@ -10,11 +10,11 @@ export interface Failure {
   readonly violation: Violation;
 }
 
-async function runStep(world: World, step: string): Promise<void> {
-  for (const action of step.split("; ")) await perform(world, action);
-  for (const { cluster } of world.instances) await cluster.settle();
-  for (const instance of world.instances) await checkInvariants(instance);
-  if (world.errors.length > 0) throw new Violation("the cluster logs no error", world.errors[0]);
+async function runStep(simulation: Simulation, step: string): Promise<void> {
+  for (const action of step.split("; ")) await perform(simulation, action);
+  for (const { cluster } of simulation.instances) await cluster.settle();
+  for (const instance of simulation.instances) await checkInvariants(instance);
+  if (simulation.errors.length > 0) throw new Violation("the cluster logs no error", simulation.errors[0]);
 }
 
 /**
@@ -35,12 +35,12 @@ function withTimeout(step: Promise<void>): Promise<void> {
 
 /** Runs a sequence on a new cluster, up to its first failure. */
 export async function run({ settings, steps }: Sequence): Promise<Failure | undefined> {
-  const world = new World(settings);
+  const simulation = new Simulation(settings);
   try {
-    await world.start();
+    await simulation.start();
     for (const [step, actions] of steps.entries()) {
       try {
-        await withTimeout(runStep(world, actions));
+        await withTimeout(runStep(simulation, actions));
       } catch (error) {
         return {
           step,
@@ -51,6 +51,6 @@ export async function run({ settings, steps }: Sequence): Promise<Failure | unde
     }
     return undefined;
   } finally {
-    await world.stop();
+    await simulation.stop();
   }
 }

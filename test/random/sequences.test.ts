@@ -1,7 +1,7 @@
 /** Fixed sequences, for situations that the few seeds of a normal test run may not reach. */
 import { describe, expect, it } from "vitest";
 import { run } from "./runner.js";
-import type { Settings } from "./world.js";
+import type { Settings } from "./simulation.js";
 
 async function expectInvariants(steps: string[], settings: Partial<Settings> = {}) {
   expect(

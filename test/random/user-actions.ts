@@ -5,7 +5,7 @@
 import { isNotFound } from "../../client/index.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
-import type { Doc } from "../support/http.js";
+import type { Json } from "../support/http.js";
 import {
   CLAIM_PATH,
   core,
@@ -16,10 +16,10 @@ import {
   workloadResource,
 } from "./manifests.js";
 import { allowClaimDeletion, type ExpectedClaim, isRetained } from "./model.js";
+import type { Instance } from "./simulation.js";
 import { claimOf, isTerminating, keyOf, listAll, reachablePods, shell } from "./state.js";
-import type { Instance } from "./world.js";
 
-const pick = (objects: readonly Doc[], index: number): Doc | undefined => objects[index % objects.length];
+const pick = (objects: readonly Json[], index: number): Json | undefined => objects[index % objects.length];
 
 async function ignoreNotFound(request: Promise<unknown>): Promise<void> {
   await request.catch((error) => {
@@ -149,7 +149,7 @@ export async function deleteNamespace({ cluster, model }: Instance, name: string
 }
 
 /** Whether an earlier action will delete the claim. */
-async function isCondemned(instance: Instance, claim: Doc): Promise<boolean> {
+async function isCondemned(instance: Instance, claim: Json): Promise<boolean> {
   return (
     isTerminating(claim) ||
     !isRetained(instance.model, claim.metadata) ||

@@ -28,13 +28,13 @@ beforeAll(() => {
     }
     // npm 10 runs `prepare` despite --ignore-scripts
     writeFileSync(path.join(empty, "package.json"), JSON.stringify({ ...manifest, scripts: {} }));
-    const told = execFileSync("npm", ["pack", "--dry-run", "--json", "--ignore-scripts"], {
+    const output = execFileSync("npm", ["pack", "--dry-run", "--json", "--ignore-scripts"], {
       cwd: empty,
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
     });
     // npm 12 prints an object keyed by package name, and earlier versions an array
-    const [{ files }] = Object.values<{ files: { path: string }[] }>(JSON.parse(told));
+    const [{ files }] = Object.values<{ files: { path: string }[] }>(JSON.parse(output));
     packed = files.map((file) => file.path);
   } finally {
     rmSync(empty, { recursive: true, force: true });

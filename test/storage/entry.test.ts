@@ -9,16 +9,16 @@ const KILOBYTE = "x".repeat(1024);
 const TOGETHER = 50;
 
 /**
- * A store with `count` 1 KB entries whose bytes can be regenerated from the parsed value. `made` counts regenerations.
+ * A store with `count` 1 KB entries whose bytes can be regenerated from the parsed value. `createdCount` counts regenerations.
  */
 async function filled(
   count: number,
-): Promise<{ store: Store; made(): number; write(key: string, word: string): Promise<unknown> }> {
+): Promise<{ store: Store; createdCount(): number; write(key: string, word: string): Promise<unknown> }> {
   const store = openStore({ file: ":memory:" });
-  let made = 0;
+  let createdCount = 0;
   const form = {
     serialize(memo: unknown): string {
-      made++;
+      createdCount++;
       return String(memo);
     },
   };
@@ -34,25 +34,25 @@ async function filled(
   record(store, "/");
   for (let i = 0; i < count; i += TOGETHER)
     await Promise.all(Array.from({ length: TOGETHER }, (_, n) => write(`/${10_000 + i + n}`, "first")));
-  return { store, made: () => made, write };
+  return { store, createdCount: () => createdCount, write };
 }
 
 describe("StoredEntry", () => {
   it("keeps both its bytes and its parsed value in a small store", async () => {
-    const { store, made } = await filled(1000);
+    const { store, createdCount } = await filled(1000);
     expect(contents(store.list("/").entries)[0]).toBe(`/10000=first@2${KILOBYTE}`);
-    expect(made()).toBe(0);
+    expect(createdCount()).toBe(0);
     await store.close();
   });
 
   it("drops its bytes when cold in a large store, and regenerates them unchanged", async () => {
-    const { store, made, write } = await filled(10_000);
+    const { store, createdCount, write } = await filled(10_000);
     const { entries } = store.list("/");
     // shrinking is deferred, so that it does not delay writers
     expect(entries.every((entry) => (entry as StoredEntry).isShrinkable)).toBe(true);
     await waitFor(() => expect((entries[1500] as StoredEntry).isShrinkable).toBe(false));
     expect(contents(entries)).toEqual(entries.map(({ key }, i) => `${key}=first@${i + 2}${KILOBYTE}`));
-    expect(made()).toBeGreaterThan(1500);
+    expect(createdCount()).toBeGreaterThan(1500);
     const fork = store.fork();
     await write("/10000", "second");
     await write("/10001", "second");

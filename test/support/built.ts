@@ -2,26 +2,26 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { Child } from "../crash/child.js";
 import { buildOnce } from "./build.js";
-import { Api } from "./http.js";
+import { HttpClient } from "./http.js";
 
 /** The paths of the built package. */
-export interface Built {
+export interface BuiltPackage {
   /** cli/main.js */
   readonly cli: string;
   /** cluster/index.js */
   readonly library: string;
 }
 
-export function buildPackage(): Built {
+export function buildPackage(): BuiltPackage {
   const dist = path.join(buildOnce(), "dist");
   return { cli: path.join(dist, "cli/main.js"), library: path.join(dist, "cluster/index.js") };
 }
 
 /** A server in its own process, started with the command line. */
-export class Server {
+export class ServerProcess {
   readonly child: Child;
   constructor(
-    { cli }: Built,
+    { cli }: BuiltPackage,
     readonly state: string,
     flags: readonly string[] = [],
     env?: Readonly<Record<string, string>>,
@@ -36,24 +36,24 @@ export class Server {
   /**
    * The last word of the summary's line that begins with `name`; waits for the line. Rejects if the process ends first.
    */
-  async said(name: string): Promise<string> {
+  async summaryValue(name: string): Promise<string> {
     for (;;) {
       const line = this.child.lines.find((l) => l.trim().startsWith(name));
       if (line) return line.trim().split(/\s+/).at(-1) as string;
       const known = this.child.lines.length;
-      await this.child.said(known + 1);
+      await this.child.waitForLines(known + 1);
       if (this.child.lines.length === known)
-        throw new Error(`the server ended before it was ready: ${this.child.complaint}`);
+        throw new Error(`the server ended before it was ready: ${this.child.stderr}`);
     }
   }
 
   /** Resolves when the cluster is ready. */
-  async ready(): Promise<Api> {
-    await this.said("export KUBECONFIG=");
-    const url = await this.said("API");
+  async ready(): Promise<HttpClient> {
+    await this.summaryValue("export KUBECONFIG=");
+    const url = await this.summaryValue("API");
     const text = await readFile(path.join(this.state, "kubeconfig"), "utf8");
     const token = /token: "?([^"\s]+)/.exec(text)?.[1] ?? "";
     const ca = Buffer.from(/certificate-authority-data: "?([^"\s]+)/.exec(text)?.[1] ?? "", "base64").toString();
-    return new Api(url, { ca, token });
+    return new HttpClient(url, { ca, token });
   }
 }

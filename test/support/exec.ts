@@ -1,18 +1,18 @@
 import WebSocket from "ws";
 import type { Cluster } from "../../cluster/index.js";
-import { contextFor } from "./http.js";
+import { secureContextFor } from "./http.js";
 
-export interface Ended {
+export interface ExecResult {
   /** The output so far, from both streams. */
   readonly text: string;
   readonly code: number;
 }
 
-export interface Exec {
+export interface ExecSession {
   type(text: string): void;
   /** Resolves when the output contains this text. */
-  says(text: string): Promise<void>;
-  readonly ended: Promise<Ended>;
+  waitForOutput(text: string): Promise<void>;
+  readonly ended: Promise<ExecResult>;
 }
 
 interface Status {
@@ -22,7 +22,7 @@ interface Status {
 }
 
 /** The exit code. Throws the server's message if the command could not start. */
-function codeOf({ status, message, details }: Status): number {
+function exitCodeOf({ status, message, details }: Status): number {
   if (status === "Success") return 0;
   const cause = details?.causes?.find(({ reason }) => reason === "ExitCode");
   if (!cause) throw new Error(message);
@@ -34,28 +34,28 @@ export function exec(
   { url, ca, token }: Pick<Cluster, "url" | "ca" | "token">,
   pod: string,
   command: readonly string[],
-): Exec {
+): ExecSession {
   const query = new URLSearchParams({ stdin: "true", stdout: "true", stderr: "true" });
   for (const word of command) query.append("command", word);
-  const options = { secureContext: contextFor(ca), headers: { authorization: `Bearer ${token}` } };
+  const options = { secureContext: secureContextFor(ca), headers: { authorization: `Bearer ${token}` } };
   const socket = new WebSocket(
     `${url.replace("https", "wss")}/api/v1/namespaces/default/pods/${pod}/exec?${query}`,
     ["v5.channel.k8s.io"],
     options,
   );
   let [text, status] = ["", ""];
-  let heard = (): void => {};
+  let onOutput = (): void => {};
   socket.on("message", (bytes: Buffer) => {
     if (bytes[0] === 3) status += bytes.subarray(1);
     else text += bytes.subarray(1);
-    heard();
+    onOutput();
   });
   const opened = new Promise<void>((resolve) => socket.once("open", resolve));
-  const ended = new Promise<Ended>((resolve, reject) => {
+  const ended = new Promise<ExecResult>((resolve, reject) => {
     socket.on("error", reject);
     socket.on("close", () => {
       try {
-        resolve({ text, code: codeOf(JSON.parse(status)) });
+        resolve({ text, code: exitCodeOf(JSON.parse(status)) });
       } catch (error) {
         reject(error);
       }
@@ -64,14 +64,14 @@ export function exec(
   return {
     ended,
     type: (typed) => void opened.then(() => socket.send(Buffer.concat([Buffer.of(0), Buffer.from(typed)]))),
-    says: (awaited) =>
+    waitForOutput: (awaited) =>
       new Promise((resolve) => {
-        heard = () => text.includes(awaited) && resolve();
-        heard();
+        onOutput = () => text.includes(awaited) && resolve();
+        onOutput();
       }),
   };
 }
 
 /** Runs a shell script in a pod. */
-export const sh = (cluster: Cluster, pod: string, script: string): Promise<Ended> =>
+export const sh = (cluster: Cluster, pod: string, script: string): Promise<ExecResult> =>
   exec(cluster, pod, ["sh", "-c", script]).ended;

@@ -5,22 +5,22 @@ import { WAIT_MS } from "./wait-for.js";
 
 /** A JSON document from the API server. */
 // biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
-export type Doc = any;
+export type Json = any;
 
-export interface Answer {
+export interface HttpResponse {
   readonly code: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly text: string;
   /** The parsed text; undefined if it is not JSON. */
-  readonly body: Doc;
+  readonly body: Json;
 }
 
 export interface WatchEvent {
   readonly type: string;
-  readonly object: KubeObject & Doc;
+  readonly object: KubeObject & Json;
 }
 
-export interface Ask {
+export interface RequestOptions {
   readonly body?: unknown;
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -31,28 +31,28 @@ const contexts = new Map<string, tls.SecureContext>();
  * The TLS context of clients of a test's own server. Its curve is the one that Go's clients offer first. All
  * connections share it, because to make one takes as long as a request.
  */
-export function contextFor(ca: string): tls.SecureContext {
+export function secureContextFor(ca: string): tls.SecureContext {
   const context = contexts.get(ca) ?? tls.createSecureContext({ ca, ecdhCurve: "X25519" });
   contexts.set(ca, context);
   return context;
 }
 
 /** An agent that keeps connections open. */
-export const agentFor = (ca: string): https.Agent =>
-  new https.Agent({ keepAlive: true, secureContext: contextFor(ca) });
+export const keepAliveAgent = (ca: string): https.Agent =>
+  new https.Agent({ keepAlive: true, secureContext: secureContextFor(ca) });
 
 /**
  * An HTTP client without knowledge of Kubernetes: one keep-alive pool, JSON in both directions. To be closed at the
  * end.
  */
-export class Api {
+export class HttpClient {
   readonly #agent: https.Agent;
   readonly #token: string;
   constructor(
     readonly url: string,
     credentials: { readonly ca: string; readonly token: string },
   ) {
-    this.#agent = agentFor(credentials.ca);
+    this.#agent = keepAliveAgent(credentials.ca);
     this.#token = credentials.token;
   }
 
@@ -61,21 +61,25 @@ export class Api {
   }
 
   /** Rejects if the connection breaks before the answer is complete. */
-  ask(method: string, path: string, { body, type = "application/json", headers }: Ask = {}): Promise<Answer> {
+  request(
+    method: string,
+    path: string,
+    { body, type = "application/json", headers }: RequestOptions = {},
+  ): Promise<HttpResponse> {
     const payload =
       body === undefined ? undefined : Buffer.isBuffer(body) || typeof body === "string" ? body : JSON.stringify(body);
-    const more =
+    const allHeaders =
       payload === undefined
         ? headers
         : { "content-type": type, "content-length": String(Buffer.byteLength(payload)), ...headers };
     return new Promise((resolve, reject) => {
-      const request = https.request(this.url + path, this.#options(method, more), (response) => {
+      const request = https.request(this.url + path, this.#options(method, allHeaders), (response) => {
         const chunks: Buffer[] = [];
         response.on("data", (chunk: Buffer) => chunks.push(chunk));
         response.on("error", reject);
         response.on("end", () => {
           const text = Buffer.concat(chunks).toString();
-          resolve({ code: response.statusCode ?? 0, headers: response.headers, text, body: parsed(text) });
+          resolve({ code: response.statusCode ?? 0, headers: response.headers, text, body: tryParseJson(text) });
         });
       });
       request.on("error", reject);
@@ -83,18 +87,18 @@ export class Api {
     });
   }
 
-  get(path: string, headers?: Readonly<Record<string, string>>): Promise<Answer> {
-    return this.ask("GET", path, { headers });
+  get(path: string, headers?: Readonly<Record<string, string>>): Promise<HttpResponse> {
+    return this.request("GET", path, { headers });
   }
 
   /**
-   * Reads a watch until `enough` returns true for the events so far, or the connection ends. Rejects after `within`
+   * Reads a watch until `isComplete` returns true for the events so far, or the connection ends. Rejects after `timeoutMs`
    * milliseconds with the events that arrived.
    */
   watch(
     path: string,
-    enough: (events: readonly WatchEvent[]) => boolean,
-    within = WAIT_MS,
+    isComplete: (events: readonly WatchEvent[]) => boolean,
+    timeoutMs = WAIT_MS,
     headers?: Readonly<Record<string, string>>,
   ): Promise<WatchEvent[]> {
     return new Promise((resolve, reject) => {
@@ -107,8 +111,9 @@ export class Api {
         else resolve(events);
       };
       const limit = setTimeout(
-        () => done(new Error(`the watch ${path} did not bring what was awaited: ${JSON.stringify(events.map(brief))}`)),
-        within,
+        () =>
+          done(new Error(`the watch ${path} did not bring what was awaited: ${JSON.stringify(events.map(summarize))}`)),
+        timeoutMs,
       );
       const request = https.request(this.url + path, this.#options("GET", headers), (response) => {
         hasResponse = true;
@@ -120,7 +125,7 @@ export class Api {
           const lines = [rest, ...next];
           rest = lines.pop() ?? "";
           for (const line of lines) events.push(JSON.parse(line) as WatchEvent);
-          if (response.statusCode === 200 && enough(events)) done();
+          if (response.statusCode === 200 && isComplete(events)) done();
         });
         // the connection ended or was reset
         response.on("close", () => done());
@@ -139,7 +144,7 @@ export class Api {
   }
 }
 
-function parsed(text: string): Doc {
+function tryParseJson(text: string): Json {
   try {
     return JSON.parse(text);
   } catch {
@@ -147,4 +152,4 @@ function parsed(text: string): Doc {
   }
 }
 
-const brief = ({ type, object }: WatchEvent): string => `${type} ${object.metadata?.name ?? object.message ?? ""}`;
+const summarize = ({ type, object }: WatchEvent): string => `${type} ${object.metadata?.name ?? object.message ?? ""}`;

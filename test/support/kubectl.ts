@@ -7,32 +7,32 @@ import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cl
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { runGetCommand } from "../../labs/engine/get.js";
 import { findProgram } from "../../scripts/bench/program.js";
-import type { Doc, WatchEvent } from "./http.js";
-import { printed } from "./printed.js";
+import type { Json, WatchEvent } from "./http.js";
+import { formatAsKubectl } from "./kubectl-format.js";
 import { WAIT_MS } from "./wait-for.js";
 
 /** The kubeconfig of another API server for the acceptance tests. */
 const TARGET = process.env.MOCKUBE_TARGET;
 /** The storage class for dynamic volumes, which may have another name on another API server. */
-export const CLASS = (TARGET && process.env.MOCKUBE_TARGET_CLASS) || "gp2";
+export const STORAGE_CLASS = (TARGET && process.env.MOCKUBE_TARGET_CLASS) || "gp2";
 
 export const KUBECTL = findProgram(process.platform === "win32" ? "kubectl.exe" : "kubectl");
 
-export interface Said {
+export interface CommandResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Splits a command line at spaces, except inside '…' and "…". */
-function words(line: string): string[] {
+function splitArguments(line: string): string[] {
   return [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) =>
     word.replace(/'([^']*)'|"([^"]*)"/g, (_, a, b) => a ?? b),
   );
 }
 
 /** Sends requests without kubectl. The list of resources is read only once, because kubectl caches it, too. */
-async function askedOnce(kubeconfig: string, isOwn: boolean): Promise<ClusterApi> {
+async function connectWithDiscoveryCache(kubeconfig: string, isOwn: boolean): Promise<ClusterApi> {
   const api = await connect(kubeconfig, isOwn);
   const known = new Map<string, ReturnType<ClusterApi["request"]>>();
   return {
@@ -46,8 +46,8 @@ async function askedOnce(kubeconfig: string, isOwn: boolean): Promise<ClusterApi
   };
 }
 
-const isReady = (pod: Doc): boolean =>
-  pod.status?.conditions?.some((c: Doc) => c.type === "Ready" && c.status === "True") ?? false;
+const isReady = (pod: Json): boolean =>
+  pod.status?.conditions?.some((c: Json) => c.type === "Ready" && c.status === "True") ?? false;
 
 /** The pause between two checks. */
 const PAUSE_MS = 50;
@@ -57,7 +57,7 @@ const PAUSE_MS = 50;
  * directly, because starting kubectl takes far longer than a request.
  */
 export class Kubectl {
-  private asking: Promise<ClusterApi> | undefined;
+  private connection: Promise<ClusterApi> | undefined;
 
   constructor(
     readonly kubeconfig: string,
@@ -68,21 +68,26 @@ export class Kubectl {
   ) {}
 
   get api(): Promise<ClusterApi> {
-    this.asking ??= askedOnce(this.kubeconfig, this.cluster !== undefined);
-    return this.asking.then((api) => ({ ...api, namespace: this.namespace }));
+    this.connection ??= connectWithDiscoveryCache(this.kubeconfig, this.cluster !== undefined);
+    return this.connection.then((api) => ({ ...api, namespace: this.namespace }));
   }
 
   /** The same for another namespace. */
-  within(namespace: string): Kubectl {
+  inNamespace(namespace: string): Kubectl {
     const kubectl = new Kubectl(this.kubeconfig, this.cache, namespace, this.cluster);
-    kubectl.asking = this.asking;
+    kubectl.connection = this.connection;
     return kubectl;
   }
 
   start(line: string): ChildProcess {
     return spawn(
       KUBECTL as string,
-      [`--kubeconfig=${this.kubeconfig}`, `--cache-dir=${this.cache}`, `--namespace=${this.namespace}`, ...words(line)],
+      [
+        `--kubeconfig=${this.kubeconfig}`,
+        `--cache-dir=${this.cache}`,
+        `--namespace=${this.namespace}`,
+        ...splitArguments(line),
+      ],
       {
         stdio: ["pipe", "pipe", "pipe"],
         env: { ...process.env, KUBECONFIG: this.kubeconfig },
@@ -91,7 +96,7 @@ export class Kubectl {
   }
 
   /** Runs a command; `input` is its stdin, with objects as JSON. */
-  run(line: string, input?: string | object): Promise<Said> {
+  run(line: string, input?: string | object): Promise<CommandResult> {
     const child = this.start(line);
     let stdout = "";
     let stderr = "";
@@ -117,78 +122,82 @@ export class Kubectl {
   }
 
   /** The output of a command that must succeed. */
-  async ok(line: string, input?: string | object): Promise<string> {
+  async runOrThrow(line: string, input?: string | object): Promise<string> {
     const { code, stdout, stderr } = await this.run(line, input);
     if (code !== 0) throw new Error(`kubectl ${line}: exit ${code}\n${stderr}${stdout}`);
     return stdout.trimEnd();
   }
 
   /** The error message of a command that must fail. */
-  async fails(line: string, input?: string | object): Promise<string> {
+  async runExpectingFailure(line: string, input?: string | object): Promise<string> {
     const { code, stdout, stderr } = await this.run(line, input);
     if (code === 0) throw new Error(`kubectl ${line} succeeded:\n${stdout}`);
     return stderr.trimEnd();
   }
 
   /** The output of `get` without kubectl; undefined for other commands, and for formats that only kubectl supports. */
-  private async look(line: string): Promise<Said | undefined> {
+  private async getWithoutKubectl(line: string): Promise<CommandResult | undefined> {
     const [, what, form] = /^get (.+) -o (\S+|'[^']*')$/.exec(line) ?? [];
     if (!what) return undefined;
-    const got = await runGetCommand(await this.api, what);
-    if (!got) return undefined;
-    if ("error" in got) return { code: 1, stdout: "", stderr: got.error };
-    return printed(got.object as Doc, words(form)[0]);
+    const result = await runGetCommand(await this.api, what);
+    if (!result) return undefined;
+    if ("error" in result) return { code: 1, stdout: "", stderr: result.error };
+    return formatAsKubectl(result.object as Json, splitArguments(form)[0]);
   }
 
   /** The output of a `get` that must succeed. */
-  async see(line: string): Promise<string> {
-    const seen = await this.look(line);
-    if (!seen) return this.ok(line);
+  async output(line: string): Promise<string> {
+    const seen = await this.getWithoutKubectl(line);
+    if (!seen) return this.runOrThrow(line);
     if (seen.code !== 0) throw new Error(`kubectl ${line}: ${seen.stderr}`);
     return seen.stdout.trimEnd();
   }
 
-  async json(line: string): Promise<Doc> {
-    return JSON.parse(await this.see(`${line} -o json`));
+  async json(line: string): Promise<Json> {
+    return JSON.parse(await this.output(`${line} -o json`));
   }
 
   /** The names, without the type, that `get` returns. */
   async names(what: string): Promise<string[]> {
-    return (await this.see(`get ${what} -o name`))
+    return (await this.output(`get ${what} -o name`))
       .split("\n")
       .filter(Boolean)
       .map((name) => name.replace(/^.*\//, ""));
   }
 
   /**
-   * Repeats a command until `holds` matches its output, or its error message if it fails; for `within` milliseconds at
+   * Repeats a command until `expected` matches its output, or its error message if it fails; for `timeoutMs` milliseconds at
    * most.
    */
-  async until(line: string, holds: string | RegExp | ((stdout: string) => boolean), within = WAIT_MS): Promise<string> {
-    const end = performance.now() + within;
+  async waitForOutput(
+    line: string,
+    expected: string | RegExp | ((stdout: string) => boolean),
+    timeoutMs = WAIT_MS,
+  ): Promise<string> {
+    const end = performance.now() + timeoutMs;
     for (;;) {
-      const { code, stdout, stderr } = (await this.look(line)) ?? (await this.run(line));
+      const { code, stdout, stderr } = (await this.getWithoutKubectl(line)) ?? (await this.run(line));
       const text = (code === 0 ? stdout : stderr).trimEnd();
       if (
-        typeof holds === "string"
-          ? text === holds
-          : holds instanceof RegExp
-            ? holds.test(text)
-            : code === 0 && holds(text)
+        typeof expected === "string"
+          ? text === expected
+          : expected instanceof RegExp
+            ? expected.test(text)
+            : code === 0 && expected(text)
       )
         return text;
-      if (performance.now() > end) throw new Error(`kubectl ${line} did not come to say ${holds}:\n${text}`);
+      if (performance.now() > end) throw new Error(`kubectl ${line} did not come to say ${expected}:\n${text}`);
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
   }
 
-  async ready(...pods: readonly string[]): Promise<void> {
-    for (const pod of pods) await this.until(`get pod ${pod} -o json`, (text) => isReady(JSON.parse(text)));
+  async waitForReady(...pods: readonly string[]): Promise<void> {
+    for (const pod of pods) await this.waitForOutput(`get pod ${pod} -o json`, (text) => isReady(JSON.parse(text)));
   }
 
   /** Waits until an object is deleted. */
-  async gone(what: string): Promise<void> {
-    await this.until(`get ${what} -o name`, /^Error from server \(NotFound\)/);
+  async waitForDeletion(what: string): Promise<void> {
+    await this.waitForOutput(`get ${what} -o name`, /^Error from server \(NotFound\)/);
   }
 
   async revision(): Promise<string> {
@@ -197,14 +206,14 @@ export class Kubectl {
   }
 
   /**
-   * The events for a resource (`pods`, `apis/apps/v1:statefulsets`) after a revision, until `enough` returns true for
+   * The events for a resource (`pods`, `apis/apps/v1:statefulsets`) after a revision, until `isComplete` returns true for
    * the events so far.
    */
   history(
     resource: string,
     from: string,
-    enough: (events: readonly WatchEvent[]) => boolean,
-    within = WAIT_MS,
+    isComplete: (events: readonly WatchEvent[]) => boolean,
+    timeoutMs = WAIT_MS,
   ): Promise<WatchEvent[]> {
     const [base, plural] = resource.includes(":") ? resource.split(":") : ["api/v1", resource];
     const child = this.start(
@@ -213,16 +222,16 @@ export class Kubectl {
     return new Promise((resolve, reject) => {
       const events: WatchEvent[] = [];
       let rest = "";
-      let complaint = "";
-      const limit = setTimeout(() => child.kill(), within);
+      let stderr = "";
+      const limit = setTimeout(() => child.kill(), timeoutMs);
       child.stderr?.setEncoding("utf8").on("data", (text: string) => {
-        complaint += text;
+        stderr += text;
       });
       child.stdout?.setEncoding("utf8").on("data", (chunk: string) => {
         const lines = (rest + chunk).split("\n");
         rest = lines.pop() ?? "";
         events.push(...lines.map((line) => JSON.parse(line) as WatchEvent));
-        if (enough(events)) {
+        if (isComplete(events)) {
           resolve(events);
           child.kill();
         }
@@ -231,7 +240,7 @@ export class Kubectl {
         clearTimeout(limit);
         reject(
           new Error(
-            `${resource} did not go as awaited: ${events.map((e) => `${e.type} ${e.object.metadata?.name}`).join(", ")} ${complaint}`,
+            `${resource} did not go as awaited: ${events.map((e) => `${e.type} ${e.object.metadata?.name}`).join(", ")} ${stderr}`,
           ),
         );
       });
@@ -241,20 +250,20 @@ export class Kubectl {
 
 export interface AcceptanceOptions extends ClusterOptions {
   /** Why the tests cannot run on another API server. */
-  readonly oursBecause?: string;
+  readonly requiresMockube?: string;
 }
 
 /**
- * Defines acceptance tests, which run on a new cluster or on MOCKUBE_TARGET. `fresh` makes a namespace, and returns a
+ * Defines acceptance tests, which run on a new cluster or on MOCKUBE_TARGET. `createNamespace` creates a namespace, and returns a
  * kubectl for it. Without kubectl, the tests are skipped.
  */
-export function acceptance(
+export function describeAcceptance(
   name: string,
-  tests: (fresh: (name: string) => Promise<Kubectl>) => void,
-  { oursBecause, ...options }: AcceptanceOptions = {},
+  tests: (createNamespace: (name: string) => Promise<Kubectl>) => void,
+  { requiresMockube, ...options }: AcceptanceOptions = {},
 ): void {
-  if (!KUBECTL || (TARGET && oursBecause)) {
-    describe.skip(`${name} (skipped: ${KUBECTL ? oursBecause : "no kubectl on PATH"})`, () =>
+  if (!KUBECTL || (TARGET && requiresMockube)) {
+    describe.skip(`${name} (skipped: ${KUBECTL ? requiresMockube : "no kubectl on PATH"})`, () =>
       tests(() => Promise.reject(new Error("skipped"))));
     return;
   }
@@ -262,7 +271,7 @@ export function acceptance(
     let folder = "";
     let cluster: Cluster | undefined;
     let root: Kubectl;
-    const made: string[] = [];
+    const namespaces: string[] = [];
     beforeAll(async () => {
       folder = await mkdtemp(path.join(tmpdir(), "acceptance-"));
       let kubeconfig = TARGET && path.resolve(TARGET);
@@ -274,17 +283,17 @@ export function acceptance(
       root = new Kubectl(kubeconfig, path.join(folder, "cache"), "default", cluster);
     });
     afterAll(async () => {
-      if (!cluster && made.length) await root.run(`delete namespace ${made.join(" ")} --wait=false`);
+      if (!cluster && namespaces.length) await root.run(`delete namespace ${namespaces.join(" ")} --wait=false`);
       await cluster?.stop();
       await rm(folder, { recursive: true, force: true });
     });
     tests(async (purpose) => {
       const namespace = `${purpose}-${Math.random().toString(36).slice(2, 7)}`;
-      made.push(namespace);
+      namespaces.push(namespace);
       await requireSuccess((await root.api).request("POST", "/api/v1/namespaces", { metadata: { name: namespace } }));
-      const kubectl = root.within(namespace);
+      const kubectl = root.inNamespace(namespace);
       // pods are refused until the service account exists
-      await kubectl.until("get serviceaccount default -o name", "serviceaccount/default");
+      await kubectl.waitForOutput("get serviceaccount default -o name", "serviceaccount/default");
       return kubectl;
     });
   });
@@ -294,22 +303,22 @@ export function acceptance(
  * The changes of pods as short lines, each when it first applies: "web-0 made", "web-0 ready", "web-0 ending", "web-0
  * gone". A pod that is created again starts over.
  */
-export function story(events: readonly WatchEvent[]): string[] {
+export function podTransitions(events: readonly WatchEvent[]): string[] {
   const lines: string[] = [];
-  const said = new Map<string, Set<string>>();
+  const transitionsByUid = new Map<string, Set<string>>();
   for (const { type, object } of events) {
     const uid = object.metadata?.uid as string;
-    const once = said.get(uid) ?? new Set<string>();
-    said.set(uid, once);
-    const say = (what: string): void => {
+    const once = transitionsByUid.get(uid) ?? new Set<string>();
+    transitionsByUid.set(uid, once);
+    const record = (what: string): void => {
       if (!once.has(what)) lines.push(`${object.metadata?.name} ${what}`);
       once.add(what);
     };
-    if (type === "DELETED") say("gone");
+    if (type === "DELETED") record("gone");
     else {
-      say("made");
-      if (object.metadata?.deletionTimestamp) say("ending");
-      else if (isReady(object)) say("ready");
+      record("made");
+      if (object.metadata?.deletionTimestamp) record("ending");
+      else if (isReady(object)) record("ready");
     }
   }
   return lines;

@@ -1,5 +1,5 @@
 /**
- * The number of repetitions in a long run: `usual` for MOCKUBE_LONG=1, else its value; 0 if the variable is not set.
+ * The number of repetitions in a long run: `defaultCount` for MOCKUBE_LONG=1, else its value; 0 if the variable is not set.
  */
-export const longRun = (usual: number): number =>
-  process.env.MOCKUBE_LONG === "1" ? usual : Number(process.env.MOCKUBE_LONG ?? 0);
+export const longRunCount = (defaultCount: number): number =>
+  process.env.MOCKUBE_LONG === "1" ? defaultCount : Number(process.env.MOCKUBE_LONG ?? 0);

@@ -1,14 +1,14 @@
-import { CLASS } from "./kubectl.js";
+import { STORAGE_CLASS } from "./kubectl.js";
 
 /**
  * Several objects for kubectl. They are no List: for that kind, it asks for the OpenAPI document of all kinds, which a
  * new cluster makes first.
  */
-export const several = (...objects: readonly object[]): string =>
+export const toManifest = (...objects: readonly object[]): string =>
   objects.map((object) => JSON.stringify(object)).join("\n");
 
 /** A headless service, and a StatefulSet whose pods each have a volume. */
-export function web({
+export function webStatefulSet({
   replicas = 3,
   image = "nginx:1.25",
   claims = true,
@@ -59,7 +59,7 @@ export function web({
 
 export const claimSpec = (extra: object = {}): object => ({
   accessModes: ["ReadWriteOnce"],
-  storageClassName: CLASS,
+  storageClassName: STORAGE_CLASS,
   resources: { requests: { storage: "1Gi" } },
   ...extra,
 });
@@ -72,7 +72,7 @@ export const claim = (name: string, extra: object = {}): object => ({
 });
 
 /** A pod that mounts a claim. */
-export const user = (name: string, claimName: string): object => ({
+export const podWithClaim = (name: string, claimName: string): object => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name },

@@ -17,7 +17,7 @@ const PURPOSES: Readonly<Record<string, string>> = {
   other: "1.2.3.4",
 };
 
-export interface Terms {
+export interface CertificateOptions {
   /** In milliseconds since the epoch; by default valid from an hour ago until tomorrow. */
   readonly from?: number;
   readonly until?: number;
@@ -39,29 +39,29 @@ const nameOf = (text: string): Buffer =>
     }),
   );
 
-function keysOf(type: Terms["key"]): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } {
+function keysOf(type: CertificateOptions["key"]): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } {
   if (typeof type === "object") return { publicKey: createPublicKey(type.key), privateKey: createPrivateKey(type.key) };
   if (type === "rsa") return generateKeyPairSync("rsa", { modulusLength: 2048 });
   return type === "ed25519" ? generateKeyPairSync("ed25519") : generateKeyPairSync("ec", { namedCurve: "P-256" });
 }
 
 /**
- * A certificate for this name and its key, in PEM. Without `by`, it is self-signed. The keys of authorities use P-256.
+ * A certificate for this name and its key, in PEM. Without `signer`, it is self-signed. The keys of authorities use P-256.
  */
-export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndCert {
+export function issueCertificate(name: string, options: CertificateOptions = {}, signer?: KeyAndCert): KeyAndCert {
   const {
     from = Date.now() - 3_600_000,
     until = Date.now() + 86_400_000,
     purposes = ["client"],
     authority,
     extensions = [],
-  } = terms;
-  const { publicKey, privateKey } = keysOf(terms.key);
+  } = options;
+  const { publicKey, privateKey } = keysOf(options.key);
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   const subject = nameOf(name);
-  const issuer = by ? parseIssuer(by) : { name: subject };
+  const issuer = signer ? parseIssuer(signer) : { name: subject };
   const path = typeof authority === "number" ? [unsigned(Buffer.from([authority]))] : [];
-  const der = encodeSignedCertificate(by?.key ?? key, issuer.name, {
+  const der = encodeSignedCertificate(signer?.key ?? key, issuer.name, {
     serial: Buffer.from([1]),
     notBefore: new Date(from),
     notAfter: new Date(until),
@@ -82,8 +82,8 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
 }
 
 /** A valid certificate authority, unless its terms say otherwise. */
-export const authority = (name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndCert =>
-  issue(name, { purposes: [], authority: true, ...terms }, by);
+export const issueCa = (name: string, options: CertificateOptions = {}, signer?: KeyAndCert): KeyAndCert =>
+  issueCertificate(name, { purposes: [], authority: true, ...options }, signer);
 
 /** The KeyUsage extension; the first usage is the highest bit. */
 export const keyUsage = (bits: number): CertificateExtension => ({
@@ -92,7 +92,7 @@ export const keyUsage = (bits: number): CertificateExtension => ({
   value: element(3, [Buffer.from([0, bits])]),
 });
 /** A certificate request as in the API's objects, and its key in PEM. */
-export function requestFor(name: string): { readonly key: string; readonly request: string } {
+export function certificateRequest(name: string): { readonly key: string; readonly request: string } {
   const { publicKey, privateKey } = keysOf("ec");
   const tbs = sequence([
     unsigned(Buffer.from([0])),

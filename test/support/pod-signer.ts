@@ -12,7 +12,7 @@ export const SIGNER = "example.com/pods";
 export const MINUTE = 60_000;
 export const { ca: CA, server: LEAF } = generateCertificates(["leaf"], [], Date.now());
 
-export const outcome = (type: string): PodCertificateRequestStatus => ({
+export const statusWithCondition = (type: string): PodCertificateRequestStatus => ({
   conditions: [{ type, status: "True", reason: "Policy", message: "decided", lastTransitionTime: formatTime(0) }],
 });
 
@@ -26,7 +26,7 @@ export function issuedStatus(
   const names = { dns: [dnsName], email: [], ip: [], uri: [`spiffe://example.com/${podName}`] };
   const usages = ["digital signature", "server auth", "client auth"];
   return {
-    ...outcome("Issued"),
+    ...statusWithCondition("Issued"),
     certificateChain: issueCertificate(
       ca,
       { subject, key: key!, alternativeNames: names },

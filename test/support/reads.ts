@@ -2,7 +2,7 @@
  * Counts how often parts of a value are read. The count shows quadratic work, and does not depend on the load of the
  * machine.
  */
-export function readsOf<T>(value: T, use: (value: T) => unknown): number {
+export function countReads<T>(value: T, use: (value: T) => unknown): number {
   let reads = 0;
   const seen = new Map<object, object>();
   const watched = <V>(part: V): V => {
@@ -24,8 +24,8 @@ export function readsOf<T>(value: T, use: (value: T) => unknown): number {
 }
 
 /** How many more reads there are with four times as many items. For linear work it is about four. */
-export function growthOf<T>(make: (items: number) => T, use: (value: T) => unknown, items = 100): number {
-  const reads = (count: number): number => readsOf(make(count), use);
+export function readGrowthFactor<T>(make: (items: number) => T, use: (value: T) => unknown, items = 100): number {
+  const reads = (count: number): number => countReads(make(count), use);
   const none = reads(0);
   return (reads(4 * items) - none) / (reads(items) - none);
 }

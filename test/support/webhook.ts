@@ -7,7 +7,7 @@ import { generateCertificates } from "../../server/auth/ca.js";
  * Handles a webhook's requests. The returned value is sent as JSON; undefined means that the hook has answered itself,
  * or does not answer.
  */
-export type Hook = (body: unknown, request: IncomingMessage, response: ServerResponse) => unknown;
+export type WebhookHandler = (body: unknown, request: IncomingMessage, response: ServerResponse) => unknown;
 
 export interface Webhook {
   readonly port: number;
@@ -18,8 +18,8 @@ export interface Webhook {
 }
 
 /** An HTTPS server on loopback with its own certificate authority. */
-export async function webhook(
-  hook: Hook,
+export async function startWebhook(
+  handler: WebhookHandler,
   port = 0,
   certificates?: Awaited<ReturnType<typeof generateCertificates>>,
 ): Promise<Webhook> {
@@ -29,7 +29,7 @@ export async function webhook(
     request.on("data", (part: Buffer) => parts.push(part));
     request.on("end", () => {
       const text = Buffer.concat(parts).toString("utf8");
-      const answer = hook(text === "" ? undefined : JSON.parse(text), request, response);
+      const answer = handler(text === "" ? undefined : JSON.parse(text), request, response);
       if (answer !== undefined)
         response
           .setHeader("content-type", "application/json")

@@ -369,8 +369,8 @@ describe("a lab on the page", () => {
     onTestFinished(() => void vi.unstubAllGlobals());
     const server = open(front);
     await shown("Do it.");
-    const ask = vi.spyOn(server, "request").mockRejectedValue(new TypeError("Failed to fetch"));
-    const resets = () => ask.mock.calls.filter(([path]) => path.startsWith("/lab/reset"));
+    const requestSpy = vi.spyOn(server, "request").mockRejectedValue(new TypeError("Failed to fetch"));
+    const resets = () => requestSpy.mock.calls.filter(([path]) => path.startsWith("/lab/reset"));
     const reset = [...page.querySelectorAll("button")].find((button) => button.textContent === "Restart this step");
     reset?.click();
     expect(resets()).toHaveLength(0);

@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CHROMIUM } from "../../scripts/bench/browser.js";
 import { mockube, type Started } from "../cli/mockube.js";
-import { barriersOn, useChromium } from "../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../support/chromium.js";
 import { WAIT_MS } from "../support/wait-for.js";
 
 /** What a browser may load before a lesson can begin. */
@@ -97,7 +97,7 @@ describe.runIf(CHROMIUM)("the deployment-or-statefulset lesson in a browser", ()
   it("shows a failed check, and has no accessibility violations", async () => {
     await press("Check");
     await shown("✕ The db Deployment does not have two ready pods.");
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   });
   it("can be completed with its solutions", async () => {
     for (const step of [1, 2, 3]) {
@@ -111,6 +111,6 @@ describe.runIf(CHROMIUM)("the deployment-or-statefulset lesson in a browser", ()
     await shown("What you did");
     await shown("The next lab is");
     await page.locator(".map .slot-tile.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   });
 });

@@ -184,13 +184,13 @@ describe("the search for related objects", () => {
     ["a workload that a policy protects", summaryKey(db), "manages db-x; runsOn b; reachedThrough limit"],
     ["a workload that a policy lets through", summaryKey(api), "manages api-x; runsOn b; leadsTo limit"],
     ["a policy", summaryKey(policy), "leadsTo b db db-x; usedBy api"],
-  ])("groups them by relation for %s", (_, key, told) => {
+  ])("groups them by relation for %s", (_, key, expected) => {
     const others = [...relatedTo(limited, key)].filter((relatedKey) => relatedKey !== key).sort();
     const nameOf = (relatedKey: string): string => parseSummaryKey(relatedKey).name;
     expect(
       groupByRelation(limited, key, others)
         .map(([relation, keys]) => [relation, ...keys.map(nameOf).sort()].join(" "))
         .join("; "),
-    ).toBe(told);
+    ).toBe(expected);
   });
 });

@@ -62,10 +62,10 @@ describe("the replay caption", () => {
     [30, 40, ["c starting Pending"]],
   ])("lists the visible changes between %i and %i ms", (from, moment, texts) => {
     const { changes, events } = summarizeChanges(history, { from, moment, isShown: everywhere });
-    const said = changes.map(({ name, look, status, readyEndpointCount: answers }) =>
+    const summaries = changes.map(({ name, look, status, readyEndpointCount: answers }) =>
       [name, look, status, answers !== undefined && `${answers} answers`].filter(Boolean).join(" "),
     );
-    expect([...said, ...events.map(({ reason }) => reason)]).toEqual(texts);
+    expect([...summaries, ...events.map(({ reason }) => reason)]).toEqual(texts);
   });
 });
 
@@ -133,26 +133,26 @@ describe("a wait reason in a replay", () => {
       { reasons: [{ about: { kind: "Pod", ...named("web") }, because: "it starts.", sentence, below: [] }], text: "" },
       { snapshot: sceneWith(starting), texts: en },
     );
-  const told = [100, 100, 200].reduce(
+  const reasons = [100, 100, 200].reduce(
     (all, time, i) =>
       appendReasons(all, { at: time, waitReasons: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
     [] as ReturnType<typeof appendReasons>,
   );
   it("is the last one that the server sent before that time", () => {
-    expect(recordedReasonsAt(told, 99).size).toBe(0);
-    expect(recordedReasonsAt(told, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
-    expect(recordedReasonsAt(told).get("Pod/default/web")?.text).toBe("web is not Ready 2");
+    expect(recordedReasonsAt(reasons, 99).size).toBe(0);
+    expect(recordedReasonsAt(reasons, 150).get("Pod/default/web")?.text).toBe("web is not Ready 1");
+    expect(recordedReasonsAt(reasons).get("Pod/default/web")?.text).toBe("web is not Ready 2");
   });
   it("is marked stale as soon as its pod changes", () => {
     const key = "Pod/default/web";
-    expect(reasonsAt(told, sceneWith(starting), undefined).get(key)).toEqual({
+    expect(reasonsAt(reasons, sceneWith(starting), undefined).get(key)).toEqual({
       text: "web is not Ready 2",
       short: "it starts",
       isStuck: true,
       isOld: false,
     });
-    expect(reasonsAt(told, sceneWith(pod("web")), undefined).get(key)?.isOld).toBe(true);
-    expect(reasonsAt(told, sceneWith(pod("web")), 300).has(key)).toBe(false);
+    expect(reasonsAt(reasons, sceneWith(pod("web")), undefined).get(key)?.isOld).toBe(true);
+    expect(reasonsAt(reasons, sceneWith(pod("web")), 300).has(key)).toBe(false);
   });
 });
 

@@ -20,12 +20,12 @@ it.each([
     below: [],
   };
   const server = { request: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
-  const told: WaitReasons[] = [];
-  const look = createWaitPoller(server, (waits) => void told.push(waits));
+  const reasons: WaitReasons[] = [];
+  const look = createWaitPoller(server, (waits) => void reasons.push(waits));
   for (let i = 0; i < 3; i++) {
     look(new Map([[summaryKey(web), web]]), () => true, en);
     await vi.advanceTimersByTimeAsync(1000);
   }
-  expect(told[0]?.get(summaryKey(web))).toMatchObject({ short: "0/3 nodes are available", isStuck: false });
-  expect(told.at(-1)?.get(summaryKey(web))?.isStuck).toBe(isStuck);
+  expect(reasons[0]?.get(summaryKey(web))).toMatchObject({ short: "0/3 nodes are available", isStuck: false });
+  expect(reasons.at(-1)?.get(summaryKey(web))?.isStuck).toBe(isStuck);
 });

@@ -45,8 +45,8 @@ describe("the catalogue of kinds", () => {
 
   it("adds and removes kinds, and notifies listeners", () => {
     const kinds = new KindCatalogue();
-    const told: KindChange[] = [];
-    const stop = kinds.subscribe((change) => told.push(change));
+    const changes: KindChange[] = [];
+    const stop = kinds.subscribe((change) => changes.push(change));
     const [first, other] = [bus("v1"), bus("v1")];
     const before = kinds.all;
     kinds.change({ added: [first] });
@@ -56,14 +56,14 @@ describe("the catalogue of kinds", () => {
     expect(kinds.findKind("traffic.example.com", "v1", "Bus")).toBe(other);
     kinds.change({ removed: [other] });
     expect([kinds.hasGroup("traffic.example.com"), kinds.all]).toEqual([false, before]);
-    expect(told).toEqual([
+    expect(changes).toEqual([
       { added: [first], removed: [] },
       { added: [other], removed: [first] },
       { added: [], removed: [other] },
     ]);
     stop();
     kinds.change({ added: [first] });
-    expect(told).toHaveLength(3);
+    expect(changes).toHaveLength(3);
     expect(() => kinds.change({ added: [other] })).toThrow("traffic.example.com/v1/buses is in the catalogue already");
     expect(() => kinds.change({ removed: [other] })).toThrow("traffic.example.com/v1/buses is not in the catalogue");
   });

@@ -5,8 +5,8 @@ import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate, validateUpdate } from "../../../server/pipeline/strategy.js";
-import { growthOf } from "../../support/reads.js";
-import { made } from "./support.js";
+import { readGrowthFactor } from "../../support/reads.js";
+import { defaultedObject } from "./support.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 const map = (count: number, prefix: string): Record<string, string> =>
@@ -65,9 +65,12 @@ const LISTS: readonly Row[] = [
 describe("validation work", () => {
   it.each(LISTS)("grows linearly with the number of %s", (_name, name, make) => {
     const kind = kindOf(name);
-    const object = (count: number) => made(kind, make(count) as Record<string, unknown>);
-    const create = growthOf(object, (given) => [validateCreate(kind, given, DEFAULT_RELEASE), kind.warnings?.(given)]);
-    const update = growthOf(
+    const object = (count: number) => defaultedObject(kind, make(count) as Record<string, unknown>);
+    const create = readGrowthFactor(object, (given) => [
+      validateCreate(kind, given, DEFAULT_RELEASE),
+      kind.warnings?.(given),
+    ]);
+    const update = readGrowthFactor(
       (count) => [object(count), object(count)] as const,
       ([given, old]) => validateUpdate({ kind, subresource: "" }, given, old, DEFAULT_RELEASE),
     );

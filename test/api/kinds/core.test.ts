@@ -22,7 +22,7 @@ const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2024-05-01T00:00:00.250
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
 
 /** An object as it is after decoding, defaults and the create strategy. */
-function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): Fixture {
+function defaultedObject(kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): Fixture {
   const object: Fixture = {
     metadata: { name: "x", resourceVersion: "1", ...(kind.namespaced ? { namespace: "n" } : {}), ...meta },
     ...structuredClone(rest),
@@ -32,7 +32,7 @@ function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["
   return object;
 }
 const findings = (kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): string[] =>
-  text(kind.validate?.(made(kind, rest, meta), DEFAULT_RELEASE) ?? []);
+  text(kind.validate?.(defaultedObject(kind, rest, meta), DEFAULT_RELEASE) ?? []);
 function updated(kind: Kind, old: Fixture, change: (object: Fixture) => void): string[] {
   const object = structuredClone(old);
   change(object);
@@ -56,7 +56,7 @@ describe("ConfigMap and Secret", () => {
   });
 
   it("rejects changes to data and the flag itself when immutable", () => {
-    const old = made(configMap, { immutable: true, data: { a: "1" } });
+    const old = defaultedObject(configMap, { immutable: true, data: { a: "1" } });
     const change = (o: Fixture): void => {
       o.data.a = "2";
       delete o.immutable;
@@ -69,7 +69,7 @@ describe("ConfigMap and Secret", () => {
   });
 
   it("merges stringData over data, and removes it", () => {
-    const object = made(secret, { data: { a: base64("old"), b: base64("b") }, stringData: { a: "new" } });
+    const object = defaultedObject(secret, { data: { a: base64("old"), b: base64("b") }, stringData: { a: "new" } });
     expect(object.data).toEqual({ a: base64("new"), b: base64("b") });
     expect(object.stringData).toBeUndefined();
     expect(object.type).toBe("Opaque");
@@ -132,7 +132,7 @@ describe("ConfigMap and Secret", () => {
   });
 
   it("rejects a change of a Secret's type", () => {
-    expect(updated(secret, made(secret, {}), (o) => (o.type = "other"))).toEqual([
+    expect(updated(secret, defaultedObject(secret, {}), (o) => (o.type = "other"))).toEqual([
       'type: Invalid value: "other": field is immutable',
     ]);
   });
@@ -140,7 +140,10 @@ describe("ConfigMap and Secret", () => {
   it("warns about an invalid TLS key pair", () => {
     expect(
       secret.warnings?.(
-        made(secret, { type: "kubernetes.io/tls", data: { "tls.crt": base64("x"), "tls.key": base64("y") } }),
+        defaultedObject(secret, {
+          type: "kubernetes.io/tls",
+          data: { "tls.crt": base64("x"), "tls.key": base64("y") },
+        }),
       ),
     ).toEqual(["tls: failed to find any PEM data in certificate input"]);
   });
@@ -148,14 +151,14 @@ describe("ConfigMap and Secret", () => {
 
 describe("Namespace and ServiceAccount", () => {
   it("creates a namespace as Active, with the name label and the kubernetes finalizer", () => {
-    const object = made(namespace, { status: { phase: "Terminating" }, spec: { finalizers: ["a.b/c"] } });
+    const object = defaultedObject(namespace, { status: { phase: "Terminating" }, spec: { finalizers: ["a.b/c"] } });
     expect(object.status).toEqual({ phase: "Active" });
     expect(object.spec.finalizers).toEqual(["a.b/c", "kubernetes"]);
     expect(object.metadata.labels).toEqual({ "kubernetes.io/metadata.name": "x" });
   });
 
   it("ignores spec.finalizers in an update, and validates them in finalize", () => {
-    const old = made(namespace, {});
+    const old = defaultedObject(namespace, {});
     const object = structuredClone(old);
     object.spec.finalizers = [];
     namespace.prepareForUpdate?.(object, old, ctx);
@@ -167,9 +170,9 @@ describe("Namespace and ServiceAccount", () => {
   });
 
   it("keeps only the name of a ServiceAccount's secret references", () => {
-    expect(made(serviceAccount, { secrets: [{ name: "s", namespace: "other", kind: "Secret" }] }).secrets).toEqual([
-      { name: "s" },
-    ]);
+    expect(
+      defaultedObject(serviceAccount, { secrets: [{ name: "s", namespace: "other", kind: "Secret" }] }).secrets,
+    ).toEqual([{ name: "s" }]);
   });
 });
 
@@ -182,7 +185,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   };
 
   it("creates a PV as Pending, with defaults and lastPhaseTransitionTime", () => {
-    const object = made(persistentVolume, { spec, status: { phase: "Bound" } });
+    const object = defaultedObject(persistentVolume, { spec, status: { phase: "Bound" } });
     expect(object.status).toEqual({ phase: "Pending", lastPhaseTransitionTime: "2024-05-01T00:00:00Z" });
     expect(object.spec).toMatchObject({
       persistentVolumeReclaimPolicy: "Retain",
@@ -233,7 +236,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   });
 
   it("rejects a change to a PV's source, with a diff in Go field names", () => {
-    const old = made(persistentVolume, { spec });
+    const old = defaultedObject(persistentVolume, { spec });
     const [message] = updated(persistentVolume, old, (o) => (o.spec.hostPath.path = "/y"));
     expect(message).toContain(
       "spec.persistentvolumesource: Forbidden: spec.persistentvolumesource is immutable after creation\n@@ ",
@@ -242,7 +245,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   });
 
   it("updates lastPhaseTransitionTime when the phase changes", () => {
-    const old = made(persistentVolume, { spec });
+    const old = defaultedObject(persistentVolume, { spec });
     if (typeof persistentVolume.status !== "object") throw new Error("no status");
     const object = structuredClone(old);
     object.status.phase = "Available";
@@ -251,7 +254,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   });
 
   it("lets a PVC's unset volumeName and class be set, but not a new volumeName", () => {
-    const old = made(persistentVolumeClaim, { spec: { ...claim, storageClassName: undefined } });
+    const old = defaultedObject(persistentVolumeClaim, { spec: { ...claim, storageClassName: undefined } });
     const bind = (o: Fixture): void => {
       o.spec.volumeName = "v";
       o.spec.storageClassName = "late";
@@ -267,7 +270,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   });
 
   it("lets a bound PVC grow, but not shrink below its capacity", () => {
-    const old = made(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
+    const old = defaultedObject(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
     old.status = { phase: "Bound", capacity: { storage: "1Gi" } };
     const resize = (storage: string) =>
       updated(persistentVolumeClaim, old, (o) => (o.spec.resources.requests.storage = storage));
@@ -279,13 +282,13 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
 
   it("drops a dataSource of an unknown kind, and mirrors a known one in dataSourceRef", () => {
     const of = (kind: string) =>
-      made(persistentVolumeClaim, { spec: { ...claim, dataSource: { kind, name: "d" } } }).spec;
+      defaultedObject(persistentVolumeClaim, { spec: { ...claim, dataSource: { kind, name: "d" } } }).spec;
     expect(of("Widget").dataSource).toBeUndefined();
     expect(of("PersistentVolumeClaim").dataSourceRef).toEqual({ kind: "PersistentVolumeClaim", name: "d" });
   });
 
   it("allows a StorageClass to change allowVolumeExpansion, but not parameters or reclaimPolicy", () => {
-    const old = made(storageClass, { provisioner: "a.b/c", parameters: { z: "1", a: "2" } });
+    const old = defaultedObject(storageClass, { provisioner: "a.b/c", parameters: { z: "1", a: "2" } });
     expect(updated(storageClass, old, (o) => (o.allowVolumeExpansion = true))).toEqual([]);
     expect(updated(storageClass, old, (o) => (o.parameters = { y: "1", b: "2" }))).toEqual([
       'parameters: Invalid value: {"b":"2","y":"1"}: field is immutable',
@@ -297,7 +300,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
   });
 
   it("prints volumes and claims", () => {
-    const volume = made(persistentVolume, {
+    const volume = defaultedObject(persistentVolume, {
       spec: { ...spec, claimRef: { namespace: "n", name: "c" }, accessModes: ["ReadOnlyMany", "ReadWriteOnce"] },
     });
     expect(persistentVolume.printer?.row(volume, ctx).cells).toEqual([
@@ -313,7 +316,7 @@ describe("PersistentVolume, PersistentVolumeClaim and StorageClass", () => {
       "<unknown>",
       "Filesystem",
     ]);
-    const lost = made(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
+    const lost = defaultedObject(persistentVolumeClaim, { spec: { ...claim, volumeName: "v" } });
     lost.status = { phase: "Lost" };
     expect(persistentVolumeClaim.printer?.row(lost, ctx).cells.slice(0, 6)).toEqual([
       "x",
@@ -335,7 +338,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
   });
 
   it("rejects changes to a node's podCIDR and providerID", () => {
-    const old = made(node, { spec: { podCIDR: "10.1.0.0/24", providerID: "a" } });
+    const old = defaultedObject(node, { spec: { podCIDR: "10.1.0.0/24", providerID: "a" } });
     expect(old.spec.podCIDRs).toEqual(["10.1.0.0/24"]);
     const change = (o: Fixture): void => {
       o.spec = { podCIDR: "10.2.0.0/24", providerID: "b" };
@@ -347,7 +350,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
   });
 
   it("prints a node's status and roles", () => {
-    const object = made(node, {
+    const object = defaultedObject(node, {
       spec: { unschedulable: true },
       status: { conditions: [{ type: "Ready", status: "False" }] },
     });
@@ -357,7 +360,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
       "NotReady,SchedulingDisabled",
       "old,worker",
     ]);
-    expect(node.selectable?.["spec.unschedulable"]?.(made(node, {}))).toBe("false");
+    expect(node.selectable?.["spec.unschedulable"]?.(defaultedObject(node, {}))).toBe("false");
   });
 
   it("validates an Event's namespace and reporting fields", () => {
@@ -395,7 +398,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
       'endpoints[0].addresses[0]: Invalid value: "2001:db8:0::1": must be in canonical form ("2001:db8::1")',
     ]);
     expect(of("FQDN", "a.b")).toEqual([]);
-    const slice = made(endpointSlice, {
+    const slice = defaultedObject(endpointSlice, {
       addressType: "IPv4",
       endpoints: [],
       ports: [{ port: 80 }, { name: "x", port: 81 }],
@@ -412,7 +415,7 @@ describe("nodes, events, endpoints, leases, limits", () => {
   });
 
   it("derives a LimitRange's defaults from min and max, and rejects min above max", () => {
-    const object = made(limitRange, {
+    const object = defaultedObject(limitRange, {
       spec: {
         limits: [{ type: "Container", max: { cpu: "2" }, min: { memory: "1Mi" }, defaultRequest: { cpu: "1" } }],
       },
@@ -431,9 +434,13 @@ describe("nodes, events, endpoints, leases, limits", () => {
       'spec.scopes: Invalid value: ["BestEffort","NotBestEffort"]: conflicting scopes',
     ]);
     expect(
-      updated(resourceQuota, made(resourceQuota, { spec: { scopes: ["BestEffort"] } }), (o) => delete o.spec.scopes),
+      updated(
+        resourceQuota,
+        defaultedObject(resourceQuota, { spec: { scopes: ["BestEffort"] } }),
+        (o) => delete o.spec.scopes,
+      ),
     ).toEqual(["spec.scopes: Invalid value: null: field is immutable"]);
-    const object = made(resourceQuota, {});
+    const object = defaultedObject(resourceQuota, {});
     object.status = { hard: { pods: "3", "limits.cpu": "2" }, used: { pods: "1" } };
     expect(resourceQuota.printer?.row(object, ctx).cells.slice(1, 3)).toEqual(["pods: 1/3", "limits.cpu: 0/2"]);
   });

@@ -3,13 +3,13 @@ import { configMap } from "../../../api/kinds/core/configmap/index.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { collectErrors, MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
-import { made } from "./support.js";
+import { defaultedObject } from "./support.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 
 describe("the list of validation errors", () => {
   it("is limited to 10,000 entries", () => {
-    const object = made(configMap, {}, { labels: Object.fromEntries(list(12_000, (i) => [`-${i}`, "-"])) });
+    const object = defaultedObject(configMap, {}, { labels: Object.fromEntries(list(12_000, (i) => [`-${i}`, "-"])) });
     const errors = validateCreate(configMap, object, DEFAULT_RELEASE);
     expect(errors).toHaveLength(MAX_FIELD_ERRORS);
     expect(errors[0]?.message).toMatch(/^Invalid value: "-0": name part must consist of/);
@@ -23,7 +23,7 @@ describe("the list of validation errors", () => {
       uid: `u${i}`,
       controller: true,
     }));
-    const errors = validateCreate(configMap, made(configMap, {}, { ownerReferences }), DEFAULT_RELEASE);
+    const errors = validateCreate(configMap, defaultedObject(configMap, {}, { ownerReferences }), DEFAULT_RELEASE);
     expect(errors.length).toBeGreaterThan(5);
     expect(errors.length).toBeLessThan(50);
   });
@@ -31,7 +31,11 @@ describe("the list of validation errors", () => {
   it("is separate for a nested validation", () => {
     const inner = { found: 0 };
     const errors = collectErrors(() => {
-      inner.found = validateCreate(configMap, made(configMap, { data: { "/": "" } }), DEFAULT_RELEASE).length;
+      inner.found = validateCreate(
+        configMap,
+        defaultedObject(configMap, { data: { "/": "" } }),
+        DEFAULT_RELEASE,
+      ).length;
       return [];
     });
     expect([inner.found, errors]).toEqual([1, []]);

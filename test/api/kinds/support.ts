@@ -9,10 +9,10 @@ import type { Fixture } from "../../support/fixture.js";
 const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2026-01-02T03:04:05Z"), user: "test" };
 type Fields = Readonly<Record<string, unknown>>;
 
-export const texts = (errors: readonly FieldError[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);
+export const errorTexts = (errors: readonly FieldError[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);
 
 /** An object of a kind with defaults, as a client may have sent it. */
-export function made(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture {
+export function defaultedObject(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture {
   const { ...rest } = structuredClone(fields);
   const object: Fixture = {
     metadata: { name: "x", ...(kind.namespaced ? { namespace: "n" } : {}), resourceVersion: "1", ...metadata },
@@ -23,22 +23,23 @@ export function made(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture
 }
 
 /** The validation errors of a create, excluding metadata. */
-export const onCreate = (kind: Kind, fields: Fields, metadata?: Fields): string[] =>
-  texts(kind.validate?.(made(kind, fields, metadata), DEFAULT_RELEASE) ?? []);
+export const createErrors = (kind: Kind, fields: Fields, metadata?: Fields): string[] =>
+  errorTexts(kind.validate?.(defaultedObject(kind, fields, metadata), DEFAULT_RELEASE) ?? []);
 
 /** The kind's own validation errors for an update. */
-export const onUpdate = (kind: Kind, old: Fields, fields: Fields): string[] =>
-  texts(kind.validateUpdate?.(made(kind, fields), made(kind, old), DEFAULT_RELEASE) ?? []);
+export const updateErrors = (kind: Kind, old: Fields, fields: Fields): string[] =>
+  errorTexts(kind.validateUpdate?.(defaultedObject(kind, fields), defaultedObject(kind, old), DEFAULT_RELEASE) ?? []);
 
 /** The object after PUT's preparation. */
-export function updated(kind: Kind, old: Fields, fields: Fields, metadata?: Fields): Fixture {
-  const object = made(kind, fields, metadata);
-  const stored = made(kind, old, metadata);
+export function preparedForUpdate(kind: Kind, old: Fields, fields: Fields, metadata?: Fields): Fixture {
+  const object = defaultedObject(kind, fields, metadata);
+  const stored = defaultedObject(kind, old, metadata);
   const hasDroppedFields = dropDisabledFields(DEFAULT_RELEASE, kind, object, stored);
   kind.prepareForUpdate?.(object, stored, { ...ctx, hasDroppedFields });
   return object;
 }
 
 /** The cells of a row. */
-export const cells = (kind: Kind, fields: Fields, metadata?: Fields): readonly unknown[] =>
-  kind.printer?.row(made(kind, fields, { creationTimestamp: "2026-01-02T03:00:05Z", ...metadata }), ctx).cells ?? [];
+export const tableCells = (kind: Kind, fields: Fields, metadata?: Fields): readonly unknown[] =>
+  kind.printer?.row(defaultedObject(kind, fields, { creationTimestamp: "2026-01-02T03:00:05Z", ...metadata }), ctx)
+    .cells ?? [];

@@ -30,8 +30,8 @@ describe("pod helpers", () => {
   });
   it("takes labels, annotations, finalizers and spec from the template", () => {
     const template = { metadata: { labels: { a: "b" }, finalizers: ["x/y"] }, spec: { containers: [{ name: "c" }] } };
-    const made = podFromTemplate(template, { metadata: { name: "web", uid: "u" } }, GVK);
-    expect(made.metadata).toEqual({
+    const pod = podFromTemplate(template, { metadata: { name: "web", uid: "u" } }, GVK);
+    expect(pod.metadata).toEqual({
       generateName: "web-",
       labels: { a: "b" },
       finalizers: ["x/y"],
@@ -46,7 +46,7 @@ describe("pod helpers", () => {
         },
       ],
     });
-    made.spec.containers[0].name = "other";
+    pod.spec.containers[0].name = "other";
     expect(template.spec.containers[0].name).toBe("c");
   });
 });

@@ -18,7 +18,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-const told = (): string[] => readFileSync(path.join(dir, "told"), "utf8").trim().split("\n");
+const recordedInputs = (): string[] => readFileSync(path.join(dir, "told"), "utf8").trim().split("\n");
 function parts(exec: object, cluster: object = {}): { exec: ExecConfig; cluster: KubeconfigCluster } {
   const config = decodeKubeconfig({
     clusters: [{ name: "k", cluster: { server: "https://h:1", ...cluster } }],
@@ -47,7 +47,7 @@ describe("an exec credential plugin", () => {
     expect(await createExecPlugin(exec, cluster, Buffer.from("A")).getCredential()).toMatchObject({ token: "t" });
     await createExecPlugin({ ...exec, provideClusterInfo: false }, cluster, undefined).getCredential();
     // the first line is client-go's own, with the authority and the proxy in their places
-    expect(told()).toEqual([
+    expect(recordedInputs()).toEqual([
       `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"cluster":{"server":"https://h:1","tls-server-name":"sn","insecure-skip-tls-verify":true,"certificate-authority-data":"QQ==","proxy-url":"http://p","disable-compression":true,"config":{"a":1}},"interactive":false}}`,
       `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"interactive":false}}`,
     ]);
@@ -56,16 +56,20 @@ describe("an exec credential plugin", () => {
     let now = Date.parse("2030-01-01T00:00:00Z");
     const { exec, cluster } = parts(says(credential({ token: "t", expirationTimestamp: "2030-01-01T01:00:00Z" })));
     const plugin = createExecPlugin(exec, cluster, undefined, () => now);
-    const runs = told().length;
+    const runs = recordedInputs().length;
     const [first, same] = await Promise.all([plugin.getCredential(), plugin.getCredential()]);
-    expect([same === first, (await plugin.getCredential()) === first, told().length - runs]).toEqual([true, true, 1]);
+    expect([same === first, (await plugin.getCredential()) === first, recordedInputs().length - runs]).toEqual([
+      true,
+      true,
+      1,
+    ]);
     now += 3_600_001;
     const second = await plugin.getCredential();
-    expect([second === first, told().length - runs]).toEqual([false, 2]);
+    expect([second === first, recordedInputs().length - runs]).toEqual([false, 2]);
     await plugin.reportRejected(first);
-    expect(told().length - runs).toBe(2);
+    expect(recordedInputs().length - runs).toBe(2);
     await plugin.reportRejected(second);
-    expect(told().length - runs).toBe(3);
+    expect(recordedInputs().length - runs).toBe(3);
   });
   it.each([
     [

@@ -56,7 +56,7 @@ describe("a remote informer", () => {
     return informer;
   };
   /** Waits for the informer's next events. */
-  const told = async (...changes: string[]): Promise<void> => {
+  const expectChanges = async (...changes: string[]): Promise<void> => {
     await eventually(() => expect(seen).toEqual(changes));
     seen.length = 0;
   };
@@ -71,22 +71,22 @@ describe("a remote informer", () => {
     const [first, second, third] = [new FakeWatch(), new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2)]), first.answer);
     start();
-    await told("+a2");
+    await expectChanges("+a2");
     first.send(["ADDED", map("b", 6)], ["BOOKMARK", { metadata: { resourceVersion: "9" } }]);
-    await told("+b6");
+    await expectChanges("+b6");
     fake.next(second.answer);
     first.end();
     await asked("list", "watch 5", "watch 9");
     const line = JSON.stringify({ type: "MODIFIED", object: map("ä", 11) });
     second.send(["DELETED", map("b", 10)], line.slice(0, 60));
-    await told("-b10");
+    await expectChanges("-b10");
     second.send(line.slice(60), "\n", line.slice(0, 70));
-    await told("+ä11");
+    await expectChanges("+ä11");
     // the server may have been reset, so the informer checks its resourceVersion
     fake.next(list(12, []), third.answer);
     second.cut();
     third.send(["MODIFIED", map("a", 12)]);
-    await told("a2→12");
+    await expectChanges("a2→12");
     await asked("list", "watch 5", "watch 9", "look", "watch 11");
     expect([pauses, troubles]).toEqual([[], []]);
   });
@@ -95,13 +95,13 @@ describe("a remote informer", () => {
     const [first, second] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(5, [map("a", 2), map("b", 3), map("c", 4)]), first.answer);
     const informer = start();
-    await told("+a2", "+b3", "+c4");
+    await expectChanges("+a2", "+b3", "+c4");
     fake.next(list(20, [map("b", 3), map("c", 15), map("d", 16)]), second.answer);
     first.send([
       "ERROR",
       { kind: "Status", status: "Failure", code: 410, reason: "Expired", message: "too old resource version" },
     ]);
-    await told("-a2", "c4→15", "+d16");
+    await expectChanges("-a2", "c4→15", "+d16");
     expect(informer.list().map(nameOf)).toEqual(["b", "c", "d"]);
     await asked("list", "watch 5", "list", "watch 20");
     expect([pauses, troubles]).toEqual([[800], []]);
@@ -111,10 +111,10 @@ describe("a remote informer", () => {
     const [first, second] = [new FakeWatch(), new FakeWatch()];
     fake.next(list(50, [map("a", 20), map("b", 30)]), first.answer);
     start();
-    await told("+a20", "+b30");
+    await expectChanges("+a20", "+b30");
     fake.next(list(7, []), list(7, [map("a", 3)]), second.answer);
     first.cut();
-    await told("-b30", "a20→3");
+    await expectChanges("-b30", "a20→3");
     await asked("list", "watch 50", "look", "list", "watch 7");
   });
 
@@ -137,7 +137,7 @@ describe("a remote informer", () => {
       watch.answer,
     );
     start();
-    await told("+a2");
+    await expectChanges("+a2");
     await eventually(() => expect(fake.asked).toHaveLength(19));
     expect(troubles.map((trouble) => trouble.slice(0, 40))).toEqual([
       "socket hang up",
@@ -163,7 +163,7 @@ describe("a remote informer", () => {
     });
     fake.next(list(5, [map("a", 2)]), status(401, "Unauthorized"), watch.answer);
     start();
-    await told("+a2");
+    await expectChanges("+a2");
     await asked("list", "watch 5", "watch 5");
     expect(fake.asked.map(({ headers }) => headers.authorization)).toEqual(["Bearer old", "Bearer old", "Bearer new"]);
   });
@@ -194,7 +194,7 @@ describe("a remote informer", () => {
   it("drops the objects of a resource that is no longer served", async () => {
     fake.next(list(5, [map("a", 2)]), status(404, "NotFound"), resources("pods"));
     start({ sleep: forever });
-    await told("+a2", "-a2");
+    await expectChanges("+a2", "-a2");
     expect(troubles).toEqual([]);
   });
 
@@ -212,7 +212,7 @@ describe("a remote informer", () => {
     fake.next(list(5, [map("a", 2)]), ...answers, list(5, [map("a", 2)]), watch.answer);
     watch.send(["ADDED", map("b", 6)]);
     start();
-    await told("+a2", "+b6");
+    await expectChanges("+a2", "+b6");
     expect(troubles).not.toEqual([]);
   });
 
@@ -228,7 +228,7 @@ describe("a remote informer", () => {
     fake.next(list(5, [map("a", 2)]), silent.answer);
     start({ sleep: forever });
     silent.send(["ADDED", map("b", 6)]);
-    await told("+a2", "+b6");
+    await expectChanges("+a2", "+b6");
     fake.next(() => {}, text("Bad Gateway", 502), list(7, []), last.answer);
     informers.reconnect();
     await asked("list", "watch 5", "look");
@@ -236,7 +236,7 @@ describe("a remote informer", () => {
     await eventually(() => expect(troubles).toHaveLength(1));
     informers.reconnect();
     last.send(["ADDED", map("c", 7)]);
-    await told("+c7");
+    await expectChanges("+c7");
     await asked("list", "watch 5", "look", "look", "look", "watch 6");
   });
 
@@ -269,13 +269,13 @@ describe("a remote informer", () => {
     const watch = new FakeWatch();
     fake.next(list(5, [map("a", 2), map("b", 3)]), watch.answer);
     const informer = start();
-    await told("+a2", "+b3");
+    await expectChanges("+a2", "+b3");
     const maps = createRemoteClient(server, { informers }).resource<Fixture>(MAPS);
     fake.next(json(map("a", 8, { data: { k: "8" } })), json(map("c", 9)));
     await maps.modify("default", "a", (now) => ({ ...now, data: { k: "8" } }));
     await maps.create("default", { metadata: { name: "c" } });
     expect((informer.get("default", "a") as Fixture)?.data.k).toBe("8");
-    await told("a2→8", "+c9");
+    await expectChanges("a2→8", "+c9");
     // earlier states, the write itself, and then what came after it
     watch.send(
       ["MODIFIED", map("a", 7)],
@@ -284,7 +284,7 @@ describe("a remote informer", () => {
       ["DELETED", map("c", 10)],
       ["MODIFIED", map("a", 11)],
     );
-    await told("-c10", "a8→11");
+    await expectChanges("-c10", "a8→11");
     // an answer that comes late is about an object that is gone
     fake.next(json(map("c", 9)));
     await maps.update("default", map("c", 9));
@@ -293,9 +293,9 @@ describe("a remote informer", () => {
     const other = map("b", 13, { metadata: { ...map("b", 13).metadata, uid: "other" } });
     fake.next(json(other));
     await maps.create("default", { metadata: { name: "b" } });
-    await told("-b3", "+b13");
+    await expectChanges("-b3", "+b13");
     watch.send(["DELETED", map("b", 12)], ["ADDED", other], ["MODIFIED", map("a", 14)]);
-    await told("a11→14");
+    await expectChanges("a11→14");
   });
 
   it("watches only namespaces with relevant pods, and syncs them before delivering those pods", async () => {

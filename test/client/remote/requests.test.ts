@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { isAlreadyExists, isConflict, isNotFound, type ResourceClient } from "../../../client/index.js";
 import { createRemoteClient } from "../../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
-import { refusal } from "../../server/pipeline/world.js";
+import { rejectionStatus } from "../../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../../support/fixture.js";
 import { cut, type FakeServer, fakeServer, json, list, map, status, text } from "./fake.js";
 
@@ -105,7 +105,7 @@ describe("the remote client", () => {
       json(null, 502),
     );
     await expect(maps.get("default", "a")).rejects.toThrow("it is NotFound");
-    const unknown = await refusal(maps.get("default", "a"));
+    const unknown = await rejectionStatus(maps.get("default", "a"));
     expect(unknown).toMatchObject({
       message: "the server could not find the requested resource (get configmaps a)",
       code: 404,
@@ -115,7 +115,7 @@ describe("the remote client", () => {
         causes: [{ reason: "UnexpectedServerResponse", message: "404 page not found" }],
       },
     });
-    expect(await refusal(maps.list("default"))).toMatchObject({
+    expect(await rejectionStatus(maps.list("default"))).toMatchObject({
       message: 'an error on the server ("oh") has prevented the request from succeeding (get configmaps)',
       code: 500,
     });

@@ -10,7 +10,7 @@ import { readKubeconfig, type ServerAccess } from "../../../client/kubeconfig/se
 import { createTransport } from "../../../client/remote/transport.js";
 import { createJsonApiClient } from "../../../cluster/copies/import-export/api-client.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
-import { issue } from "../../support/pki.js";
+import { issueCertificate } from "../../support/pki.js";
 import { httpProxy, type RunningProxy, socksProxy } from "../../support/proxy.js";
 import { fakeServer, json } from "./fake.js";
 
@@ -50,7 +50,10 @@ afterAll(async () => {
 });
 
 /** What the server saw of one request. */
-async function ask(access: Partial<ServerAccess>, ...more: [Parameters<typeof createTransport>[1]?]): Promise<unknown> {
+async function request(
+  access: Partial<ServerAccess>,
+  ...more: [Parameters<typeof createTransport>[1]?]
+): Promise<unknown> {
   const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, ...access }, ...more);
   try {
     (await remote.request("GET", "/api")).resume();
@@ -66,7 +69,7 @@ const PLAIN = ["/api", {}, undefined];
 describe("the REST transport", () => {
   it("sends credentials and impersonation headers, under the server's path prefix", async () => {
     const as = { user: "bob", uid: "i", groups: ["a", "b"], extra: { "example.com/K%": ["v", "w"] } };
-    expect(await ask({ url: `https://127.0.0.1:${port}/clusters/one`, token: "t", impersonate: as })).toEqual([
+    expect(await request({ url: `https://127.0.0.1:${port}/clusters/one`, token: "t", impersonate: as })).toEqual([
       "/clusters/one/api",
       {
         authorization: "Bearer t",
@@ -77,8 +80,8 @@ describe("the REST transport", () => {
       },
       undefined,
     ]);
-    const jane = issue("CN=jane", {}, certificates.ca);
-    expect(await ask({ ...jane, basicAuth: { username: "a", password: "b" } })).toEqual([
+    const jane = issueCertificate("CN=jane", {}, certificates.ca);
+    expect(await request({ ...jane, basicAuth: { username: "a", password: "b" } })).toEqual([
       "/api",
       { authorization: "Basic YTpi" },
       "jane",
@@ -106,7 +109,7 @@ describe("the REST transport", () => {
   it("reloads the client certificate, and keeps the last one while certificate and key do not match", async () => {
     const dir = mkdtempSync(path.join(os.tmpdir(), "mockube-remote-"));
     const write = (name: string, content: string): void => writeFileSync(path.join(dir, name), content);
-    const [jane, joe] = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
+    const [jane, joe] = ["jane", "joe"].map((name) => issueCertificate(`CN=${name}`, {}, certificates.ca));
     write("cert", jane.cert);
     write("key", jane.key);
     write(
@@ -172,26 +175,26 @@ describe("the REST transport", () => {
     }
   });
   it("verifies the server certificate against the CA and server name", async () => {
-    expect(await ask({ servername: "far.example" })).toEqual(PLAIN);
-    await expect(ask({ servername: "other.example" })).rejects.toThrow(
+    expect(await request({ servername: "far.example" })).toEqual(PLAIN);
+    await expect(request({ servername: "other.example" })).rejects.toThrow(
       "Host: other.example. is not in the cert's altnames",
     );
-    await expect(ask({ ca: undefined })).rejects.toThrow(/certificate/);
-    await expect(ask({ ca: "A" })).rejects.toThrow(
+    await expect(request({ ca: undefined })).rejects.toThrow(/certificate/);
+    await expect(request({ ca: "A" })).rejects.toThrow(
       "unable to load root certificates: unable to parse bytes as PEM block",
     );
-    expect(await ask({ ca: undefined, insecure: true, servername: "other.example" })).toEqual(PLAIN);
+    expect(await request({ ca: undefined, insecure: true, servername: "other.example" })).toEqual(PLAIN);
   });
   it("uses an HTTP, HTTPS or SOCKS proxy-url, even for loopback", async () => {
     const url = "https://far.example:6443";
-    expect(await ask({ proxy: `http://jane:secret@127.0.0.1:${proxies.plain.port}`, token: "t" })).toEqual([
+    expect(await request({ proxy: `http://jane:secret@127.0.0.1:${proxies.plain.port}`, token: "t" })).toEqual([
       "/api",
       { authorization: "Bearer t" },
       undefined,
     ]);
-    expect(await ask({ url, proxy: `https://127.0.0.1:${proxies.secure.port}` })).toEqual(PLAIN);
-    expect(await ask({ url, proxy: `socks5://127.0.0.1:${proxies.socks.port}` })).toEqual(PLAIN);
-    expect([proxies.plain.asked, proxies.secure.asked, proxies.socks.asked]).toEqual([
+    expect(await request({ url, proxy: `https://127.0.0.1:${proxies.secure.port}` })).toEqual(PLAIN);
+    expect(await request({ url, proxy: `socks5://127.0.0.1:${proxies.socks.port}` })).toEqual(PLAIN);
+    expect([proxies.plain.requests, proxies.secure.requests, proxies.socks.requests]).toEqual([
       [`CONNECT 127.0.0.1:${port} Basic ${Buffer.from("jane:secret").toString("base64")}`],
       ["CONNECT far.example:6443"],
       ["far.example:6443"],
@@ -199,18 +202,18 @@ describe("the REST transport", () => {
   });
   it("falls back to the proxy from the environment", async () => {
     const proxy = new URL(`http://127.0.0.1:${proxies.plain.port}`);
-    proxies.plain.asked.length = 0;
-    expect(await ask({ url: "https://far.example" }, () => proxy)).toEqual(PLAIN);
+    proxies.plain.requests.length = 0;
+    expect(await request({ url: "https://far.example" }, () => proxy)).toEqual(PLAIN);
     // plain HTTP goes to the proxy with an absolute URL, without CONNECT
     const remote = createTransport({ url: "http://far.example/x" }, () => proxy);
     (await remote.request("GET", "/api")).resume();
     remote.close();
-    expect(proxies.plain.asked).toEqual(["CONNECT far.example:443", "GET http://far.example/x/api"]);
-    expect(await ask({ proxy: false }, () => proxy)).toEqual(PLAIN);
-    expect(proxies.plain.asked).toHaveLength(2);
+    expect(proxies.plain.requests).toEqual(["CONNECT far.example:443", "GET http://far.example/x/api"]);
+    expect(await request({ proxy: false }, () => proxy)).toEqual(PLAIN);
+    expect(proxies.plain.requests).toHaveLength(2);
   });
   it("uses an exec plugin's credentials, and refreshes them after a 401", async () => {
-    const certificate = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
+    const certificate = ["jane", "joe"].map((name) => issueCertificate(`CN=${name}`, {}, certificates.ca));
     let at = 0;
     const plugin: ServerAccess["execPlugin"] = {
       getCredential: async () => ({ token: `t${at}`, ...certificate[at] }),

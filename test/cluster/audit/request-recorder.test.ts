@@ -1,21 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ClusterOptions, RequestSelection } from "../../../cluster/index.js";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 
 const HOME = "/api/v1/namespaces/default";
 const small: ClusterOptions = { controllers: false };
 const config = (name: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
 
 /** A cluster for the tests of a block. */
-function started(options: ClusterOptions): { readonly now: Wired } {
-  let wired: Wired | undefined;
+function started(options: ClusterOptions): { readonly now: TestServer } {
+  let server: TestServer | undefined;
   beforeAll(async () => {
-    wired = await wire(options);
+    server = await startTestServer(options);
   });
-  afterAll(() => wired?.stop());
+  afterAll(() => server?.stop());
   return {
     get now() {
-      return wired as Wired;
+      return server as TestServer;
     },
   };
 }

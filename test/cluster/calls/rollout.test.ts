@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { random } from "../../containers/random.js";
-import { longRun } from "../../support/long.js";
+import { longRunCount } from "../../support/long.js";
 import { manifest, problems, start } from "../check/support.js";
 
 const labels = { app: "shop" };
@@ -67,7 +67,7 @@ function randomChange(kind: string, draw: (below: number) => number): object {
 }
 
 describe("the readiness of a rollout", () => {
-  const seeds = Array.from({ length: longRun(600) || 12 }, (_, i) => i + 1);
+  const seeds = Array.from({ length: longRunCount(600) || 12 }, (_, i) => i + 1);
   it.each(seeds)("is never reported while a pod must be replaced, and always afterwards (seed %i)", async (seed) => {
     const draw = random(seed * 7919);
     const [kind, initialSpec] = VARIANTS[seed % VARIANTS.length];

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { summarizeReasons } from "../../../ui/model/reasons.js";
 import { en } from "../../../ui/texts/en.js";
-import { Control } from "../../support/control.js";
+import { ControlClient } from "../../support/control.js";
 import {
   check,
   deployment,
@@ -33,7 +33,7 @@ describe("check", () => {
 
   it("is served over gRPC", async () => {
     const cluster = await start({ control: { port: 0 } });
-    const control = new Control(`127.0.0.1:${cluster.controlPort}`, cluster.ca, cluster.token);
+    const control = new ControlClient(`127.0.0.1:${cluster.controlPort}`, cluster.ca, cluster.token);
     onTestFinished(() => control.close());
     await cluster.apply(job("migrate", script("sleep 5; exit 1")));
     const findings = [{ code: "Failed", object: { kind: "Job", name: "migrate" } }];

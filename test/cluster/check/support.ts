@@ -1,7 +1,7 @@
 import { onTestFinished } from "vitest";
 import type { CheckReport } from "../../../cluster/check/index.js";
 import { type Cluster, type ClusterOptions, type Finding, startCluster } from "../../../cluster/index.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 export const OPTIONS: ClusterOptions = { nodes: 1, environment: "kind", clock: "manual", dnsPort: false };
 
@@ -12,8 +12,8 @@ export async function start(options: ClusterOptions = {}): Promise<Cluster> {
 }
 
 export async function check(cluster: Cluster, query = "within=20s"): Promise<CheckReport> {
-  const api = new Api(cluster.url, cluster);
-  const { body } = await api.ask("POST", `/mockube/check?${query}`).finally(() => api.close());
+  const api = new HttpClient(cluster.url, cluster);
+  const { body } = await api.request("POST", `/mockube/check?${query}`).finally(() => api.close());
   if (body.kind !== "CheckReport") throw new Error(body.message);
   return body;
 }
@@ -35,7 +35,7 @@ const podSpec = (container: object, spec: object) => ({
   ...spec,
 });
 const labels = { app: "shop" };
-const replicated = (container: object, spec: object) => ({
+const selectorAndTemplate = (container: object, spec: object) => ({
   selector: { matchLabels: labels },
   template: { metadata: { labels }, spec: podSpec(container, spec) },
 });
@@ -44,12 +44,12 @@ const CLAIM_SPEC = { accessModes: ["ReadWriteOnce"], resources: { requests: { st
 export const pod = (name: string, container: object = {}, spec: object = {}) =>
   manifest("v1", "Pod", name, { spec: podSpec(container, spec) });
 export const deployment = (container: object = {}, spec: object = {}, replicas = 1) =>
-  manifest("apps/v1", "Deployment", "shop", { spec: { replicas, ...replicated(container, spec) } });
+  manifest("apps/v1", "Deployment", "shop", { spec: { replicas, ...selectorAndTemplate(container, spec) } });
 export const statefulSet = (container: object = {}, spec: object = {}) =>
   manifest("apps/v1", "StatefulSet", "shop", {
     spec: {
       serviceName: "shop",
-      ...replicated({ volumeMounts: [{ name: "data", mountPath: "/data" }], ...container }, spec),
+      ...selectorAndTemplate({ volumeMounts: [{ name: "data", mountPath: "/data" }], ...container }, spec),
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM_SPEC }],
     },
   });

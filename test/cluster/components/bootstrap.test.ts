@@ -71,10 +71,10 @@ describe("kube-dns and its configuration", () => {
       expect(await read(bare, "services", "kube-dns")).toBeUndefined();
       expect(await read(bare, "configmaps", "coredns")).toBeUndefined();
       const spec = { clusterIP: "10.96.0.10", ports: [{ port: 53 }] };
-      const made = await bare.client
+      const created = await bare.client
         .resource(ref("services"))
         .create("kube-system", { metadata: { name: "kube-dns" }, spec });
-      expect(made.spec).toMatchObject({ clusterIP: "10.96.0.10" });
+      expect(created.spec).toMatchObject({ clusterIP: "10.96.0.10" });
     } finally {
       await bare.stop();
     }

@@ -141,7 +141,7 @@ describe("restart of a large cluster", () => {
 
   it("stops cleanly before the controllers have started", async () => {
     const errors: unknown[] = [];
-    const log = { debug() {}, info() {}, warn() {}, error: (...said: unknown[]) => void errors.push(said) };
+    const log = { debug() {}, info() {}, warn() {}, error: (...args: unknown[]) => void errors.push(args) };
     const cluster = await startCluster({ state: largeState("stopped"), log });
     const settled = expect(cluster.settle()).rejects.toThrow("this cluster has stopped");
     await cluster.stop();

@@ -1,7 +1,7 @@
 import packet from "dns-packet";
 import { describe, expect, it } from "vitest";
 import { toForwardedAnswer } from "../../../cluster/components/simulated-pods.js";
-import { wire } from "../../support/cluster.js";
+import { startTestServer } from "../../support/cluster.js";
 
 describe("DNS answers for external names", () => {
   it.each([
@@ -28,20 +28,22 @@ describe("DNS answers for external names", () => {
 
 describe("a container in a busy loop", () => {
   it("blocks neither settle() nor other pods", async () => {
-    const wired = await wire({ nodes: 1, environment: "none", pace: "instant" });
+    const server = await startTestServer({ nodes: 1, environment: "none", pace: "instant" });
     try {
       const pods = "/api/v1/namespaces/default/pods";
       const container = { name: "main", image: "busybox:1.36", command: ["sh", "-c", "while true; do date; done"] };
-      await wired.api.ask("POST", pods, { body: { metadata: { name: "busy" }, spec: { containers: [container] } } });
-      await wired.cluster.settle();
-      expect((await wired.api.get(`${pods}/busy`)).body.status.phase).toBe("Running");
-      await wired.api.ask("POST", pods, {
+      await server.api.request("POST", pods, {
+        body: { metadata: { name: "busy" }, spec: { containers: [container] } },
+      });
+      await server.cluster.settle();
+      expect((await server.api.get(`${pods}/busy`)).body.status.phase).toBe("Running");
+      await server.api.request("POST", pods, {
         body: { metadata: { name: "idle" }, spec: { containers: [{ name: "main", image: "nginx" }] } },
       });
-      await wired.cluster.settle();
-      expect((await wired.api.get(`${pods}/idle`)).body.status.phase).toBe("Running");
+      await server.cluster.settle();
+      expect((await server.api.get(`${pods}/idle`)).body.status.phase).toBe("Running");
     } finally {
-      await wired.stop();
+      await server.stop();
     }
   });
 });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 
 const SET = `apiVersion: apps/v1
 kind: StatefulSet
@@ -13,14 +13,14 @@ spec:
     spec: { containers: [{ name: db, image: "nginx:1.27" }] }
 `;
 
-let wired: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  wired = await wire({ nodes: 1, environment: "none" });
-  await wired.api.ask("POST", "/api/v1/namespaces", { body: { metadata: { name: "shop" } } });
+  server = await startTestServer({ nodes: 1, environment: "none" });
+  await server.api.request("POST", "/api/v1/namespaces", { body: { metadata: { name: "shop" } } });
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 const post = (path: string, text = "", type = "application/yaml") =>
-  wired.api.ask("POST", `/mockube/${path}`, text ? { body: text, type } : {});
+  server.api.request("POST", `/mockube/${path}`, text ? { body: text, type } : {});
 
 describe("POST /mockube/load", () => {
   it("applies manifests and lists the objects in input order", async () => {
@@ -94,14 +94,14 @@ describe("POST /mockube/wait", () => {
     });
   });
   it("lets a skipping clock complete an hour-long Job", async () => {
-    const skipping = await wire({ nodes: 1, environment: "none", clock: "skipping" });
+    const skipping = await startTestServer({ nodes: 1, environment: "none", clock: "skipping" });
     try {
       const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "slow" } };
       const template = {
         spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sleep", "3600"] }] },
       };
-      await skipping.api.ask("POST", "/mockube/load", { body: { ...job, spec: { template } } });
-      const { body } = await skipping.api.ask("POST", "/mockube/wait?object=job/slow&for=complete&within=10s");
+      await skipping.api.request("POST", "/mockube/load", { body: { ...job, spec: { template } } });
+      const { body } = await skipping.api.request("POST", "/mockube/wait?object=job/slow&for=complete&within=10s");
       expect(body.status).toMatchObject({ succeeded: 1 });
     } finally {
       await skipping.stop();

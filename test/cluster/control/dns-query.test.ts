@@ -27,7 +27,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 /** Repeats the query until it fails or has at least `records` answers. */
-async function ask(query: Readonly<Record<string, string>>, records = 0) {
+async function queryDns(query: Readonly<Record<string, string>>, records = 0) {
   const url = `${cluster.url}/mockube/dns/query?${new URLSearchParams(query)}`;
   const { get } = await import("node:https");
   for (;;) {
@@ -47,7 +47,7 @@ async function ask(query: Readonly<Record<string, string>>, records = 0) {
 
 describe("DNS: mockube dns query", () => {
   it("resolves a name as a pod would and lists the objects behind the answer", async () => {
-    const found = await ask({ name: "web-0.nginx", from: "default/web-0" }, 1);
+    const found = await queryDns({ name: "web-0.nginx", from: "default/web-0" }, 1);
     expect(found).toMatchObject({
       from: { namespace: "default", pod: "web-0", cluster: true, ndots: 5 },
       tried: [{ name: "web-0.nginx.default.svc.cluster.local", rcode: "NOERROR", records: 1 }],
@@ -60,7 +60,7 @@ describe("DNS: mockube dns query", () => {
     expect(found.objects.slice(1)).toEqual([
       expect.stringMatching(/^EndpointSlice default\/nginx-\w+: 10\.244\.0\.\d+ web-0 ready, Pod web-0$/),
     ]);
-    const all = await ask({ name: "nginx", from: "default/web-0" }, 2);
+    const all = await queryDns({ name: "nginx", from: "default/web-0" }, 2);
     expect(all.objects).toHaveLength(3);
     expect(formatDnsQuery(found).join("\n")).toMatch(
       /^from {5}pod default\/web-0, ndots:5\nsearch {3}default\.svc.*\ntried {4}web-0\.nginx\.default\.svc\.cluster\.local\. 1 record\nanswer /,
@@ -68,7 +68,7 @@ describe("DNS: mockube dns query", () => {
   });
 
   it("tries the whole search list for an unknown name and explains the first candidate", async () => {
-    const found = await ask({ name: "nope" });
+    const found = await queryDns({ name: "nope" });
     expect(found.tried.map(({ name, rcode }) => `${name} ${rcode}`)).toEqual([
       "nope.default.svc.cluster.local NXDOMAIN",
       "nope.svc.cluster.local NXDOMAIN",
@@ -101,18 +101,18 @@ describe("DNS: mockube dns query", () => {
     ["nginx.default.svc.corp.test", "the cluster domain is cluster.local, not corp.test; "],
     ["nginx.default.svc.corp.test.", "the cluster domain is cluster.local, not corp.test; "],
   ])("explains the name that %s stands for", async (name, reason) => {
-    expect((await ask({ name })).rule).toContain(reason);
+    expect((await queryDns({ name })).rule).toContain(reason);
   });
 
   it.each([
     ["orders.shop", "NXDOMAIN"],
     ["orders.shop.", "REFUSED"],
   ])("reports the external name %s, which nothing forwards, as %s", async (name, rcode) => {
-    expect(await ask({ name })).toMatchObject({ name: "orders.shop", rcode });
+    expect(await queryDns({ name })).toMatchObject({ name: "orders.shop", rcode });
   });
 
   it("does not query cluster DNS for a pod with dnsPolicy Default", async () => {
-    const found = await ask({ name: "nginx", from: "default/outside" });
+    const found = await queryDns({ name: "nginx", from: "default/outside" });
     expect(found).toMatchObject({ from: { cluster: false, search: [], ndots: 1 }, tried: [], answers: [] });
     expect(found.rule).toMatch(/uses its node's resolver/);
   });
@@ -123,7 +123,7 @@ describe("DNS: mockube dns query", () => {
     ["a missing name", { type: "A" }, 400, "parameter name is required"],
     ["a missing client pod", { name: "nginx", from: "default/gone" }, 404, 'pods "gone" not found'],
   ])("rejects %s", async (_name, query, code, message) => {
-    expect(await ask(query as never)).toMatchObject({ code, message });
+    expect(await queryDns(query as never)).toMatchObject({ code, message });
   });
 });
 
@@ -131,7 +131,7 @@ describe("DNS: mockube dns query with an edited Corefile", () => {
   it("reports a rejected Corefile until it is corrected, and a missing fallthrough", async () => {
     const setCorefile = (Corefile: string) =>
       cluster.patch("configmap/coredns", { data: { Corefile } }, { namespace: "kube-system" });
-    const output = async () => formatDnsQuery(await ask({ name: "kubernetes" })).join("\n");
+    const output = async () => formatDnsQuery(await queryDns({ name: "kubernetes" })).join("\n");
     onTestFinished(async () => void (await setCorefile(defaultCorefile("cluster.local"))));
 
     await setCorefile(".:53 {\n rewrit name a b\n}");

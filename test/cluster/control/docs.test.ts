@@ -7,19 +7,19 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { marked } from "../../docs/commands/markdown.js";
 import { ROOT, read } from "../../repository/files.js";
 import { buildOnce } from "../../support/build.js";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 import { hasTool } from "../../support/tools.js";
 
-let wired: Wired;
+let server: TestServer;
 let folder: string;
 beforeAll(async () => {
-  wired = await wire({ nodes: 1, environment: "eks" });
+  server = await startTestServer({ nodes: 1, environment: "eks" });
   folder = mkdtempSync(path.join(os.tmpdir(), "control-"));
-  writeFileSync(path.join(folder, "kubeconfig"), wired.cluster.kubeconfig);
+  writeFileSync(path.join(folder, "kubeconfig"), server.cluster.kubeconfig);
   symlinkSync(path.join(ROOT, "examples"), path.join(folder, "examples"));
 });
 afterAll(async () => {
-  await wired.stop();
+  await server.stop();
   rmSync(folder, { recursive: true, force: true });
 });
 

@@ -2,23 +2,23 @@ import { type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CONTROL_METHODS } from "../../../cluster/control/grpc/methods.js";
 import { projectFiles, read } from "../../repository/files.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
-import { Control } from "../../support/control.js";
-import { Api, type Doc } from "../../support/http.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
+import { ControlClient } from "../../support/control.js";
+import { HttpClient, type Json } from "../../support/http.js";
 import { waitFor } from "../../support/wait-for.js";
 
-let wired: Wired;
-let control: Control;
+let server: TestServer;
+let control: ControlClient;
 const clients: { close(): void }[] = [];
-const clientOf = (address: string, token = wired.cluster.token): Control => {
-  const client = new Control(address, wired.cluster.ca, token);
+const clientOf = (address: string, token = server.cluster.token): ControlClient => {
+  const client = new ControlClient(address, server.cluster.ca, token);
   clients.push(client);
   return client;
 };
 const configMap = (name: string): string => `{ apiVersion: v1, kind: ConfigMap, metadata: { name: ${name} } }`;
 
 beforeAll(async () => {
-  wired = await wire({
+  server = await startTestServer({
     nodes: 1,
     environment: "none",
     clock: "manual",
@@ -26,11 +26,11 @@ beforeAll(async () => {
     tokens: new Map([["janes", { name: "jane", groups: [] }]]),
     dnsPort: 0,
   });
-  control = clientOf(`127.0.0.1:${wired.cluster.controlPort}`);
+  control = clientOf(`127.0.0.1:${server.cluster.controlPort}`);
 });
 afterAll(async () => {
   for (const client of clients) client.close();
-  await wired.stop();
+  await server.stop();
 });
 
 describe("the control API over gRPC", () => {
@@ -50,16 +50,16 @@ describe("the control API over gRPC", () => {
     const fork = await control.call("CreateFork", { idle: "60s" });
     expect(fork).toMatchObject({
       id: "fork-1",
-      token: wired.cluster.token,
+      token: server.cluster.token,
       dns: expect.stringMatching(/^127/),
       control: expect.stringMatching(/^127/),
     });
     const inner = clientOf(fork.control);
     await inner.call("Load", { manifests: configMap("there") });
-    const api = new Api(fork.url, fork);
+    const api = new HttpClient(fork.url, fork);
     clients.push(api);
     expect((await api.get("/api/v1/namespaces/default/configmaps/there")).code).toBe(200);
-    expect((await wired.api.get("/api/v1/namespaces/default/configmaps/there")).code).toBe(404);
+    expect((await server.api.get("/api/v1/namespaces/default/configmaps/there")).code).toBe(404);
     expect(await control.call("ListForks")).toEqual({ forks: [fork] });
     expect(await control.call("DeleteFork", { id: fork.id })).toEqual({});
     await expect(inner.call("GetClock")).rejects.toMatchObject({ code: status.UNAVAILABLE });
@@ -69,23 +69,24 @@ describe("the control API over gRPC", () => {
     const inner = clientOf(fork.control);
     const other = await control.call("CreateFork", { idle: "2.5s" });
     await inner.call("GetClock");
-    const ids = async (): Promise<string[]> => ((await control.call("ListForks")).forks ?? []).map(({ id }: Doc) => id);
-    await until(ids, (there) => !there.includes(other.id));
+    const ids = async (): Promise<string[]> =>
+      ((await control.call("ListForks")).forks ?? []).map(({ id }: Json) => id);
+    await pollUntil(ids, (there) => !there.includes(other.id));
     expect(await ids()).toContain(fork.id);
     inner.close();
-    await until(ids, (there) => there.length === 0);
+    await pollUntil(ids, (there) => there.length === 0);
   });
   it("saves, restores, lists and deletes snapshots", async () => {
-    const told = await control.call("SaveSnapshot", { name: "empty" });
-    expect(told).toMatchObject({
+    const result = await control.call("SaveSnapshot", { name: "empty" });
+    expect(result).toMatchObject({
       name: "empty",
       revision: expect.stringMatching(/^\d+$/),
       created: expect.stringMatching(/Z$/),
     });
     await control.call("Load", { manifests: configMap("new"), namespace: "kube-public" });
-    expect(await control.call("RestoreSnapshot", { name: "empty" })).toEqual(told);
-    expect((await wired.api.get("/api/v1/namespaces/kube-public/configmaps/new")).code).toBe(404);
-    expect(await control.call("ListSnapshots")).toEqual({ snapshots: [told] });
+    expect(await control.call("RestoreSnapshot", { name: "empty" })).toEqual(result);
+    expect((await server.api.get("/api/v1/namespaces/kube-public/configmaps/new")).code).toBe(404);
+    expect(await control.call("ListSnapshots")).toEqual({ snapshots: [result] });
     await control.call("DeleteSnapshot", { name: "empty" });
   });
   it("advances and settles the clock", async () => {
@@ -131,7 +132,7 @@ describe("the control API over gRPC", () => {
       times: 1,
       delay: "0.010s",
     });
-    expect((await wired.api.get("/api/v1/secrets")).code).toBe(503);
+    expect((await server.api.get("/api/v1/secrets")).code).toBe(503);
     const options = { verb: ["get", "list"], resource: ["secrets"], error: 503, times: 1, delay: "0.010s" };
     expect(await control.call("ListFaults")).toEqual({ faults: [{ id, hits: 1, options }] });
     await control.call("RemoveFault", { id });
@@ -145,10 +146,10 @@ describe("the control API over gRPC", () => {
     const stream = control.stream("WatchRequests");
     const cancelled = new Promise((resolve) => stream.on("error", ({ code }: ServiceError) => resolve(code)));
     await new Promise((resolve) => stream.once("metadata", resolve));
-    const first = new Promise<Doc>((resolve) =>
-      stream.on("data", (event: Doc) => event.resource === "deployments.apps" && resolve(event)),
+    const first = new Promise<Json>((resolve) =>
+      stream.on("data", (event: Json) => event.resource === "deployments.apps" && resolve(event)),
     );
-    await wired.api.get("/apis/apps/v1/namespaces/default/deployments/web");
+    await server.api.get("/apis/apps/v1/namespaces/default/deployments/web");
     expect(await first).toMatchObject({ verb: "get", namespace: "default", name: "web", code: 404 });
     stream.cancel();
     expect(await cancelled).toBe(status.CANCELLED);
@@ -158,9 +159,9 @@ describe("the control API over gRPC", () => {
     const stream = control.stream("WatchRequests", { resource: ["CronJob", "job"] });
     stream.on("error", () => {});
     await new Promise((resolve) => stream.once("metadata", resolve));
-    const first = new Promise<Doc>((resolve) => stream.once("data", resolve));
-    await wired.api.get("/api/v1/nodes");
-    expect((await wired.api.get("/apis/batch/v1/cronjobs")).code).toBe(503);
+    const first = new Promise<Json>((resolve) => stream.once("data", resolve));
+    await server.api.get("/api/v1/nodes");
+    expect((await server.api.get("/apis/batch/v1/cronjobs")).code).toBe(503);
     expect(await first).toMatchObject({ resource: "cronjobs.batch", code: 503 });
     stream.cancel();
     expect((await control.call("ListRequests", { resource: ["cronjob"] })).requests).toHaveLength(1);
@@ -176,7 +177,7 @@ describe("the control API over gRPC", () => {
     });
     expect(await control.call("GetDns")).toEqual({
       address: "127.0.0.1",
-      port: wired.cluster.dnsPort,
+      port: server.cluster.dnsPort,
       domain: "cluster.local",
     });
     const answer = await control.call("QueryDns", { name: "kubernetes", client: "default" });
@@ -223,7 +224,7 @@ describe("the control API over gRPC", () => {
 });
 
 describe("gRPC authorization and errors", () => {
-  it.each<[string, string, Doc, string, number, string]>([
+  it.each<[string, string, Json, string, number, string]>([
     ["an invalid token", "GetClock", {}, "wrong", status.UNAUTHENTICATED, "Unauthorized"],
     [
       "a call without a token",
@@ -252,7 +253,7 @@ describe("gRPC authorization and errors", () => {
       "error must be a whole number, from 400 to 599",
     ],
   ])("rejects %s", async (title, method, fields, token, code, details) => {
-    const client = title.includes("token") ? clientOf(`127.0.0.1:${wired.cluster.controlPort}`, token) : control;
+    const client = title.includes("token") ? clientOf(`127.0.0.1:${server.cluster.controlPort}`, token) : control;
     await expect(client.call(method, fields)).rejects.toMatchObject({ code, details });
   });
   it("returns ALREADY_EXISTS for a duplicate snapshot name", async () => {
@@ -262,10 +263,10 @@ describe("gRPC authorization and errors", () => {
     });
   });
   it("audits a call like the equivalent HTTP request", async () => {
-    const lines = new Promise<Doc>((resolve) => {
+    const lines = new Promise<Json>((resolve) => {
       const stream = control.stream("WatchRequests");
       stream.on("error", () => {});
-      stream.on("data", (event: Doc) => {
+      stream.on("data", (event: Json) => {
         if (!event.uri.startsWith("/mockube/why")) return;
         stream.cancel();
         resolve(event);

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ClusterOptions } from "../../../cluster/index.js";
-import { type Wired, wire } from "../../support/cluster.js";
-import { Api, type Doc } from "../../support/http.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
+import { HttpClient, type Json } from "../../support/http.js";
 
 const DEFINITION = `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -30,16 +30,16 @@ spec:
 `;
 
 const OPTIONS: ClusterOptions = { nodes: 1, environment: "none" };
-const ask = async ({ api }: Wired, method: string, at: string, body?: unknown): Promise<Doc> =>
-  (await api.ask(method, at, { body })).body;
-const snapshots = async (wired: Wired): Promise<string[]> =>
-  (await ask(wired, "GET", "/mockube/snapshots")).snapshots.map(({ name }: Doc) => name);
-const textOf = async (wired: Wired) =>
-  (await ask(wired, "GET", "/api/v1/namespaces/default/configmaps/kept")).data?.text;
-const fileOf = async ({ cluster }: Wired) => (await cluster.exec("pod/web", ["cat", "/data/file"])).stdout.trim();
-const write = async (wired: Wired, text: string): Promise<void> => {
-  await wired.cluster.apply(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: kept }, data: { text: ${text} } }`);
-  await wired.cluster.exec("pod/web", ["sh", "-c", `echo ${text} > /data/file`]);
+const sendRequest = async ({ api }: TestServer, method: string, at: string, body?: unknown): Promise<Json> =>
+  (await api.request(method, at, { body })).body;
+const snapshots = async (server: TestServer): Promise<string[]> =>
+  (await sendRequest(server, "GET", "/mockube/snapshots")).snapshots.map(({ name }: Json) => name);
+const textOf = async (server: TestServer) =>
+  (await sendRequest(server, "GET", "/api/v1/namespaces/default/configmaps/kept")).data?.text;
+const fileOf = async ({ cluster }: TestServer) => (await cluster.exec("pod/web", ["cat", "/data/file"])).stdout.trim();
+const write = async (server: TestServer, text: string): Promise<void> => {
+  await server.cluster.apply(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: kept }, data: { text: ${text} } }`);
+  await server.cluster.exec("pod/web", ["sh", "-c", `echo ${text} > /data/file`]);
 };
 
 let folder: string;
@@ -52,47 +52,47 @@ describe.each<[string, () => ClusterOptions]>([
   ["in memory", () => OPTIONS],
   ["on disk", () => ({ ...OPTIONS, state: path.join(folder, "state") })],
 ])("snapshots over HTTP, of a cluster %s", (_name, options) => {
-  let wired: Wired;
+  let server: TestServer;
   beforeAll(async () => {
-    wired = await wire(options());
-    await wired.cluster.apply(LESSON);
-    await wired.cluster.wait("pod/web", "ready");
-    await write(wired, "first");
+    server = await startTestServer(options());
+    await server.cluster.apply(LESSON);
+    await server.cluster.wait("pod/web", "ready");
+    await write(server, "first");
   });
-  afterAll(() => wired.stop());
+  afterAll(() => server.stop());
 
   it("restores objects, CRDs and files repeatedly, with increasing revisions", async () => {
-    const { resourceVersion } = (await ask(wired, "GET", "/api/v1/namespaces")).metadata;
-    const told = await ask(wired, "POST", "/mockube/snapshots?name=lesson-1");
-    expect(told).toEqual({
+    const { resourceVersion } = (await sendRequest(server, "GET", "/api/v1/namespaces")).metadata;
+    const result = await sendRequest(server, "POST", "/mockube/snapshots?name=lesson-1");
+    expect(result).toEqual({
       name: "lesson-1",
       revision: Number(resourceVersion),
       created: expect.stringMatching(/^20.*Z$/),
     });
     for (const round of ["second", "third"]) {
-      await write(wired, round);
-      await ask(wired, "DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
-      await wired.cluster.settle();
-      expect([await textOf(wired), await fileOf(wired)]).toEqual([round, round]);
-      expect(await ask(wired, "POST", "/mockube/snapshots/restore?name=lesson-1")).toEqual(told);
-      expect([await textOf(wired), await fileOf(wired)]).toEqual(["first", "first"]);
-      expect(await ask(wired, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
+      await write(server, round);
+      await sendRequest(server, "DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
+      await server.cluster.settle();
+      expect([await textOf(server), await fileOf(server)]).toEqual([round, round]);
+      expect(await sendRequest(server, "POST", "/mockube/snapshots/restore?name=lesson-1")).toEqual(result);
+      expect([await textOf(server), await fileOf(server)]).toEqual(["first", "first"]);
+      expect(await sendRequest(server, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
         kind: "Wheel",
         size: 28,
       });
     }
-    expect(Number((await ask(wired, "GET", "/api/v1/namespaces")).metadata.resourceVersion)).toBeGreaterThan(
-      told.revision,
+    expect(Number((await sendRequest(server, "GET", "/api/v1/namespaces")).metadata.resourceVersion)).toBeGreaterThan(
+      result.revision,
     );
   });
   it("lists snapshots in creation order and deletes them", async () => {
-    for (const name of ["b", "a"]) await ask(wired, "POST", `/mockube/snapshots?name=${name}`);
-    expect(await snapshots(wired)).toEqual(["lesson-1", "b", "a"]);
-    expect(await ask(wired, "DELETE", "/mockube/snapshots?name=b")).toEqual({ name: "b" });
-    expect(await snapshots(wired)).toEqual(["lesson-1", "a"]);
+    for (const name of ["b", "a"]) await sendRequest(server, "POST", `/mockube/snapshots?name=${name}`);
+    expect(await snapshots(server)).toEqual(["lesson-1", "b", "a"]);
+    expect(await sendRequest(server, "DELETE", "/mockube/snapshots?name=b")).toEqual({ name: "b" });
+    expect(await snapshots(server)).toEqual(["lesson-1", "a"]);
   });
   it("serializes concurrent saves, restores and deletes", async () => {
-    for (const name of ["c", "d"]) await ask(wired, "POST", `/mockube/snapshots?name=${name}`);
+    for (const name of ["c", "d"]) await sendRequest(server, "POST", `/mockube/snapshots?name=${name}`);
     // these succeed in any order of arrival
     const all = [
       "POST /mockube/snapshots?name=e",
@@ -100,14 +100,16 @@ describe.each<[string, () => ClusterOptions]>([
       "POST /mockube/snapshots/restore?name=c",
       "DELETE /mockube/snapshots?name=d",
     ];
-    const answers = await Promise.all(all.map((request) => ask(wired, ...(request.split(" ") as [string, string]))));
+    const answers = await Promise.all(
+      all.map((request) => sendRequest(server, ...(request.split(" ") as [string, string]))),
+    );
     expect(answers.map(({ name }) => name)).toEqual(["e", "c", "c", "d"]);
-    for (const name of ["c", "e"]) await ask(wired, "DELETE", `/mockube/snapshots?name=${name}`);
-    await wired.cluster.apply(
+    for (const name of ["c", "e"]) await sendRequest(server, "DELETE", `/mockube/snapshots?name=${name}`);
+    await server.cluster.apply(
       "{ apiVersion: apps/v1, kind: Deployment, metadata: { name: two }, spec: { replicas: 2, selector: { matchLabels: { a: b } }, template: { metadata: { labels: { a: b } }, spec: { containers: [{ name: c, image: nginx }] } } } }",
     );
-    await wired.cluster.wait("deployment/two", "ready");
-    expect(await wired.cluster.list("pods", { labels: { a: "b" } })).toHaveLength(2);
+    await server.cluster.wait("deployment/two", "ready");
+    expect(await server.cluster.list("pods", { labels: { a: "b" } })).toHaveLength(2);
   });
   it.each([
     ["POST", "", 400, "parameter name is required"],
@@ -116,51 +118,51 @@ describe.each<[string, () => ClusterOptions]>([
     ["POST", "/restore?name=none", 404, 'snapshots.mockube.dev "none" not found'],
     ["DELETE", "?name=none", 404, 'snapshots.mockube.dev "none" not found'],
   ])("rejects %s snapshots%s", async (method, query, code, message) => {
-    expect(await ask(wired, method, `/mockube/snapshots${query}`)).toMatchObject({
+    expect(await sendRequest(server, method, `/mockube/snapshots${query}`)).toMatchObject({
       code,
       message: typeof message === "string" ? message : expect.stringMatching(message),
     });
   });
   it("keeps a fork's snapshots separate", async () => {
-    const { id, ...fork } = await ask(wired, "POST", "/mockube/forks");
-    const api = new Api(fork.url, fork);
-    await api.ask("POST", "/mockube/snapshots?name=fork");
-    await api.ask("POST", "/mockube/load", {
+    const { id, ...fork } = await sendRequest(server, "POST", "/mockube/forks");
+    const api = new HttpClient(fork.url, fork);
+    await api.request("POST", "/mockube/snapshots?name=fork");
+    await api.request("POST", "/mockube/load", {
       body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "more" } },
     });
-    expect((await api.ask("POST", "/mockube/snapshots/restore?name=fork")).body.name).toBe("fork");
+    expect((await api.request("POST", "/mockube/snapshots/restore?name=fork")).body.name).toBe("fork");
     expect((await api.get("/api/v1/namespaces/default/configmaps/more")).code).toBe(404);
     api.close();
-    expect((await ask(wired, "DELETE", `/mockube/forks?id=${id}`)).id).toBe(id);
-    expect(await snapshots(wired)).not.toContain("fork");
+    expect((await sendRequest(server, "DELETE", `/mockube/forks?id=${id}`)).id).toBe(id);
+    expect(await snapshots(server)).not.toContain("fork");
   });
 });
 
 describe("snapshots in a state folder", () => {
   it("keeps nodes Ready and pods running when restored an hour later", async () => {
-    const wired = await wire({ ...OPTIONS, clock: "manual", state: path.join(folder, "hours") });
+    const server = await startTestServer({ ...OPTIONS, clock: "manual", state: path.join(folder, "hours") });
     try {
-      await wired.cluster.apply(LESSON);
-      await wired.cluster.wait("pod/web", "ready");
-      await ask(wired, "POST", "/mockube/snapshots?name=lesson");
-      await ask(wired, "DELETE", "/api/v1/namespaces/default/pods/web?gracePeriodSeconds=0");
-      await wired.cluster.time?.advance(3_600_000);
-      await ask(wired, "POST", "/mockube/snapshots/restore?name=lesson");
-      await wired.cluster.time?.advance(600_000);
-      await wired.cluster.wait("node/node-0", "ready");
-      const { status } = await wired.cluster.get("pod/web");
+      await server.cluster.apply(LESSON);
+      await server.cluster.wait("pod/web", "ready");
+      await sendRequest(server, "POST", "/mockube/snapshots?name=lesson");
+      await sendRequest(server, "DELETE", "/api/v1/namespaces/default/pods/web?gracePeriodSeconds=0");
+      await server.cluster.time?.advance(3_600_000);
+      await sendRequest(server, "POST", "/mockube/snapshots/restore?name=lesson");
+      await server.cluster.time?.advance(600_000);
+      await server.cluster.wait("node/node-0", "ready");
+      const { status } = await server.cluster.get("pod/web");
       expect(status).toMatchObject({ phase: "Running", containerStatuses: [{ restartCount: 0 }] });
     } finally {
-      await wired.stop();
+      await server.stop();
     }
   });
   it("keeps snapshots across a restart and removes partial ones", async () => {
     const state = path.join(folder, "tomorrow");
-    const today = await wire({ ...OPTIONS, state });
+    const today = await startTestServer({ ...OPTIONS, state });
     await today.cluster.apply(LESSON);
     await today.cluster.wait("pod/web", "ready");
     await write(today, "today");
-    await ask(today, "POST", "/mockube/snapshots?name=lesson");
+    await sendRequest(today, "POST", "/mockube/snapshots?name=lesson");
     await write(today, "changed");
     await today.stop();
 
@@ -168,17 +170,17 @@ describe("snapshots in a state folder", () => {
     mkdirSync(left);
     writeFileSync(path.join(left, "store.db"), "half");
     writeFileSync(path.join(state, "snapshots", "notes.txt"), "of somebody else");
-    const tomorrow = await wire({ ...OPTIONS, state });
+    const tomorrow = await startTestServer({ ...OPTIONS, state });
     try {
       expect(await snapshots(tomorrow)).toEqual(["lesson"]);
       expect(existsSync(left)).toBe(false);
       expect(await textOf(tomorrow)).toBe("changed");
-      await ask(tomorrow, "POST", "/mockube/snapshots/restore?name=lesson");
+      await sendRequest(tomorrow, "POST", "/mockube/snapshots/restore?name=lesson");
       expect([await textOf(tomorrow), await fileOf(tomorrow)]).toEqual(["today", "today"]);
-      expect(await ask(tomorrow, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
+      expect(await sendRequest(tomorrow, "GET", "/apis/example.org/v1/namespaces/default/wheels/front")).toMatchObject({
         size: 28,
       });
-      await ask(tomorrow, "DELETE", "/mockube/snapshots?name=lesson");
+      await sendRequest(tomorrow, "DELETE", "/mockube/snapshots?name=lesson");
       expect(readdirSync(path.join(state, "snapshots"))).toEqual(["notes.txt"]);
     } finally {
       await tomorrow.stop();

@@ -13,8 +13,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
-import { type Ended, sh } from "../../support/exec.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
+import { type ExecResult, sh } from "../../support/exec.js";
 
 export const PRIVATE = "private";
 const NAMESPACE = "/api/v1/namespaces/default";
@@ -37,7 +37,7 @@ export function folderWithDiary(path: string): string {
   return path;
 }
 
-export interface Machine extends Wired {
+export interface Machine extends TestServer {
   readonly state: string;
   /** A host folder outside the cluster's state. */
   readonly outside: string;
@@ -45,7 +45,7 @@ export interface Machine extends Wired {
   /** Resolves when the pod is running. */
   createPod(name: string, spec: object): Promise<void>;
   remove(resource: string, name: string): Promise<void>;
-  run(pod: string, script: string): Promise<Ended>;
+  run(pod: string, script: string): Promise<ExecResult>;
   /** The host folder of a claim. */
   folderOf(claim: string): Promise<string>;
 }
@@ -54,17 +54,17 @@ export async function machine(): Promise<Machine> {
   const base = realpathSync(mkdtempSync(join(tmpdir(), "mockube-escape-")));
   const state = join(base, "state");
   const outside = folderWithDiary(join(base, "outside"));
-  const wired = await wire({ state, nodes: 1, environment: "kind" });
-  const { api, cluster } = wired;
-  const ask = async (method: string, path: string, body?: object): Promise<KubeObject> => {
-    const answer = await api.ask(method, path, { body });
+  const server = await startTestServer({ state, nodes: 1, environment: "kind" });
+  const { api, cluster } = server;
+  const request = async (method: string, path: string, body?: object): Promise<KubeObject> => {
+    const answer = await api.request(method, path, { body });
     if (answer.code >= 300 && answer.code !== 404) throw new Error(answer.text);
     return answer.body;
   };
   const create = async (resource: string, object: object): Promise<void> =>
-    void (await ask("POST", `${NAMESPACE}/${resource}`, object));
+    void (await request("POST", `${NAMESPACE}/${resource}`, object));
   return {
-    ...wired,
+    ...server,
     state,
     outside,
     create,
@@ -74,25 +74,25 @@ export async function machine(): Promise<Machine> {
         metadata: { name },
         spec: { ...spec, terminationGracePeriodSeconds: 0, containers: containers.map((c) => ({ ...idle, ...c })) },
       });
-      await until(
-        () => ask("GET", `${NAMESPACE}/pods/${name}`),
+      await pollUntil(
+        () => request("GET", `${NAMESPACE}/pods/${name}`),
         ({ status }) => status?.phase === "Running",
       );
     },
     async remove(resource, name) {
-      await ask("DELETE", `${NAMESPACE}/${resource}/${name}`);
-      await until(
-        () => ask("GET", `${NAMESPACE}/${resource}/${name}`),
+      await request("DELETE", `${NAMESPACE}/${resource}/${name}`);
+      await pollUntil(
+        () => request("GET", `${NAMESPACE}/${resource}/${name}`),
         ({ kind }) => kind === "Status",
       );
     },
     run: (pod, script) => sh(cluster, pod, script),
     async folderOf(claim) {
-      const { spec } = await ask("GET", `${NAMESPACE}/persistentvolumeclaims/${claim}`);
+      const { spec } = await request("GET", `${NAMESPACE}/persistentvolumeclaims/${claim}`);
       return join(state, "volumes", spec.volumeName);
     },
     async stop() {
-      await wired.stop();
+      await server.stop();
       rmSync(base, { recursive: true, force: true });
     },
   };

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { all, type Machine, machine, PRIVATE } from "./machine.js";
 
 const MARK = "of-the-machine";
@@ -65,7 +65,7 @@ describe("host isolation of pod specs", () => {
       },
     });
     const path = "/api/v1/namespaces/default/pods/last";
-    const { body } = await until(
+    const { body } = await pollUntil(
       () => m.api.get(path),
       ({ body: { status } }) => ["Failed", "Succeeded"].includes(status?.phase),
     );

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { exec } from "../../support/exec.js";
 import { claim } from "../../support/manifests.js";
 import { READS, WRITES } from "./attempts.js";
@@ -32,7 +32,7 @@ describe("a mounted folder that another pod replaces with a symlink", () => {
       "-c",
       "cd /part; exec 3>>diary; echo open; read; echo mine >&3; cat diary /part/diary; echo mine > new",
     ]);
-    await open.says("open");
+    await open.waitForOutput("open");
 
     const folder =
       name === "claim"
@@ -75,13 +75,13 @@ describe("volume cleanup", () => {
     const { body } = await m.api.get("/api/v1/namespaces/default/pods/gone");
     await m.remove("pods", "gone");
     await m.remove("persistentvolumeclaims", "gone");
-    await m.api.ask("DELETE", `/api/v1/nodes/${body.spec.nodeName}`);
+    await m.api.request("DELETE", `/api/v1/nodes/${body.spec.nodeName}`);
     const names = [body.metadata.uid, basename(folder), body.spec.nodeName];
     const left = (): string[] =>
       ["pods", "volumes", "nodes"].flatMap((group) =>
         readdirSync(join(m.state, group)).filter((name) => names.some((part) => name.includes(part))),
       );
-    await until(left, ({ length }) => length === 1);
+    await pollUntil(left, ({ length }) => length === 1);
     expect(left()).toEqual([`${basename(folder)}-moved`]);
     expect(all(m.outside)).toEqual(before);
   });

@@ -1,13 +1,13 @@
 import { Resolver } from "node:dns/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, type FaultOptions, startCluster } from "../../../cluster/index.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 let cluster: Cluster;
-let api: Api;
+let api: HttpClient;
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 1, environment: "kind", clock: "manual" });
-  api = new Api(cluster.url, cluster);
+  api = new HttpClient(cluster.url, cluster);
 });
 afterAll(async () => {
   api?.close();
@@ -17,7 +17,7 @@ afterAll(async () => {
 const NAME = "kubernetes.default.svc.cluster.local";
 
 describe("DNS faults", () => {
-  const ask = async (name = NAME, timeout = 30_000): Promise<string> => {
+  const resolveName = async (name = NAME, timeout = 30_000): Promise<string> => {
     const resolver = new Resolver({ timeout, tries: 1 });
     resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
     return resolver.resolve4(name).then(
@@ -34,11 +34,11 @@ describe("DNS faults", () => {
   ];
   it.each(cases)("%s", async (_name, options, answer) => {
     // a cached answer must not bypass the fault
-    expect(await ask()).toBe("10.96.0.1");
+    expect(await resolveName()).toBe("10.96.0.1");
     const fault = cluster.fault(options);
-    expect(await (answer === "ETIMEOUT" ? ask(NAME, 50) : ask())).toBe(answer);
+    expect(await (answer === "ETIMEOUT" ? resolveName(NAME, 50) : resolveName())).toBe(answer);
     await fault.end();
-    expect(await ask()).toBe("10.96.0.1");
+    expect(await resolveName()).toBe("10.96.0.1");
   });
 });
 
@@ -89,7 +89,7 @@ describe("faults: volumes and nodes", () => {
 });
 
 describe("/mockube/faults", () => {
-  const faults = (method: string, query = "") => api.ask(method, `/mockube/faults${query}`);
+  const faults = (method: string, query = "") => api.request(method, `/mockube/faults${query}`);
 
   it("adds, lists and removes faults", async () => {
     const { body } = await faults("POST", "?verb=get&verb=list&resource=secrets&error=503&times=2");
@@ -139,13 +139,15 @@ describe("faults and built-in controllers", () => {
   it.each<[string, string, string | undefined, number]>([
     ["does not affect controllers by default", "spared", undefined, 1],
     ["affects a controller whose user is named", "named", "system:serviceaccount:kube-system:replicaset-controller", 0],
-  ])("%s", async (_name, app, user, made) => {
+  ])("%s", async (_name, app, user, created) => {
     const fault = cluster.fault({ verb: "create", resource: "pods", error: 500, user });
     const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "c", image: "nginx" }] } };
     const spec = { replicas: 1, selector: { matchLabels: { app } }, template };
-    await api.ask("POST", "/apis/apps/v1/namespaces/default/replicasets", { body: { metadata: { name: app }, spec } });
+    await api.request("POST", "/apis/apps/v1/namespaces/default/replicasets", {
+      body: { metadata: { name: app }, spec },
+    });
     await cluster.settle();
-    expect(await pods(app)).toBe(made);
+    expect(await pods(app)).toBe(created);
     await fault.end();
     await cluster.time?.settle();
     expect(await pods(app)).toBe(1);

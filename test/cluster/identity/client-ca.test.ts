@@ -3,12 +3,12 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { createClientCaProvider } from "../../../cluster/identity/client-ca.js";
-import { authority } from "../../support/pki.js";
+import { issueCa } from "../../support/pki.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-clientca-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const file = path.join(folder, "ca.crt");
-const [own, firstCa, secondCa] = ["own", "one", "two"].map((name) => authority(`CN=${name}`).cert) as [
+const [own, firstCa, secondCa] = ["own", "one", "two"].map((name) => issueCa(`CN=${name}`).cert) as [
   string,
   string,
   string,

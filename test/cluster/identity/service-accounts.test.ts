@@ -5,10 +5,10 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { loadTokenSettings, type ServiceAccountOptions } from "../../../cluster/identity/service-accounts.js";
 import { generateSigningKey, parseSigningKey } from "../../../server/auth/serviceaccounts/keys.js";
-import { claimsOf } from "../../server/http/support.js";
-import { wire } from "../../support/cluster.js";
+import { tokenClaims } from "../../server/http/support.js";
+import { startTestServer } from "../../support/cluster.js";
 import { exec } from "../../support/exec.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 let dir: string;
 beforeAll(() => {
@@ -94,42 +94,42 @@ describe("settings of service account tokens", () => {
 
 describe("a projected token", () => {
   it("is bound to its pod, rotates with the cluster clock and is revoked with the pod", async () => {
-    const wired = await wire({ nodes: 1, environment: "none", clock: "manual" });
+    const server = await startTestServer({ nodes: 1, environment: "none", clock: "manual" });
     try {
-      const { api, cluster } = wired;
+      const { api, cluster } = server;
       const source = { serviceAccountToken: { path: "vault", audience: "vault", expirationSeconds: 600 } };
       const spec = {
         containers: [{ name: "main", image: "nginx", volumeMounts: [{ name: "more", mountPath: "/more" }] }],
         volumes: [{ name: "more", projected: { sources: [source] } }],
       };
       const pods = "/api/v1/namespaces/default/pods";
-      await api.ask("POST", pods, { body: { metadata: { name: "web" }, spec } });
+      await api.request("POST", pods, { body: { metadata: { name: "web" }, spec } });
       await cluster.time?.settle();
       const read = async (file: string): Promise<string> => (await exec(cluster, "web", ["cat", file]).ended).text;
       const usual = "/var/run/secrets/kubernetes.io/serviceaccount/token";
       const [token, vault] = [await read(usual), await read("/more/vault")];
       const pod = (await api.get(`${pods}/web`)).body;
-      expect(claimsOf(token)["kubernetes.io"]).toMatchObject({
+      expect(tokenClaims(token)["kubernetes.io"]).toMatchObject({
         serviceaccount: { name: "default" },
         pod: { name: "web", uid: pod.metadata.uid },
         node: { name: pod.spec.nodeName },
       });
-      expect(claimsOf(vault)).toMatchObject({ aud: ["vault"], exp: claimsOf(vault).iat + 600 });
+      expect(tokenClaims(vault)).toMatchObject({ aud: ["vault"], exp: tokenClaims(vault).iat + 600 });
 
       await cluster.time?.advance(480_000);
       expect([await read(usual), await read("/more/vault")]).toEqual([token, vault]);
       await cluster.time?.advance(1000);
       expect(await read(usual)).toBe(token);
-      expect(claimsOf(await read("/more/vault")).iat - claimsOf(vault).iat).toBe(481);
+      expect(tokenClaims(await read("/more/vault")).iat - tokenClaims(vault).iat).toBe(481);
 
-      const outside = new Api(cluster.url, { ca: cluster.ca, token });
+      const outside = new HttpClient(cluster.url, { ca: cluster.ca, token });
       const code = async () => (await outside.get(pods)).code;
       expect(await code()).toBe(403);
-      await api.ask("DELETE", `${pods}/web?gracePeriodSeconds=0`);
+      await api.request("DELETE", `${pods}/web?gracePeriodSeconds=0`);
       expect(await code()).toBe(401);
       outside.close();
     } finally {
-      await wired.stop();
+      await server.stop();
     }
   });
 });

@@ -118,7 +118,7 @@ interface Answer {
 }
 
 /** With `isOpen`, resolves after the first chunk of a streaming response. */
-const ask = (
+const sendRequest = (
   path: string,
   headers: Record<string, string> = {},
   isOpen = false,
@@ -175,7 +175,7 @@ describe("aggregated APIs", () => {
       "impersonate-extra-a%2fb": "c",
       "x-remote-user": "somebody",
     };
-    const { code, text } = await ask(`${path}?b=2&a=%2a`, headers);
+    const { code, text } = await sendRequest(`${path}?b=2&a=%2a`, headers);
     const { clusterIP } = (await cluster.get("service/animals")).spec;
     expect(code).toBe(200);
     expect(JSON.parse(text)).toEqual({
@@ -191,7 +191,7 @@ describe("aggregated APIs", () => {
 
   it("includes the backend's resources in discovery", async () => {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    const { items } = JSON.parse((await ask("/apis", { accept })).text);
+    const { items } = JSON.parse((await sendRequest("/apis", { accept })).text);
     const kind = { group: "", version: "", kind: "Cat" };
     const verbs = VERBS;
     const resource = {
@@ -209,25 +209,25 @@ describe("aggregated APIs", () => {
         freshness: "Current",
       },
     ]);
-    expect(JSON.parse((await ask(`/apis/${GROUP}/v1`)).text)).toEqual(RESOURCES);
+    expect(JSON.parse((await sendRequest(`/apis/${GROUP}/v1`)).text)).toEqual(RESOURCES);
   });
 
   it("proxies watches and upgrades, but rejects redirects", async () => {
-    expect(await ask(`/apis/${GROUP}/v1/cats?watch=true`, {}, true)).toEqual({ code: 200, text: "first\n" });
-    expect(await ask(`/apis/${GROUP}/v1/cats/tom/echo`, { connection: "Upgrade", upgrade: "echo" })).toEqual({
+    expect(await sendRequest(`/apis/${GROUP}/v1/cats?watch=true`, {}, true)).toEqual({ code: 200, text: "first\n" });
+    expect(await sendRequest(`/apis/${GROUP}/v1/cats/tom/echo`, { connection: "Upgrade", upgrade: "echo" })).toEqual({
       code: 101,
       text: "hello",
     });
     const text = "the backend attempted to redirect this request, which is not permitted";
-    expect(await ask(`/apis/${GROUP}/v1/moved`)).toEqual({ code: 502, text });
+    expect(await sendRequest(`/apis/${GROUP}/v1/moved`)).toEqual({ code: 502, text });
   });
 
   it("merges the backend's OpenAPI documents", async () => {
-    expect(JSON.parse((await ask("/openapi/v3")).text).paths[`apis/${GROUP}/v1`]).toEqual({
+    expect(JSON.parse((await sendRequest("/openapi/v3")).text).paths[`apis/${GROUP}/v1`]).toEqual({
       serverRelativeURL: `${DOCUMENT}?hash=A`,
     });
-    expect(JSON.parse((await ask(DOCUMENT)).text)).toEqual({ openapi: "3.0.0" });
-    const { paths, definitions } = JSON.parse((await ask("/openapi/v2")).text);
+    expect(JSON.parse((await sendRequest(DOCUMENT)).text)).toEqual({ openapi: "3.0.0" });
+    const { paths, definitions } = JSON.parse((await sendRequest("/openapi/v2")).text);
     const status = "io.k8s.apimachinery.pkg.apis.meta.v1.Status_v2";
     expect(paths[`/apis/${GROUP}/v1/cats`]).toEqual({ get: { $ref: `#/definitions/${NAMED}.Cat` } });
     expect(definitions[`${NAMED}.Cat`].properties.status).toEqual({ $ref: `#/definitions/${status}` });
@@ -281,7 +281,7 @@ describe("aggregated APIs", () => {
       body?: object,
       type = "application/json",
     ): Promise<readonly [number | undefined, KubeObject]> => {
-      const { code, text } = await ask(path, { "content-type": type }, false, method, JSON.stringify(body));
+      const { code, text } = await sendRequest(path, { "content-type": type }, false, method, JSON.stringify(body));
       return [code, JSON.parse(text)];
     };
     expect(await send("POST", flunders, { metadata: { name: "f", labels: { a: "b" } } })).toMatchObject([
@@ -334,7 +334,7 @@ describe("aggregated APIs", () => {
     expect(await message("other.example.com")).toMatch(
       /: tls: failed to verify certificate: x509: certificate signed by unknown authority/,
     );
-    expect(await ask("/apis/shop.example.com/v1/any")).toEqual({ code: 503, text: "service unavailable\n" });
+    expect(await sendRequest("/apis/shop.example.com/v1/any")).toEqual({ code: 503, text: "service unavailable\n" });
   });
 });
 
@@ -348,7 +348,7 @@ describe("an unavailable aggregated API", () => {
     await cluster.client.resource({ group: "", version: "v1", resource: "namespaces" }).delete("", "brief");
     await cluster.wait("namespace/brief", "deleted");
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    const { items } = JSON.parse((await ask("/apis", { accept })).text);
+    const { items } = JSON.parse((await sendRequest("/apis", { accept })).text);
     expect(items.find(({ metadata }: { metadata: { name: string } }) => metadata.name === name)?.versions).toEqual([
       { version: "v1", freshness: "Stale" },
     ]);

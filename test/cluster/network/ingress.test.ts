@@ -5,10 +5,10 @@ import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { issue } from "../../support/pki.js";
+import { issueCertificate } from "../../support/pki.js";
 
 let cluster: Cluster;
-const certificate = issue("CN=secure.example", { purposes: ["server"] });
+const certificate = issueCertificate("CN=secure.example", { purposes: ["server"] });
 
 const app = (name: string, container: object, port: number) => [
   {
@@ -93,7 +93,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-async function ask(
+async function sendRequest(
   url: string,
   headers: Record<string, string> = {},
 ): Promise<{ answer: IncomingMessage; body: string }> {
@@ -128,13 +128,13 @@ describe("--publish-ingress", () => {
     ["https://secure.example/hostname", 200, /^echo$/],
     ["http://secure.example/hostname", 308, /308 Permanent Redirect/],
   ])("answers GET %s with %i", async (url, code, page) => {
-    const { answer, body } = await ask(url);
+    const { answer, body } = await sendRequest(url);
     expect([answer.statusCode, answer.headers.server]).toEqual([code, undefined]);
     expect(body).toMatch(page);
   });
 
   it("redirects a TLS host to HTTPS", async () => {
-    const { answer } = await ask("http://secure.example/hostname?a=1");
+    const { answer } = await sendRequest("http://secure.example/hostname?a=1");
     expect(answer.headers.location).toBe(`https://secure.example:${cluster.ingress?.tlsPort}/hostname?a=1`);
   });
 
@@ -161,7 +161,9 @@ describe("--publish-ingress", () => {
     ["X-Forwarded-Proto", "http"],
     ["X-Forwarded-Host", "app.example"],
   ])("sends the backend the header %s", async (name, value) => {
-    expect((await ask(`http://app.example/header?key=${name}`, { "X-Forwarded-For": "1.2.3.4" })).body).toBe(value);
+    expect((await sendRequest(`http://app.example/header?key=${name}`, { "X-Forwarded-For": "1.2.3.4" })).body).toBe(
+      value,
+    );
   });
 
   it.each([

@@ -3,9 +3,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import type { ProgramContext } from "../../../containers/own/types.js";
 import { SpdyClient, upgrade } from "../../server/streams/spdy/client.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
 
-let wired: Wired;
+let server: TestServer;
 let address: string;
 /** A pod from which the test talks to others. */
 let inside: ProgramContext;
@@ -25,9 +25,9 @@ beforeAll(async () => {
         return process.until(new Promise<number>(() => {}));
       },
     };
-    void wire({ nodes: 2, environment: "none", programs }).then(async (made) => {
-      wired = made;
-      await wired.cluster.apply([
+    void startTestServer({ nodes: 2, environment: "none", programs }).then(async (testServer) => {
+      server = testServer;
+      await server.cluster.apply([
         pod("web", { image: "nginx" }),
         pod("inside", { image: "example.com/inside" }),
         {
@@ -38,11 +38,11 @@ beforeAll(async () => {
     });
   });
   inside = await program;
-  const { cluster } = wired;
+  const { cluster } = server;
   for (const name of ["web", "inside", "away"]) await cluster.wait(`pod/${name}`, "ready");
   address = (await cluster.get("node/node-0")).status?.addresses?.[0]?.address ?? "";
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 describe("kubelet streaming endpoints", () => {
   it.each([
@@ -70,22 +70,22 @@ describe("kubelet streaming endpoints", () => {
     ["/portForward/default/web/0-0", 404, "pod not found"],
     ["/portForward/default/web", 500, "Upgrade request required\n"],
   ])("answers POST %s with %i", async (path, code, text) => {
-    const answer = await wired.api.ask("POST", PROXY + path);
+    const answer = await server.api.request("POST", PROXY + path);
     expect([answer.code, answer.text.replace(/"[0-9a-f]{64}"/, '"ID"')]).toEqual([code, text]);
   });
 
   it("accepts a form body at /run and rejects GET", async () => {
     const body = Buffer.from("cmd=echo a b");
-    const { text } = await wired.api.ask("POST", `${PROXY}/run/default/web/c`, {
+    const { text } = await server.api.request("POST", `${PROXY}/run/default/web/c`, {
       body,
       type: "application/x-www-form-urlencoded",
     });
     expect(text).toBe("a b\n");
-    expect((await wired.api.ask("GET", `${PROXY}/run/default/web/c?cmd=ls`)).code).toBe(405);
+    expect((await server.api.request("GET", `${PROXY}/run/default/web/c?cmd=ls`)).code).toBe(405);
   });
 
   it("/portForward carries connections over SPDY", async () => {
-    const { url, token, ca } = wired.cluster;
+    const { url, token, ca } = server.cluster;
     const headers = { authorization: `Bearer ${token}`, "x-stream-protocol-version": "portforward.k8s.io" };
     const { socket, text } = await upgrade(`${url}${PROXY}/portForward/default/web`, headers, ca);
     if (!socket) throw new Error(text);
@@ -93,7 +93,7 @@ describe("kubelet streaming endpoints", () => {
     client.open({ streamtype: "error", port: "80", requestid: "0" }, true);
     const data = client.open({ streamtype: "data", port: "80", requestid: "0" });
     client.send(data, "GET / HTTP/1.0\r\n\r\n");
-    await until(
+    await pollUntil(
       () => client.text(data),
       (heard) => heard.includes("Welcome to nginx!"),
     );
@@ -127,7 +127,7 @@ async function talk(path: string, token: string, say = ""): Promise<string[]> {
 
 describe("kubelet access from pods", () => {
   it("runs exec for an authorized client", async () => {
-    const { token } = wired.cluster;
+    const { token } = server.cluster;
     const [, out, error, end] = await talk(
       "/exec/default/web/c?output=1&error=1&command=sh&command=-c&command=hostname;ls /nope",
       token,
@@ -142,7 +142,7 @@ describe("kubelet access from pods", () => {
   });
 
   it("delegates authentication and authorization to the API server", async () => {
-    const { cluster } = wired;
+    const { cluster } = server;
     const path = "/exec/default/web/c?output=1&command=ls";
     expect(await talk(path, "nobody's")).toEqual(["Unauthorized"]);
     const { stdout: token } = await cluster.exec("pod/web", [

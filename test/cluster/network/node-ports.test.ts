@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 
 const service = (name: string, nodePort: number, more: object = {}) => ({
   apiVersion: "v1",
@@ -19,14 +19,14 @@ const pod = (name: string, image: string, more: object = {}) => ({
 });
 
 /** The response body, or the error code. */
-const ask = (port: number): Promise<string> =>
+const fetchHostname = (port: number): Promise<string> =>
   fetch(`http://127.0.0.1:${port}/hostname`, { headers: { connection: "close" } }).then(
     (response) => response.text(),
     ({ cause }) => cause.code,
   );
 
 /** Sends a datagram from a new socket and returns the reply with its source port. Resends until the port is open. */
-const askByDatagram = async (port: number, message: string): Promise<string> => {
+const sendDatagram = async (port: number, message: string): Promise<string> => {
   const socket = createSocket("udp4");
   const answered = new Promise<string>((resolve) =>
     socket.on("message", (answer, from) => resolve(`${answer} from ${from.port}`)),
@@ -61,25 +61,25 @@ afterAll(async () => {
 
 describe("published node ports", () => {
   it("opens and closes host ports with their Services", async () => {
-    expect(await ask(FIRST)).toBe("ECONNREFUSED");
+    expect(await fetchHostname(FIRST)).toBe("ECONNREFUSED");
     await cluster.apply(service("web", FIRST));
     expect(
-      await until(
-        () => ask(FIRST),
+      await pollUntil(
+        () => fetchHostname(FIRST),
         (text) => text === "web",
       ),
     ).toBe("web");
     await cluster.apply(service("local", LOCAL, { externalTrafficPolicy: "Local" }));
     expect(
-      await until(
-        () => ask(LOCAL),
+      await pollUntil(
+        () => fetchHostname(LOCAL),
         (text) => text === "web",
       ),
     ).toBe("web");
     await cluster.client.resource({ group: "", version: "v1", resource: "services" }).delete("default", "web");
     // a request during the close is reset instead of refused
-    await until(
-      () => ask(FIRST),
+    await pollUntil(
+      () => fetchHostname(FIRST),
       (text) => text === "ECONNREFUSED",
     );
   });
@@ -89,21 +89,21 @@ describe("published node ports", () => {
     async (externalTrafficPolicy) => {
       const ports = [{ port: 81, targetPort: 8081, nodePort: FIRST, protocol: "UDP" }];
       await cluster.apply(service("datagrams", 0, { ports, externalTrafficPolicy }));
-      const both = await Promise.all(["hostname", "echo Hello"].map((message) => askByDatagram(FIRST, message)));
+      const both = await Promise.all(["hostname", "echo Hello"].map((message) => sendDatagram(FIRST, message)));
       expect(both).toEqual([`web from ${FIRST}`, `hello from ${FIRST}`]);
     },
   );
 
   it("warns about a host port that is already in use", async () => {
     await cluster.apply(service("late", SECOND));
-    await until(
+    await pollUntil(
       () => warnings.length,
       (count) => count > 0,
     );
     expect(warnings).toEqual([
       `the node port ${SECOND} of service default/late is not open on 127.0.0.1: it is in use by another program`,
     ]);
-    expect(await ask(SECOND)).toBe("a stranger");
+    expect(await fetchHostname(SECOND)).toBe("a stranger");
   });
 
   it("routes pods through any node IP, and never to the host", async () => {

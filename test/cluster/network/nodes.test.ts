@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 
-let wired: Wired;
-const ask = (path: string) => wired.api.ask("GET", `/api/v1/nodes/node-0/proxy${path}`);
+let server: TestServer;
+const request = (path: string) => server.api.request("GET", `/api/v1/nodes/node-0/proxy${path}`);
 const pod = (name: string, spec: object) => ({
   apiVersion: "v1",
   kind: "Pod",
@@ -11,8 +11,8 @@ const pod = (name: string, spec: object) => ({
 });
 
 beforeAll(async () => {
-  wired = await wire({ nodes: 2, environment: "none" });
-  const { cluster } = wired;
+  server = await startTestServer({ nodes: 2, environment: "none" });
+  const { cluster } = server;
   const resources = { requests: { cpu: "1", memory: "64Mi" }, limits: { cpu: "1", memory: "64Mi" } };
   await cluster.apply([
     pod("web", { containers: [{ name: "web", image: "nginx", resources }] }),
@@ -23,7 +23,7 @@ beforeAll(async () => {
   ]);
   for (const name of ["web", "talk", "away"]) await cluster.wait(`pod/${name}`, "ready");
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 describe("kubelet API through nodes/proxy", () => {
   it.each([
@@ -63,34 +63,34 @@ describe("kubelet API through nodes/proxy", () => {
     ["/debug/pprof", 501, "text/plain; charset=utf-8", /^mockube does not support \/debug of a kubelet\n$/],
     ["/nothing", 404, "text/plain; charset=utf-8", /^404 page not found\n$/],
   ])("answers GET %s with %i", async (path, code, type, text) => {
-    const answer = await ask(path);
+    const answer = await request(path);
     expect([answer.code, answer.headers["content-type"]]).toEqual([code, type]);
     expect(answer.text).toMatch(text);
   });
 
   it("lists the node's pods at /pods and /runningpods", async () => {
-    const { body } = await ask("/pods");
+    const { body } = await request("/pods");
     expect(body).toMatchObject({
       kind: "PodList",
       apiVersion: "v1",
       items: [{ metadata: { name: "talk" } }, { metadata: { name: "web" }, status: { phase: "Running" } }],
     });
     expect(body.items[0].metadata.annotations).toMatchObject({ "kubernetes.io/config.source": "api" });
-    const running = (await ask("/runningpods/")).body;
+    const running = (await request("/runningpods/")).body;
     expect(running.items.map((pod: { spec: object }) => pod.spec)).toContainEqual({
       containers: [{ name: "web", image: "nginx", resources: {} }],
     });
   });
 
   it("serves raw container log files under /logs/", async () => {
-    const folder = /href="(default_talk[^"]*)"/.exec((await ask("/logs/pods/")).text)?.[1];
-    const { text } = await ask(`/logs/pods/${folder}main/0.log`);
+    const folder = /href="(default_talk[^"]*)"/.exec((await request("/logs/pods/")).text)?.[1];
+    const { text } = await request(`/logs/pods/${folder}main/0.log`);
     expect(text.replace(/^\S+/gm, "TIME")).toBe("TIME stdout F out\nTIME stderr F err\n");
-    expect((await ask("/logs/pods")).headers.location).toBe("pods/");
+    expect((await request("/logs/pods")).headers.location).toBe("pods/");
   });
 
   it("reports the same usage in /stats/summary and the metrics endpoints", async () => {
-    const { body } = await ask("/stats/summary");
+    const { body } = await request("/stats/summary");
     const web = body.pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "web");
     expect(web).toMatchObject({
       cpu: { usageNanoCores: 500_000_000 },
@@ -99,16 +99,16 @@ describe("kubelet API through nodes/proxy", () => {
     });
     expect(body.node.nodeName).toBe("node-0");
     const labels = 'container="web",namespace="default",pod="web"';
-    expect((await ask("/metrics/resource")).text).toMatch(
+    expect((await request("/metrics/resource")).text).toMatch(
       new RegExp(`^container_memory_working_set_bytes{${labels}} 3.3554432e\\+07 \\d+$`, "m"),
     );
-    expect((await ask("/metrics/cadvisor")).text).toMatch(
+    expect((await request("/metrics/cadvisor")).text).toMatch(
       /^container_memory_rss{container="web",id="\/kubepods.slice\/kubepods-pod[^"]*",image="docker.io[^}]*} 3.3554432e\+07 \d+$/m,
     );
   });
 
   it("reports ephemeral storage usage in /stats/summary", async () => {
-    const { cluster } = wired;
+    const { cluster } = server;
     const main = {
       name: "main",
       image: "busybox",
@@ -122,7 +122,7 @@ describe("kubelet API through nodes/proxy", () => {
       "-c",
       "head -c 3000 /dev/zero > /cache/file; head -c 50000 /dev/zero > /tmp/file; echo line > /proc/1/fd/1",
     ]);
-    const { node, pods } = (await ask("/stats/summary")).body;
+    const { node, pods } = (await request("/stats/summary")).body;
     const own = pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "writer");
     const [{ rootfs, logs }] = own.containers;
     expect(own.volume).toMatchObject([{ name: "cache", usedBytes: 3000 }]);
@@ -133,7 +133,7 @@ describe("kubelet API through nodes/proxy", () => {
   });
 
   it("reports PVC usage in /stats/summary and /metrics", async () => {
-    const { cluster } = wired;
+    const { cluster } = server;
     const size = { accessModes: ["ReadWriteMany"], storageClassName: "" };
     await cluster.apply([
       {
@@ -162,7 +162,7 @@ describe("kubelet API through nodes/proxy", () => {
     ]);
     await cluster.wait("pod/full", "ready");
     await cluster.exec("pod/full", ["sh", "-c", "head -c 1000 /dev/zero > /data/file"]);
-    const { pods } = (await ask("/stats/summary")).body;
+    const { pods } = (await request("/stats/summary")).body;
     const { volume } = pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "full");
     expect(volume).toMatchObject([
       { name: "disk", pvcRef: { name: "data", namespace: "default" }, capacityBytes: 1_048_576 },
@@ -170,11 +170,11 @@ describe("kubelet API through nodes/proxy", () => {
     expect(volume[0].usedBytes).toBeGreaterThanOrEqual(1000);
     expect(volume[0].availableBytes).toBe(1_048_576 - volume[0].usedBytes);
     const named = 'kubelet_volume_stats_capacity_bytes{namespace="default",persistentvolumeclaim="data"} 1.048576e+06';
-    expect((await ask("/metrics")).text.split("\n")).toContain(named);
+    expect((await request("/metrics")).text.split("\n")).toContain(named);
   });
 
   it("reports the cluster DNS settings in /configz", async () => {
-    const { kubeletconfig } = (await ask("/configz")).body;
+    const { kubeletconfig } = (await request("/configz")).body;
     expect(kubeletconfig).toMatchObject({
       clusterDNS: ["10.96.0.10"],
       clusterDomain: "cluster.local",
@@ -184,7 +184,7 @@ describe("kubelet API through nodes/proxy", () => {
   });
 
   it("serves kube-proxy's /healthz, and /proxyMode only on the node's loopback", async () => {
-    const { cluster } = wired;
+    const { cluster } = server;
     await cluster.apply(
       pod("host", {
         hostNetwork: true,
@@ -205,7 +205,7 @@ describe("kubelet API through nodes/proxy", () => {
   });
 
   it("rejects plain HTTP, and is unreachable while the node is stopped", async () => {
-    const { cluster, api } = wired;
+    const { cluster, api } = server;
     const address = (await cluster.get("node/node-0")).status?.addresses?.[0]?.address;
     const asked = await cluster.exec("pod/talk", ["wget", "-qO-", `http://${address}:10250/pods`]);
     expect([asked.code, asked.stdout, asked.stderr]).toEqual([
@@ -214,8 +214,8 @@ describe("kubelet API through nodes/proxy", () => {
       "wget: server returned error: HTTP/1.0 400 Bad Request\n",
     ]);
     const stopped = { metadata: { annotations: { "simulate.mockube.dev/stopped": "true" } } };
-    await api.ask("PATCH", "/api/v1/nodes/node-1", { body: stopped, type: "application/merge-patch+json" });
-    const { body } = await api.ask("GET", "/api/v1/nodes/node-1/proxy/healthz");
+    await api.request("PATCH", "/api/v1/nodes/node-1", { body: stopped, type: "application/merge-patch+json" });
+    const { body } = await api.request("GET", "/api/v1/nodes/node-1/proxy/healthz");
     expect([body.code, body.message]).toEqual([
       503,
       expect.stringMatching(/^error trying to reach service: dial tcp [\d.]+:10250: connect: /),
@@ -228,7 +228,7 @@ describe("services/proxy with a scheme", () => {
     ["http:talker:plain", '<a href="/api/v1/namespaces/default/services/http:talker:plain/proxy/there">x</a>'],
     ["https:talker:secure", '<a href="/api/v1/namespaces/default/services/https:talker:secure/proxy/there">x</a>'],
   ])("proxies to %s and rewrites links", async (name, page) => {
-    const { cluster, api } = wired;
+    const { cluster, api } = server;
     const env = ["SERVE_PORT_80", "SERVE_TLS_PORT_443"].map((variable) => ({
       name: variable,
       value: '<a href="/there">x</a>',
@@ -253,6 +253,6 @@ describe("services/proxy with a scheme", () => {
     ]);
     await cluster.wait("pod/talker", "ready");
     await cluster.settle();
-    expect((await api.ask("GET", `/api/v1/namespaces/default/services/${name}/proxy/`)).text).toBe(page);
+    expect((await api.request("GET", `/api/v1/namespaces/default/services/${name}/proxy/`)).text).toBe(page);
   });
 });

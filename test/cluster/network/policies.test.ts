@@ -35,16 +35,17 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-const ask = (host: string) => cluster.exec("pod/client", ["wget", "-qO", "/dev/null", "-T", "1", `http://${host}`]);
+const fetchFromPod = (host: string) =>
+  cluster.exec("pod/client", ["wget", "-qO", "/dev/null", "-T", "1", `http://${host}`]);
 
 describe("NetworkPolicy enforcement", () => {
   it("blocks traffic under default deny until egress, ingress and DNS are allowed", async () => {
     const web = (await cluster.get("pod/web")).status?.podIP as string;
     const late = { code: 1, stdout: "", stderr: "wget: download timed out\n" };
-    expect(await ask("web")).toMatchObject({ code: 0 });
+    expect(await fetchFromPod("web")).toMatchObject({ code: 0 });
 
     await cluster.apply(policy("deny", { podSelector: {}, policyTypes: ["Ingress", "Egress"] }));
-    expect(await ask(web)).toEqual(late);
+    expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/client")).text).toMatch(
       /^client cannot reach web on port 80: the policy deny does not allow this traffic from client \(NetworkPolicy\)\n/,
     );
@@ -60,7 +61,7 @@ describe("NetworkPolicy enforcement", () => {
         egress: [{ to: [{ podSelector: {} }] }],
       }),
     );
-    expect(await ask(web)).toEqual(late);
+    expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/web")).text).toMatch(
       /^web cannot be reached by client on port 80: the policy deny does not allow this traffic to web/,
     );
@@ -68,11 +69,11 @@ describe("NetworkPolicy enforcement", () => {
     await cluster.apply(
       policy("in", { podSelector: { matchLabels: { app: "web" } }, ingress: [{ ports: [{ port: 80 }] }] }),
     );
-    expect(await ask(web)).toMatchObject({ code: 0 });
+    expect(await fetchFromPod(web)).toMatchObject({ code: 0 });
     expect((await cluster.why("pod/web")).text).toBe("web is ready (Running)");
 
     // DNS queries go to kube-system, which no policy allows yet
-    expect(await ask("web")).toEqual(late);
+    expect(await fetchFromPod("web")).toEqual(late);
     expect((await cluster.why("pod/client")).text).toMatch(
       /^client cannot reach coredns in namespace kube-system on port 53 \(UDP\): none of the policies deny and out allows/,
     );
@@ -83,6 +84,6 @@ describe("NetworkPolicy enforcement", () => {
       },
     ];
     await cluster.apply(policy("names", { podSelector: {}, policyTypes: ["Egress"], egress: names }));
-    expect(await ask("web")).toMatchObject({ code: 0 });
+    expect(await fetchFromPod("web")).toMatchObject({ code: 0 });
   });
 });

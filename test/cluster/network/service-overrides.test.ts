@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { until, type Wired, wire } from "../../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
 
-let wired: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  wired = await wire({ nodes: 2, environment: "kind", pace: "instant", dnsPort: 0 });
+  server = await startTestServer({ nodes: 2, environment: "kind", pace: "instant", dnsPort: 0 });
   for (const [name, image, port] of [
     // as the chart of `helm create` has it
     ["my-demo", "nginx:1.16.0", 80],
@@ -25,18 +25,18 @@ beforeAll(async () => {
       template: { metadata: { labels }, spec: { containers: [container] } },
     });
     await make("/api/v1", "services", name, { selector: labels, ports: [{ port, targetPort: "http", name: "http" }] });
-    await until(
-      async () => (await wired.api.get(`/apis/apps/v1/namespaces/default/deployments/${name}`)).body,
+    await pollUntil(
+      async () => (await server.api.get(`/apis/apps/v1/namespaces/default/deployments/${name}`)).body,
       ({ status }) => status.availableReplicas === 1,
     );
   }
-  await wired.cluster.settle();
+  await server.cluster.settle();
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 async function make(group: string, resource: string, name: string, spec: object): Promise<void> {
   expect(
-    await wired.api.ask("POST", `${group}/namespaces/default/${resource}`, { body: { metadata: { name }, spec } }),
+    await server.api.request("POST", `${group}/namespaces/default/${resource}`, { body: { metadata: { name }, spec } }),
   ).toMatchObject({ code: 201 });
 }
 
@@ -67,10 +67,10 @@ describe("Service access by name", () => {
       containers: [{ name: "main", image, command, args }],
     });
     const at = `/api/v1/namespaces/default/pods/${name}`;
-    const pod = await until(
-      async () => (await wired.api.get(at)).body,
+    const pod = await pollUntil(
+      async () => (await server.api.get(at)).body,
       ({ status }) => ["Succeeded", "Failed"].includes(status.phase),
     );
-    expect([pod.status.phase, (await wired.api.get(`${at}/log`)).text]).toEqual([phase, expect.stringMatching(log)]);
+    expect([pod.status.phase, (await server.api.get(`${at}/log`)).text]).toEqual([phase, expect.stringMatching(log)]);
   });
 });

@@ -24,8 +24,8 @@ it("keeps probing a terminating pod, and routes to it with publishNotReadyAddres
       spec: { containers: [{ name: "tools", image: "busybox", command: ["sleep", "infinity"] }] },
     });
     await cluster.wait("pod/tools", "ready");
-    const ask = () => cluster.exec("pod/tools", ["sh", "-c", "wget -qO- -T 2 web/hostname"]);
-    expect((await ask()).stdout).toBe("web");
+    const fetchFromPod = () => cluster.exec("pod/tools", ["sh", "-c", "wget -qO- -T 2 web/hostname"]);
+    expect((await fetchFromPod()).stdout).toBe("web");
     const pods = { group: "", version: "v1", resource: "pods" };
     await cluster.client.resource(pods).delete("default", "web");
     const states: (string | undefined)[] = [];
@@ -37,7 +37,7 @@ it("keeps probing a terminating pod, and routes to it with publishNotReadyAddres
       );
     }
     expect(states).toEqual(["stops Running True", "stops Running False"]);
-    expect((await ask()).stdout).toBe("web");
+    expect((await fetchFromPod()).stdout).toBe("web");
   } finally {
     await cluster.stop();
   }

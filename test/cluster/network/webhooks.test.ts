@@ -63,10 +63,10 @@ const configuration = (kind: string, name: string, service: string, path: string
     },
   ],
 });
-const map = (name: string, ask: string, data = {}) => ({
+const map = (name: string, request: string, data = {}) => ({
   apiVersion: "v1",
   kind: "ConfigMap",
-  metadata: { name, labels: { ask } },
+  metadata: { name, labels: { ask: request } },
   data,
 });
 

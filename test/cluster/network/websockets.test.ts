@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import type { PodProgram } from "../../../containers/own/types.js";
-import { until } from "../../support/cluster.js";
-import { Api } from "../../support/http.js";
-import { issue } from "../../support/pki.js";
+import { pollUntil } from "../../support/cluster.js";
+import { HttpClient } from "../../support/http.js";
+import { issueCertificate } from "../../support/pki.js";
 
 /** A WebSocket echo server in a pod. `/closed` returns 401, and `/bye` closes with a custom code. */
 const chat: PodProgram = async (process, { signal }) => {
@@ -31,7 +31,7 @@ const chat: PodProgram = async (process, { signal }) => {
 
 let cluster: Cluster;
 beforeAll(async () => {
-  const certificate = issue("CN=chat.example", { purposes: ["server"] });
+  const certificate = issueCertificate("CN=chat.example", { purposes: ["server"] });
   cluster = await startCluster({
     environment: "none",
     dnsPort: false,
@@ -144,7 +144,7 @@ describe.each<[way: string, open: Open, greeting: string]>([
     const socket = open(path);
     await next(socket);
     socket.terminate();
-    await until(
+    await pollUntil(
       () => cluster.logs("pod/chat"),
       (log) => log.includes(`${path} is over\n`),
     );
@@ -163,8 +163,8 @@ it("closes all WebSockets when the pod is deleted", async () => {
   const all = [byIngress, byTls, byServer("services/chat:80")].map((open) => open("/a"));
   await Promise.all(all.map(next));
   const over = all.map((socket) => once(socket, "close"));
-  const api = new Api(cluster.url, cluster);
-  await api.ask("DELETE", "/api/v1/namespaces/default/pods/chat?gracePeriodSeconds=1");
+  const api = new HttpClient(cluster.url, cluster);
+  await api.request("DELETE", "/api/v1/namespaces/default/pods/chat?gracePeriodSeconds=1");
   api.close();
   expect((await Promise.all(over)).map(([code]) => code)).toEqual([1006, 1006, 1006]);
 });

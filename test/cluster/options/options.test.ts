@@ -64,15 +64,15 @@ describe("startCluster: API server options", () => {
   it("allocates from serviceClusterIPRange", async () => {
     const { client } = await start({ controllers: false, serviceClusterIPRange: "10.0.0.0/24" });
     expect((await client.resource(SERVICES).get("default", "kubernetes")).spec?.clusterIP).toBe("10.0.0.1");
-    const made = await client
+    const created = await client
       .resource(SERVICES)
       .create("default", { metadata: { name: "web" }, spec: { ports: [{ port: 80 }] } });
-    expect(made.spec?.clusterIP).toMatch(/^10\.0\.0\.\d+$/);
+    expect(created.spec?.clusterIP).toMatch(/^10\.0\.0\.\d+$/);
   });
   it("disables admission plugins", async () => {
     const { client } = await start({ controllers: false, admission: { disable: ["NamespaceLifecycle"] } });
-    const made = await client.resource(CONFIG_MAPS).create("nowhere", { metadata: { name: "kept" } });
-    expect(made.metadata.namespace).toBe("nowhere");
+    const created = await client.resource(CONFIG_MAPS).create("nowhere", { metadata: { name: "kept" } });
+    expect(created.metadata.namespace).toBe("nowhere");
   });
 });
 

@@ -4,7 +4,7 @@ import { validateClusterOptions, validateOptionsStrictly } from "../../../cluste
 
 const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
 afterEach(() => void warnings.mockClear());
-const told = (): string[] => warnings.mock.calls.map(([text]) => String(text));
+const warningTexts = (): string[] => warnings.mock.calls.map(([text]) => String(text));
 
 describe("options of startCluster", () => {
   it.each<[string, object, string]>([
@@ -29,7 +29,7 @@ describe("options of startCluster", () => {
     ],
   ])("only warns about %s, for backward compatibility", (_name, options, text) => {
     validateClusterOptions(options);
-    expect(told()).toEqual([expect.stringContaining(text)]);
+    expect(warningTexts()).toEqual([expect.stringContaining(text)]);
   });
   it.each<[string, object, string]>([
     ["a misspelt option", { clok: "manual" }, 'startCluster has no option "clok". Did you mean "clock"?'],
@@ -104,7 +104,7 @@ describe("options of startCluster", () => {
     ["a string as onProgress", { onProgress: "x" }, 'onProgress must be a function, not "x"'],
   ])("throws a TypeError for %s, and does not also warn", async (_name, options, text) => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(new TypeError(text));
-    expect(told()).toEqual([]);
+    expect(warningTexts()).toEqual([]);
   });
   it("accepts valid options without a warning", () => {
     const good = {
@@ -120,7 +120,7 @@ describe("options of startCluster", () => {
     expect(validateClusterOptions({ seed: 1, requests: false })).toEqual({ seed: 1, requests: false });
     validateClusterOptions(good as unknown as ClusterOptions);
     validateOptionsStrictly("clusterPerTest", good);
-    expect(told()).toEqual([]);
+    expect(warningTexts()).toEqual([]);
   });
   it("treats falsy values as unset, with a warning", async () => {
     const options = {
@@ -135,7 +135,7 @@ describe("options of startCluster", () => {
     const cluster = await startCluster(options as unknown as ClusterOptions);
     expect([cluster.context, cluster.time, new URL(cluster.url).hostname]).toEqual([undefined, undefined, "127.0.0.1"]);
     await cluster.stop();
-    expect(told()).toHaveLength(4);
+    expect(warningTexts()).toHaveLength(4);
   });
   it("rejects all invalid options in clusterPerTest and startClusterInThread", () => {
     expect(() => validateOptionsStrictly("clusterPerTest", { clock: "skiping" })).toThrow(

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { mounting, type Scenario, serviceFor, startPod } from "./scenario.js";
 import { CORE, type Credentials, must, sh, type Target } from "./target.js";
 
@@ -22,7 +22,7 @@ async function startWebhook(cluster: Target, name: string, command: string): Pro
       { name, image: "registry.k8s.io/e2e-test-images/agnhost:2.63.0", args },
     ),
   );
-  await until(
+  await pollUntil(
     () => must(cluster, "GET", `${CORE}/endpoints/${name}`),
     ({ subsets }) => subsets?.[0].addresses,
   );

@@ -1,6 +1,6 @@
 import { Resolver } from "node:dns/promises";
 import { expect } from "vitest";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { deletePod, mounting, type Scenario, SHELL, serviceFor, startPod } from "./scenario.js";
 import { CORE, must, sh, type Target } from "./target.js";
 
@@ -125,7 +125,7 @@ spec:
   async check(cluster) {
     expect(await sh(cluster, "db-0", "redis-cli GET owner; redis-cli -h db-1.db GET owner")).toBe("db-0\ndb-1\n");
     const { uid } = (await must(cluster, "DELETE", `${CORE}/pods/db-1`)).metadata;
-    await until(
+    await pollUntil(
       () => cluster.request("GET", `${CORE}/pods/db-1`),
       ({ code, body }) => code === 200 && body.metadata.uid !== uid,
     );
@@ -134,7 +134,7 @@ spec:
     const addresses = await Promise.all(REPLICAS.map((pod) => podIP(cluster, pod)));
     expect(new Set(addresses).size).toBe(2);
     // the EndpointSlice is updated after the pod
-    await until(
+    await pollUntil(
       () => Promise.all(REPLICAS.map((pod) => resolve(cluster, `${pod}.db`).catch(String))),
       (answers) => answers.join() === addresses.join(),
     );

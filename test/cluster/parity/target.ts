@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { expect } from "vitest";
 import type { ClusterMethods, ThreadCluster } from "../../../cluster/index.js";
 import { exec } from "../../support/exec.js";
-import { agentFor, type Doc } from "../../support/http.js";
+import { type Json, keepAliveAgent } from "../../support/http.js";
 
 export type Credentials = { readonly token: string } | { readonly cert: string; readonly key: string };
 
@@ -27,7 +27,7 @@ export interface Target {
 interface Response {
   readonly code: number;
   /** Parsed if it is JSON. */
-  readonly body: Doc;
+  readonly body: Json;
 }
 
 interface Endpoint {
@@ -40,7 +40,7 @@ export const CORE = "/api/v1/namespaces/default";
 
 /** The connections of the agent close when their server stops. */
 function requester({ url, ca, token }: Endpoint): Target["request"] {
-  const agent = agentFor(ca);
+  const agent = keepAliveAgent(ca);
   return (method, path, { body, as = { token } } = {}) =>
     new Promise((resolve, reject) => {
       const headers = {
@@ -65,7 +65,7 @@ export async function must(
   method: string,
   path: string,
   body?: string | object,
-): Promise<Doc> {
+): Promise<Json> {
   const response = await target.request(method, path, { body });
   expect(response.code, `${method} ${path}: ${JSON.stringify(response.body)}`).toBeLessThan(300);
   return response.body;

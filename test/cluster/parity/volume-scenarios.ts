@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { deletePod, mounting, type Scenario, SHELL, startPod } from "./scenario.js";
 import { CORE, must, sh, type Target } from "./target.js";
 
@@ -108,7 +108,7 @@ const apiVolumes: Scenario = {
     const review = await must(cluster, "POST", "/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token } });
     expect(review.status.user?.username).toBe("system:serviceaccount:default:default");
     await must(cluster, "PATCH", `${CORE}/configmaps/settings`, { data: { later: "added" } });
-    await until(
+    await pollUntil(
       () => cluster.run("mounts", "cat /config/later"),
       ({ text }) => text === "added",
     );
@@ -136,7 +136,7 @@ const volumeSnapshot: Scenario = {
       },
       { apiVersion, kind: "VolumeSnapshot", metadata: { name: "backup" }, spec },
     ]);
-    await until(
+    await pollUntil(
       () => must(cluster, "GET", `/apis/${apiVersion}/namespaces/default/volumesnapshots/backup`),
       ({ status }) => status?.readyToUse,
     );

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 
 type TestRequest = readonly [
   method: "get" | "post" | "put" | "patch" | "delete",
@@ -327,16 +327,16 @@ const CASES: Readonly<Record<string, readonly [TestRequest, before: RegExp, afte
 };
 
 /** Returns the status code, the warnings and the body, without escapes. */
-async function send({ request }: Wired, [method, path, body, headers = {}]: TestRequest): Promise<string> {
+async function send({ request }: TestServer, [method, path, body, headers = {}]: TestRequest): Promise<string> {
   const response = await request(method, path).set(headers).send(body);
   return `${response.status} ${response.headers.warning ?? ""} ${JSON.stringify(response.body)}`.replaceAll("\\", "");
 }
 
-let clusters: Wired[];
+let clusters: TestServer[];
 beforeAll(async () => {
   clusters = await Promise.all(
     ["1.36", "1.37"].map((kubernetesVersion) =>
-      wire({
+      startTestServer({
         kubernetesVersion,
         nodes: 0,
         controllers: [],

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { startCluster } from "../../../cluster/index.js";
 import { scratch } from "../../storage/helpers.js";
-import { type Wired, wire } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
 
 const VERSIONS = ["1.33", "1.34", "1.35", "1.36"];
 const IN_DEFAULT = "namespaces/default";
@@ -15,20 +15,20 @@ const [PODS, SERVICES, DEPLOYMENTS] = [
 ];
 
 // all in one process, to show that the version is not module state
-let clusters: Wired[];
+let clusters: TestServer[];
 beforeAll(async () => {
-  clusters = await Promise.all(VERSIONS.map((kubernetesVersion) => wire({ kubernetesVersion, nodes: 1 })));
+  clusters = await Promise.all(VERSIONS.map((kubernetesVersion) => startTestServer({ kubernetesVersion, nodes: 1 })));
 });
 afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
 /** The results from 1.33 to 1.36. */
-const inEach = <T>(ask: (wired: Wired) => Promise<T>): Promise<T[]> => Promise.all(clusters.map(ask));
-const tried = <T>(path: string, body: object, pick: (body: Doc) => T) =>
+const inEach = <T>(probe: (server: TestServer) => Promise<T>): Promise<T[]> => Promise.all(clusters.map(probe));
+const tried = <T>(path: string, body: object, pick: (body: Json) => T) =>
   inEach(async ({ api }) => {
-    const answer = await api.ask("POST", `${path}?dryRun=All`, { body });
+    const answer = await api.request("POST", `${path}?dryRun=All`, { body });
     return answer.code === 201
       ? pick(answer.body)
-      : answer.body.details.causes.map(({ field }: Doc) => `invalid ${field}`).join();
+      : answer.body.details.causes.map(({ field }: Json) => `invalid ${field}`).join();
   });
 
 const podSpec = (more: object = {}, container: object = {}) => ({
@@ -64,11 +64,11 @@ describe("the version of a cluster", () => {
   });
 
   it("is in /version and on the nodes", async () => {
-    const said = await inEach(async ({ api, cluster }) => {
+    const results = await inEach(async ({ api, cluster }) => {
       const { minor, gitVersion } = (await api.get("/version")).body;
       return [minor, (await cluster.get("node/node-0")).status?.nodeInfo?.kubeletVersion === gitVersion];
     });
-    expect(said).toEqual(["33", "34", "35", "36"].map((minor) => [minor, true]));
+    expect(results).toEqual(["33", "34", "35", "36"].map((minor) => [minor, true]));
   });
 
   it.each([
@@ -83,13 +83,13 @@ describe("the version of a cluster", () => {
 
   it("determines the fields and ETag of OpenAPI documents", async () => {
     const [oldest, newest] = [clusters[0].api, clusters[3].api];
-    const fieldsIn = async (api: Wired["api"]) =>
+    const fieldsIn = async (api: TestServer["api"]) =>
       (await api.get("/openapi/v3/api/v1")).body.components.schemas["io.k8s.api.core.v1.PodSpec"].properties;
     expect(["hostnameOverride" in (await fieldsIn(oldest)), "hostnameOverride" in (await fieldsIn(newest))]).toEqual([
       false,
       true,
     ]);
-    const tagOf = async (api: Wired["api"]) => (await api.get("/openapi/v3/api/v1")).headers.etag;
+    const tagOf = async (api: TestServer["api"]) => (await api.get("/openapi/v3/api/v1")).headers.etag;
     expect(await tagOf(oldest)).not.toBe(await tagOf(newest));
   });
 });
@@ -100,31 +100,31 @@ describe("a field that 1.33 does not have", () => {
 
   it("is refused by strict validation, and else dropped with a warning", async () => {
     const { api } = clusters[0];
-    expect((await api.ask("POST", `${DEPLOYMENTS}?fieldValidation=Strict`, { body })).body.message).toContain(
+    expect((await api.request("POST", `${DEPLOYMENTS}?fieldValidation=Strict`, { body })).body.message).toContain(
       `strict decoding error: ${FINDING}`,
     );
-    const made = await api.ask("POST", DEPLOYMENTS, { body });
-    expect([made.headers.warning, made.text.includes("hostnameOverride")]).toEqual([
+    const created = await api.request("POST", DEPLOYMENTS, { body });
+    expect([created.headers.warning, created.text.includes("hostnameOverride")]).toEqual([
       `299 - ${JSON.stringify(FINDING)}`,
       false,
     ]);
     for (const type of ["application/merge-patch+json", "application/strategic-merge-patch+json"])
       expect(
-        (await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldValidation=Strict`, { body, type })).body.message,
+        (await api.request("PATCH", `${DEPLOYMENTS}/new?fieldValidation=Strict`, { body, type })).body.message,
       ).toContain(FINDING);
   });
 
   it("is refused by the library's apply", () => expect(clusters[0].cluster.apply(body)).rejects.toThrow(FINDING));
 
   it("is refused by server-side apply, dropped in silence by 1.34, and kept by 1.35", async () => {
-    const said = await inEach(async ({ api }) => {
-      const answer = await api.ask("PATCH", `${DEPLOYMENTS}/new?fieldManager=m&dryRun=All`, {
+    const results = await inEach(async ({ api }) => {
+      const answer = await api.request("PATCH", `${DEPLOYMENTS}/new?fieldManager=m&dryRun=All`, {
         body,
         type: "application/apply-patch+yaml",
       });
       return answer.body.message ?? answer.body.spec.template.spec.hostnameOverride;
     });
-    expect(said).toEqual([
+    expect(results).toEqual([
       expect.stringMatching(/\.spec\.template\.spec\.hostnameOverride: field not declared in schema$/),
       undefined,
       "x",
@@ -147,7 +147,7 @@ describe("version-dependent behaviour", () => {
   it("accepts container restart rules from 1.35, and RestartAllContainers from 1.36", async () => {
     const rules = (action: string) =>
       pod({}, { restartPolicy: "Never", restartPolicyRules: [{ action, exitCodes: { operator: "In", values: [1] } }] });
-    const pick = ({ spec }: Doc) => spec.containers[0].restartPolicy;
+    const pick = ({ spec }: Json) => spec.containers[0].restartPolicy;
     expect(await tried(PODS, rules("Restart"), pick)).toEqual([
       "invalid spec.containers[0].restartPolicy",
       undefined,
@@ -177,8 +177,8 @@ describe("version-dependent behaviour", () => {
       "made",
       "made",
     ]);
-    const warned = ({ api }: Wired) =>
-      api.ask("POST", `${SERVICES}?dryRun=All`, { body: service("a", { trafficDistribution: "PreferClose" }) });
+    const warned = ({ api }: TestServer) =>
+      api.request("POST", `${SERVICES}?dryRun=All`, { body: service("a", { trafficDistribution: "PreferClose" }) });
     expect((await inEach(warned)).map(({ headers }) => "warning" in headers)).toEqual([false, false, true, true]);
   });
 
@@ -195,7 +195,7 @@ describe("version-dependent behaviour", () => {
       labelSelector: {},
       matchLabelKeys: ["k"],
     };
-    const pick = ({ metadata, spec }: Doc) =>
+    const pick = ({ metadata, spec }: Json) =>
       [
         "topology.kubernetes.io/zone" in metadata.labels,
         "matchExpressions" in spec.topologySpreadConstraints[0].labelSelector,
@@ -211,7 +211,7 @@ describe("version-dependent behaviour", () => {
   it("allows changing a suspended Job's resources from 1.36", async () => {
     const jobs = `/apis/batch/v1/${IN_DEFAULT}/jobs`;
     const codes = await inEach(async ({ api }) => {
-      await api.ask("POST", jobs, {
+      await api.request("POST", jobs, {
         body: {
           metadata: { name: "a" },
           spec: { suspend: true, template: { spec: podSpec({ restartPolicy: "Never" }) } },
@@ -220,7 +220,7 @@ describe("version-dependent behaviour", () => {
       const body = [
         { op: "add", path: "/spec/template/spec/containers/0/resources", value: { requests: { cpu: "1" } } },
       ];
-      return (await api.ask("PATCH", `${jobs}/a`, { body, type: "application/json-patch+json" })).code;
+      return (await api.request("PATCH", `${jobs}/a`, { body, type: "application/json-patch+json" })).code;
     });
     expect(codes).toEqual([422, 422, 422, 200]);
   });

@@ -4,16 +4,18 @@ import { get } from "node:https";
 import { createInterface } from "node:readline";
 import { createGunzip } from "node:zlib";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 import { hasTool } from "../../support/tools.js";
 
-let clusters: Wired[];
+let clusters: TestServer[];
 beforeAll(async () => {
-  clusters = await Promise.all(["1.36", "1.37"].map((kubernetesVersion) => wire({ kubernetesVersion, nodes: 1 })));
+  clusters = await Promise.all(
+    ["1.36", "1.37"].map((kubernetesVersion) => startTestServer({ kubernetesVersion, nodes: 1 })),
+  );
 });
 afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
-const inBoth = <T>(run: (wired: Wired) => Promise<T>) => Promise.all(clusters.map(run));
+const inBoth = <T>(run: (server: TestServer) => Promise<T>) => Promise.all(clusters.map(run));
 const DEFAULT = "/api/v1/namespaces/default";
 const podWith = (emptyDir: object) => ({
   apiVersion: "v1",

@@ -7,7 +7,7 @@ import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
 import { TtlCache } from "../../../cluster/remote-nodes/ttl-cache.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
 import { rejectCredentials } from "../../../server/auth/authenticator.js";
-import { world } from "../../server/pipeline/world.js";
+import { createPipeline } from "../../server/pipeline/test-pipeline.js";
 
 const jane = { name: "jane", groups: ["readers"] };
 const authenticator: Authenticator = {
@@ -17,7 +17,7 @@ const authenticator: Authenticator = {
 };
 
 it("delegates kubelet authentication and authorization to the API server", async () => {
-  const { services, clock, create } = await world({ authenticator });
+  const { services, clock, create } = await createPipeline({ authenticator });
   const access = await createKubeletAuth(createClient(services), clock, silentLog);
   const asks = (authorization?: string) =>
     access.authenticator.authenticateRequest({ headers: { authorization }, socket: {} as Socket });
@@ -52,7 +52,7 @@ it("delegates kubelet authentication and authorization to the API server", async
 });
 
 it("warns about invalid client CAs, but not about a network error while fetching them", async () => {
-  const { clock } = await world();
+  const { clock } = await createPipeline();
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
   const start = async (get: () => Promise<unknown>) =>
@@ -64,7 +64,7 @@ it("warns about invalid client CAs, but not about a network error while fetching
 });
 
 it("stops refreshing the client CAs if it is stopped during a refresh", async () => {
-  const { clock } = await world();
+  const { clock } = await createPipeline();
   const get = vi.fn(async () => ({}));
   const auth = await createKubeletAuth({ resource: () => ({ get }) } as never, clock, silentLog);
   clock.advance(60_000);
@@ -78,10 +78,10 @@ it("stops refreshing the client CAs if it is stopped during a refresh", async ()
 it("caches a bounded number of results and no failures", async () => {
   let asked = 0;
   const known = new TtlCache<number>(() => 0);
-  const ask = async (): Promise<number> => ++asked;
-  expect(await Promise.all([known.getOrLoad("a", ask, 10), known.getOrLoad("a", ask, 10)])).toEqual([1, 1]);
+  const review = async (): Promise<number> => ++asked;
+  expect(await Promise.all([known.getOrLoad("a", review, 10), known.getOrLoad("a", review, 10)])).toEqual([1, 1]);
   await expect(known.getOrLoad("b", () => Promise.reject(new Error("no answer")), 10)).rejects.toThrow("no answer");
-  expect(await known.getOrLoad("b", ask, 10)).toBe(2);
-  for (let i = 0; i < TtlCache.MAX_ENTRIES; i++) await known.getOrLoad(String(i), ask, 10);
-  expect(await known.getOrLoad("a", ask, 10)).toBe(TtlCache.MAX_ENTRIES + 3);
+  expect(await known.getOrLoad("b", review, 10)).toBe(2);
+  for (let i = 0; i < TtlCache.MAX_ENTRIES; i++) await known.getOrLoad(String(i), review, 10);
+  expect(await known.getOrLoad("a", review, 10)).toBe(TtlCache.MAX_ENTRIES + 3);
 });

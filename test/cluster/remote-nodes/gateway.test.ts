@@ -18,7 +18,7 @@ import { createTransport, type RestTransport } from "../../../client/remote/tran
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { type JoinedNodes, joinCluster } from "../../../cluster/remote-nodes/index.js";
 import { buildSimulatedNodes } from "../../../cluster/remote-nodes/simulated.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const POOLS = [{ name: "sim", count: 1 }];
@@ -93,7 +93,7 @@ async function advanceUntil(holds: () => boolean | Promise<boolean>): Promise<vo
     await pods.list("default");
     return false;
   };
-  await until(step, Boolean, 30_000);
+  await pollUntil(step, Boolean, 30_000);
 }
 
 /** Runs a script in a pod until it has written /data/NAME, and returns a function that reads this file. */

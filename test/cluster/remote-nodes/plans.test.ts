@@ -42,14 +42,14 @@ describe("pod CIDRs", () => {
 
 describe("a simulated node", () => {
   it("gets the mockube.dev/node label and taint in addition to its pool's", () => {
-    const [made] = buildSimulatedNodes([
+    const [created] = buildSimulatedNodes([
       { name: "gpu", taints: [{ key: "gpu", effect: "NoSchedule" }], labels: { a: "b" } },
     ]);
-    expect(made.metadata).toMatchObject({
+    expect(created.metadata).toMatchObject({
       name: "gpu-0",
       labels: { "mockube.dev/node": "simulated", "mockube.dev/node-pool": "gpu", a: "b" },
     });
-    expect(made.spec?.taints).toEqual([
+    expect(created.spec?.taints).toEqual([
       { key: "mockube.dev/node", value: "simulated", effect: "NoSchedule" },
       { key: "gpu", effect: "NoSchedule" },
     ]);

@@ -96,19 +96,22 @@ describe("credentials of a state folder", () => {
   });
   it("reuses valid credentials without rewriting the file", async () => {
     const state = folder();
-    const made = await loadCredentials(state, loopback, NOW);
+    const credentials = await loadCredentials(state, loopback, NOW);
     const { ino, mode } = statSync(fileIn(state));
     expect(mode & 0o777).toBe(0o600);
-    expect(await loadCredentials(state, loopback, NOW + 9 * YEAR)).toEqual(made);
+    expect(await loadCredentials(state, loopback, NOW + 9 * YEAR)).toEqual(credentials);
     expect(statSync(fileIn(state)).ino).toBe(ino);
     expect(readdirSync(state)).toEqual(["credentials.json"]);
   });
   it("reissues the server certificate for new names, keeping the CA and token", async () => {
     const state = folder();
-    const made = await loadCredentials(state, loopback, NOW);
+    const credentials = await loadCredentials(state, loopback, NOW);
     const wanted = serverNames("::", ["mockube"], machine);
     const now = await loadCredentials(state, wanted, NOW);
-    expect({ ...now.certificates.ca, token: now.token }).toEqual({ ...made.certificates.ca, token: made.token });
+    expect({ ...now.certificates.ca, token: now.token }).toEqual({
+      ...credentials.certificates.ca,
+      token: credentials.token,
+    });
     const [ca, server] = [now.certificates.ca, now.certificates.server].map(({ cert }) => new X509Certificate(cert));
     expect([
       server.checkIssued(ca),
@@ -126,15 +129,15 @@ describe("credentials of a state folder", () => {
     ["are not valid yet", -YEAR],
   ])("renews certificates that %s, keeping the CA key", async (_when, later) => {
     const state = folder();
-    const made = await loadCredentials(state, loopback, NOW);
+    const credentials = await loadCredentials(state, loopback, NOW);
     const { certificates, token } = await loadCredentials(state, loopback, NOW + later);
-    expect([token, certificates.ca.key]).toEqual([made.token, made.certificates.ca.key]);
+    expect([token, certificates.ca.key]).toEqual([credentials.token, credentials.certificates.ca.key]);
     for (const { cert } of [certificates.ca, certificates.server]) {
       const { validFrom, validTo } = new X509Certificate(cert);
       expect([Date.parse(validFrom) < NOW + later, Date.parse(validTo) > NOW + later + 9 * YEAR]).toEqual([true, true]);
     }
     const server = new X509Certificate(certificates.server.cert);
-    const old = new X509Certificate(made.certificates.ca.cert);
+    const old = new X509Certificate(credentials.certificates.ca.cert);
     expect([server.checkIssued(old), server.verify(old.publicKey)]).toEqual([true, true]);
   });
   it.each([
@@ -143,8 +146,8 @@ describe("credentials of a state folder", () => {
   ])("regenerates a file that a power cut left %s", async (_name, text) => {
     const state = folder();
     writeFileSync(fileIn(state), text);
-    const made = await loadCredentials(state, loopback, NOW);
-    expect(JSON.parse(readFileSync(fileIn(state), "utf8"))).toEqual(made);
+    const credentials = await loadCredentials(state, loopback, NOW);
+    expect(JSON.parse(readFileSync(fileIn(state), "utf8"))).toEqual(credentials);
   });
   it.each(["{", "{}", "null", '{"token":"x","certificates":{"ca":{"cert":"x","key":"y"}}}'])(
     "reports a damaged file and leaves it unchanged: %s",
@@ -174,7 +177,7 @@ describe("credentials of a state folder", () => {
 it("serves a new --san after a restart, under the same CA", async () => {
   const state = folder();
   const start = (san?: string[]) => startCluster({ state, san, dnsPort: false, nodes: 0 });
-  const ask = (port: number, servername: string, ca: string): Promise<number | undefined> =>
+  const request = (port: number, servername: string, ca: string): Promise<number | undefined> =>
     new Promise((resolve, reject) => {
       const request = https.get(
         { host: "127.0.0.1", port, path: "/readyz", servername, ca, agent: false },
@@ -184,13 +187,15 @@ it("serves a new --san after a restart, under the same CA", async () => {
     });
   const first = await start();
   try {
-    await expect(ask(first.port, "mockube", first.ca)).rejects.toMatchObject({ code: "ERR_TLS_CERT_ALTNAME_INVALID" });
+    await expect(request(first.port, "mockube", first.ca)).rejects.toMatchObject({
+      code: "ERR_TLS_CERT_ALTNAME_INVALID",
+    });
   } finally {
     await first.stop();
   }
   const second = await start(["mockube"]);
   try {
-    expect(await ask(second.port, "mockube", first.ca)).toBe(200);
+    expect(await request(second.port, "mockube", first.ca)).toBe(200);
   } finally {
     await second.stop();
   }

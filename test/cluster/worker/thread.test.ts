@@ -37,7 +37,7 @@ const settings = (colour: string) => ({
   data: { colour },
 });
 /** Sends a request from a child process while this thread is blocked. */
-const ask = ({ url, token }: ThreadCluster, route: string) =>
+const request = ({ url, token }: ThreadCluster, route: string) =>
   JSON.parse(
     execFileSync(
       process.execPath,
@@ -58,8 +58,8 @@ describe("a cluster in a thread", () => {
   it("serves requests while the main thread is blocked", async () => {
     const cluster = await origin.fork();
     const fault = cluster.fault({ verb: "get", resource: "pods", error: 409, times: 1 });
-    expect([ask(cluster, "/api/v1/namespaces/default/pods/web").code, fault.hits]).toEqual([409, 1]);
-    expect(ask(cluster, "/api/v1/namespaces/default/pods/web").code).toBe(404);
+    expect([request(cluster, "/api/v1/namespaces/default/pods/web").code, fault.hits]).toEqual([409, 1]);
+    expect(request(cluster, "/api/v1/namespaces/default/pods/web").code).toBe(404);
     expect(
       cluster.requests({ verb: "get", resource: "pods" }).map(({ responseStatus }) => responseStatus?.code),
     ).toEqual([409, 404]);
@@ -70,10 +70,12 @@ describe("a cluster in a thread", () => {
   });
   it("supports apply, wait, list, exec, logs, events, why and user", async () => {
     const cluster = await origin.fork();
-    const [made] = await cluster.apply([POD, "{ apiVersion: v1, kind: ConfigMap, metadata: { name: one } }"]);
+    const [created] = await cluster.apply([POD, "{ apiVersion: v1, kind: ConfigMap, metadata: { name: one } }"]);
     const pod = await cluster.wait("pod/web", "ready");
     expect(pod.status?.phase).toBe("Running");
-    expect(await cluster.wait("pod/web", ({ status }) => status?.phase === "Running")).toEqual(await cluster.get(made));
+    expect(await cluster.wait("pod/web", ({ status }) => status?.phase === "Running")).toEqual(
+      await cluster.get(created),
+    );
     expect((await cluster.list("pods")).map(({ metadata }) => metadata.name)).toEqual(["web"]);
     expect(await cluster.exec("pod/web", ["cat"], { stdin: Buffer.from("hello") })).toEqual({
       stdout: "hello",

@@ -2,17 +2,20 @@ import { describe, expect, it } from "vitest";
 import { boot } from "../boot.js";
 import { steps } from "./steps.js";
 
-const said = (records: string, bytes: string): string =>
+const statistics = (records: string, bytes: string): string =>
   `${records} records in\n${records} records out\n${bytes} copied, `;
 
 describe("dd and truncate", () => {
   it("dd copies blocks and reports record counts", async () => {
     const { run, files } = boot();
-    const made = await run(["dd", "if=/dev/zero", "of=/tmp/a", "bs=1M", "count=3"]);
-    expect([made.code, made.error]).toEqual([0, expect.stringContaining(said("3+0", "3145728 bytes (3.0MB)"))]);
+    const result = await run(["dd", "if=/dev/zero", "of=/tmp/a", "bs=1M", "count=3"]);
+    expect([result.code, result.error]).toEqual([
+      0,
+      expect.stringContaining(statistics("3+0", "3145728 bytes (3.0MB)")),
+    ]);
     expect(files.stat("/tmp/a").size).toBe(3 * 1024 * 1024);
     expect((await run(["dd", "bs=4", "skip=1", "count=1", "status=none"], "abcdefghij")).out).toBe("efgh");
-    expect((await run(["dd", "bs=4"], "abcdef")).error).toContain(said("1+1", "6 bytes (6B)"));
+    expect((await run(["dd", "bs=4"], "abcdef")).error).toContain(statistics("1+1", "6 bytes (6B)"));
     await run(["dd", "of=/tmp/b", "bs=2", "seek=1", "conv=notrunc"], "xy");
     await run(["dd", "of=/tmp/b", "bs=1", "conv=notrunc"], "ab");
     expect(Buffer.from(files.read("/tmp/b")).toString()).toBe("abxy");

@@ -80,16 +80,20 @@ const OTHERS: readonly Step[] = [
 
 describe("DNS tools", () => {
   it("matches the output of BusyBox nslookup", async () => {
-    await steps(BUSYBOX, { layer: folder({ etc: folder(etc) }), ask: server() });
+    await steps(BUSYBOX, { layer: folder({ etc: folder(etc) }), queryDns: server() });
   });
   it("matches the output of nslookup in BusyBox 1.28", async () => {
-    await steps(OLD, { layer: folder({ etc: folder(etc) }), ask: server(), programs: { nslookup: nslookup128 } });
+    await steps(OLD, { layer: folder({ etc: folder(etc) }), queryDns: server(), programs: { nslookup: nslookup128 } });
   });
   it("matches the output of BIND's nslookup", async () => {
-    await steps(BIND, { layer: folder({ etc: folder(etc) }), ask: server(), programs: { nslookup: bindNslookup } });
+    await steps(BIND, {
+      layer: folder({ etc: folder(etc) }),
+      queryDns: server(),
+      programs: { nslookup: bindNslookup },
+    });
   });
   it("matches the output of dig, host and getent", async () => {
-    await steps(OTHERS, { layer: folder({ etc: folder(etc) }), ask: server() });
+    await steps(OTHERS, { layer: folder({ etc: folder(etc) }), queryDns: server() });
   });
   it("treats a response with a compression loop as a timeout", async () => {
     const loop = async (message: Uint8Array): Promise<Uint8Array> => {
@@ -103,11 +107,11 @@ describe("DNS tools", () => {
     };
     await steps([["nslookup a.b", ";; connection timed out; no servers could be reached\n\n", 1]], {
       layer: folder({ etc: folder(etc) }),
-      ask: loop,
+      queryDns: loop,
     });
   });
   it("times out after five seconds without a response", async () => {
-    const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), ask: async () => undefined });
+    const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), queryDns: async () => undefined });
     const out = collector();
     const child = start(["nslookup", "-type=a", "a.b"], DEV_NULL, out, out);
     await kernel.whenIdle();

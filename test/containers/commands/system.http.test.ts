@@ -10,7 +10,7 @@ const layer = folder({ etc: folder({ "resolv.conf": file(RESOLV) }) });
 
 /** A pod with a web server at 10.244.1.3. */
 function web() {
-  const container = boot({ layer, ask: server() });
+  const container = boot({ layer, queryDns: server() });
   const http = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on("data", (chunk) => chunks.push(chunk as Buffer));
@@ -69,7 +69,7 @@ describe("network tools", () => {
     ["does not limit the wait for a response", "http://nginx/", 80, 0],
     ["limits the TLS handshake", "https://nginx/", 443, 28],
   ])("curl --connect-timeout %s", async (_name, url, port, code) => {
-    const { run, clock, wires } = boot({ layer, ask: server() });
+    const { run, clock, wires } = boot({ layer, queryDns: server() });
     wires.createStack("10.244.1.3", server()).listen(port, (connection) => {
       connection.once("data", () =>
         setImmediate(() => {
@@ -81,7 +81,7 @@ describe("network tools", () => {
     expect(await run(["curl", "-s", "--connect-timeout", "2", url])).toMatchObject({ code });
   });
   it("curl reports 443 as the default remote port of HTTPS", async () => {
-    const { run, wires } = boot({ layer, ask: server() });
+    const { run, wires } = boot({ layer, queryDns: server() });
     wires.createStack("10.244.1.3", server()).listen(443, (connection) => connection.end("not a TLS record"));
     expect(await run(["curl", "-s", "-w", "%{remote_port}", "https://nginx/"])).toMatchObject({ out: "443" });
   });
@@ -98,7 +98,7 @@ describe("network tools", () => {
     expect((await result).out.match(/seq=\d+/g)).toEqual(["seq=1"]);
   });
   it("curl -m times out by the cluster clock", async () => {
-    const { start, kernel, clock, wires } = boot({ layer, ask: server() });
+    const { start, kernel, clock, wires } = boot({ layer, queryDns: server() });
     wires.createStack("10.244.1.3", server()).listen(80, () => {});
     const child = start(["curl", "-s", "-m", "5", "http://nginx/"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();

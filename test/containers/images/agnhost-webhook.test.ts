@@ -90,7 +90,7 @@ describe("agnhost as a webhook", () => {
       file("/empty", ""),
     ];
     const args = (cert: string, key: string) => ["webhook", `--tls-cert-file=${cert}`, `--tls-private-key-file=${key}`];
-    const said: string[] = [];
+    const outputs: string[] = [];
     for (const [cert, key] of [
       ["", ""],
       ["/empty", "/tls.key"],
@@ -98,9 +98,9 @@ describe("agnhost as a webhook", () => {
     ] as const) {
       const { container, error } = start({ image: IMAGE, mounts, args: args(cert, key) });
       expect(await container.exited).toBe(255);
-      said.push(error.text.replace(/^.*\] /, ""));
+      outputs.push(error.text.replace(/^.*\] /, ""));
     }
-    expect(said).toEqual([
+    expect(outputs).toEqual([
       "open : no such file or directory\n",
       "tls: failed to find any PEM data in certificate input\n",
       "tls: private key does not match public key\n",

@@ -6,7 +6,7 @@ import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { SystemError } from "../../../containers/errors.js";
 import { OpenFile } from "../../../containers/files/handle.js";
 import { problems, start } from "../../cluster/check/support.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 import { execute } from "../containers.js";
 import { databases } from "./sql/servers.js";
 
@@ -72,11 +72,11 @@ describe("Redis", () => {
     await increment(cluster);
     await cluster.restore(await cluster.snapshot());
     expect(await increment(cluster)).toBe(3);
-    const api = new Api(cluster.url, cluster);
+    const api = new HttpClient(cluster.url, cluster);
     onTestFinished(() => api.close());
-    await api.ask("POST", "/mockube/snapshots?name=named");
+    await api.request("POST", "/mockube/snapshots?name=named");
     await increment(cluster);
-    await api.ask("POST", "/mockube/snapshots/restore?name=named");
+    await api.request("POST", "/mockube/snapshots/restore?name=named");
     expect(await increment(cluster)).toBe(4);
     await cluster.stop();
     cluster = await startCluster({ state });

@@ -3,10 +3,10 @@ import { API_SERVICES, SERVICES } from "../../../client/api.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { createAvailabilityController } from "../../../controllers/apiservice/index.js";
-import { world } from "../../server/pipeline/world.js";
+import { createPipeline } from "../../server/pipeline/test-pipeline.js";
 
 it("the availability controller stops watching Services when it stops", async () => {
-  const { services, clock } = await world();
+  const { services, clock } = await createPipeline();
   const client = createClient(services);
   const informers = createInformers(services);
   onTestFinished(() => informers.stop());

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { clusterRoleAggregationController } from "../../../controllers/clusterroleaggregation/index.js";
 import { ensureRbacPolicy } from "../../../server/auth/rbac/bootstrap.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const rule = (resource: string) => ({ verbs: ["get"], apiGroups: [""], resources: [resource] });
 const part = (resource: string, label = "sum") => ({
@@ -13,48 +13,48 @@ const gathering = (label: string) => ({
 });
 
 describe("ClusterRole aggregation controller", () => {
-  let w: Live;
-  afterEach(() => w.stop());
+  let pipeline: ControllerHarness;
+  afterEach(() => pipeline.stop());
   const resources = (name: string): string[] | null =>
-    w.get(`clusterroles/${name}`).rules?.map((r: { resources: string[] }) => r.resources[0]) ?? null;
+    pipeline.get(`clusterroles/${name}`).rules?.map((r: { resources: string[] }) => r.resources[0]) ?? null;
 
   it("propagates created, updated and deleted source roles through nested aggregation", async () => {
-    w = await live(clusterRoleAggregationController);
-    await w.create("clusterroles/sum", { ...gathering("sum"), metadata: { labels: { total: "yes" } } });
-    await w.create("clusterroles/all", gathering("total"));
-    await w.create("clusterroles/b", part("b"));
-    await w.create("clusterroles/a", part("a"));
-    await w.settle();
+    pipeline = await startControllers(clusterRoleAggregationController);
+    await pipeline.create("clusterroles/sum", { ...gathering("sum"), metadata: { labels: { total: "yes" } } });
+    await pipeline.create("clusterroles/all", gathering("total"));
+    await pipeline.create("clusterroles/b", part("b"));
+    await pipeline.create("clusterroles/a", part("a"));
+    await pipeline.settle();
     expect([resources("sum"), resources("all")]).toEqual([
       ["a", "b"],
       ["a", "b"],
     ]);
-    expect(w.get("clusterroles/sum").metadata.managedFields?.[0]).toMatchObject({
+    expect(pipeline.get("clusterroles/sum").metadata.managedFields?.[0]).toMatchObject({
       manager: "clusterrole-aggregation-controller",
       operation: "Apply",
     });
-    await w.patch("clusterroles/a", { rules: [rule("c")] });
-    await w.remove("clusterroles/b");
-    await w.settle();
+    await pipeline.patch("clusterroles/a", { rules: [rule("c")] });
+    await pipeline.remove("clusterroles/b");
+    await pipeline.settle();
     expect(resources("all")).toEqual(["c"]);
     // manual changes to the rules are reverted
-    await w.patch("clusterroles/sum", { rules: [rule("x")] });
-    await w.settle();
+    await pipeline.patch("clusterroles/sum", { rules: [rule("x")] });
+    await pipeline.settle();
     expect(resources("sum")).toEqual(["c"]);
-    await w.patch("clusterroles/a", { metadata: { labels: { sum: null } } });
-    await w.settle();
+    await pipeline.patch("clusterroles/a", { metadata: { labels: { sum: null } } });
+    await pipeline.settle();
     expect([resources("sum"), resources("all")]).toEqual([null, null]);
   });
 
   it("does not rewrite the bootstrap roles of a new cluster", async () => {
-    w = await live();
-    await ensureRbacPolicy(w.services, true);
-    const before = w.store.revision;
-    w.stop();
-    const again = await live(clusterRoleAggregationController);
+    pipeline = await startControllers();
+    await ensureRbacPolicy(pipeline.services, true);
+    const before = pipeline.store.revision;
+    pipeline.stop();
+    const again = await startControllers(clusterRoleAggregationController);
     await ensureRbacPolicy(again.services, true);
     await again.settle();
     expect(again.store.revision).toBe(before);
-    w = again;
+    pipeline = again;
   });
 });

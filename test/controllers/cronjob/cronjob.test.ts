@@ -17,7 +17,7 @@ import { cronJob, job } from "../support/objects.js";
 const MINUTE = 60_000;
 /** Created at midnight. */
 const T0 = Date.UTC(2024, 0, 1);
-const made = (spec: Partial<CronJob["spec"]> = {}): CronJob => {
+const buildCronJob = (spec: Partial<CronJob["spec"]> = {}): CronJob => {
   const object = cronJob(spec);
   return { ...object, metadata: { ...object.metadata, creationTimestamp: formatTimestamp(T0) } };
 };
@@ -27,7 +27,7 @@ const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], min
     scheduledAt: at,
     action,
     hasTooManyMissedStarts: tooMany,
-  } = planCronJob(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
+  } = planCronJob(buildCronJob(spec), status ?? {}, every5, T0 + minutes * MINUTE);
   return [at === undefined ? undefined : (at - T0) / MINUTE, action, tooMany];
 };
 const active = (...names: string[]) =>
@@ -73,24 +73,24 @@ describe("CronJob scheduling", () => {
   ])("%s", (_, spec, status, minutes, want) => expect(decision(spec, status, minutes)).toEqual(want));
   it("requeues 100 ms after the next scheduled time", () => {
     const wait = (status: CronJob["status"], minutes: number) =>
-      msUntilNextStart(made(), status ?? {}, every5, T0 + minutes * MINUTE);
+      msUntilNextStart(buildCronJob(), status ?? {}, every5, T0 + minutes * MINUTE);
     expect([wait({}, 1), wait({}, 6), wait({ lastScheduleTime: formatTimestamp(T0 + 5 * MINUTE) }, 6)]).toEqual(
       [4, 4, 4].map((m) => m * MINUTE + 100),
     );
   });
   it("throws for an impossible date, and does not requeue", () => {
     const never = parseSchedule("0 0 31 2 *");
-    expect(() => planCronJob(made(), {}, never, T0)).toThrow(UnschedulableError);
-    expect(msUntilNextStart(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
+    expect(() => planCronJob(buildCronJob(), {}, never, T0)).toThrow(UnschedulableError);
+    expect(msUntilNextStart(buildCronJob(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
   it("counts @every from lastScheduleTime", () => {
     const status = { lastScheduleTime: formatTimestamp(T0 + 7_000) };
-    expect(planCronJob(made(), status, parseSchedule("@every 90s"), T0 + 400_000).scheduledAt).toBe(
+    expect(planCronJob(buildCronJob(), status, parseSchedule("@every 90s"), T0 + 400_000).scheduledAt).toBe(
       T0 + 7_000 + 360_000,
     );
   });
   it("builds the Job from the template, with an owner reference and the scheduled timestamp", () => {
-    const of = buildJob(made({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
+    const of = buildJob(buildCronJob({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
     expect(of.metadata).toEqual({
       name: `cj-${T0 / MINUTE}`,
       labels: { from: "cj" },
@@ -106,10 +106,10 @@ describe("CronJob scheduling", () => {
         },
       ],
     });
-    expect(of.spec).toEqual(made().spec.jobTemplate.spec);
-    expect(buildJob(made(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"]).toBe(
-      "2024-01-01T00:00:00Z",
-    );
+    expect(of.spec).toEqual(buildCronJob().spec.jobTemplate.spec);
+    expect(
+      buildJob(buildCronJob(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"],
+    ).toBe("2024-01-01T00:00:00Z");
   });
   it("deletes the oldest finished Jobs beyond the history limits", () => {
     const ended = (name: string, type: string, start: number): Job => ({
@@ -123,7 +123,8 @@ describe("CronJob scheduling", () => {
       ended("x", "Failed", 1000),
       job({}, "runs"),
     ];
-    const names = (spec: Partial<CronJob["spec"]>) => findJobsOverLimit(made(spec), jobs).map((j) => j.metadata.name);
+    const names = (spec: Partial<CronJob["spec"]>) =>
+      findJobsOverLimit(buildCronJob(spec), jobs).map((j) => j.metadata.name);
     expect(names({ successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 1 })).toEqual(["a", "b"]);
     expect(names({ successfulJobsHistoryLimit: undefined, failedJobsHistoryLimit: 0 })).toEqual(["x"]);
   });

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
-import { type World, world } from "../../server/pipeline/world.js";
+import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 
 const GROUP = "toys.example.com";
 const crd = (plural: string, kind = "Ball", versions: object = { served: true }): Record<string, unknown> => ({
@@ -28,8 +28,8 @@ describe("CRD controller", () => {
   });
 
   const begin = async () => {
-    const made: World = await world();
-    const { services, clock } = made;
+    const pipeline: TestPipeline = await createPipeline();
+    const { services, clock } = pipeline;
     const informers = createInformers(services);
     const context = createControllerContext({
       client: createClient(services),
@@ -47,32 +47,32 @@ describe("CRD controller", () => {
     stops.push(
       () => running.stop(),
       () => informers.stop(),
-      () => made.server.stop(),
+      () => pipeline.server.stop(),
     );
     const define = async (...given: Parameters<typeof crd>): Promise<void> => {
-      await made.create(`customresourcedefinitions/${given[0]}.${GROUP}`, crd(...given));
+      await pipeline.create(`customresourcedefinitions/${given[0]}.${GROUP}`, crd(...given));
       await context.activity.whenIdle();
     };
     const undefine = async (plural: string): Promise<KubeObject> => {
-      const answer = await made.remove(`customresourcedefinitions/${plural}.${GROUP}`);
+      const answer = await pipeline.remove(`customresourcedefinitions/${plural}.${GROUP}`);
       await context.activity.whenIdle();
       return answer;
     };
     const conditions = (plural: string): string[] =>
-      made
+      pipeline
         .get(`customresourcedefinitions/${plural}.${GROUP}`)
         .status.conditions.map(({ type, status, reason }: Record<string, string>) => `${type}=${status} ${reason}`);
-    const exists = (plural: string): boolean => made.has(`customresourcedefinitions/${plural}.${GROUP}`);
-    return { made, restart, idle: () => context.activity.whenIdle(), define, undefine, conditions, exists };
+    const exists = (plural: string): boolean => pipeline.has(`customresourcedefinitions/${plural}.${GROUP}`);
+    return { pipeline, restart, idle: () => context.activity.whenIdle(), define, undefine, conditions, exists };
   };
 
   it("accepts a conflicting CRD name after its owner is deleted", async () => {
-    const { made, define, undefine, conditions, exists } = await begin();
+    const { pipeline, define, undefine, conditions, exists } = await begin();
     await define("balls");
     await define("bullets");
     expect(conditions("balls")).toEqual(["NamesAccepted=True NoConflicts", "Established=True InitialNamesAccepted"]);
     expect(conditions("bullets")).toEqual(["NamesAccepted=False KindConflict", "Established=False NotAccepted"]);
-    await made.create("balls/red", ball("red"));
+    await pipeline.create("balls/red", ball("red"));
     await undefine("balls");
     expect(exists("balls")).toBe(false);
     expect(conditions("bullets")).toEqual(["NamesAccepted=True NoConflicts", "Established=True InitialNamesAccepted"]);
@@ -88,10 +88,10 @@ describe("CRD controller", () => {
   });
 
   it("accepts only one of several conflicting CRDs created concurrently", async () => {
-    const { made, idle, conditions } = await begin();
+    const { pipeline, idle, conditions } = await begin();
     const plurals = ["balls", "beads", "bullets"];
     await Promise.all(
-      plurals.map((plural) => made.create(`customresourcedefinitions/${plural}.${GROUP}`, crd(plural))),
+      plurals.map((plural) => pipeline.create(`customresourcedefinitions/${plural}.${GROUP}`, crd(plural))),
     );
     await idle();
     expect(plurals.map((plural) => conditions(plural)[0])).toEqual([
@@ -102,16 +102,16 @@ describe("CRD controller", () => {
   });
 
   it("keeps a terminating CRD until its last custom resource is deleted", async () => {
-    const { made, idle, define, undefine, conditions, exists } = await begin();
+    const { pipeline, idle, define, undefine, conditions, exists } = await begin();
     await define("balls");
-    await made.create("balls/red", ball("red"));
-    await made.create("balls/held", ball("held", { finalizers: ["example.com/held"] }));
+    await pipeline.create("balls/red", ball("red"));
+    await pipeline.create("balls/held", ball("held", { finalizers: ["example.com/held"] }));
     await undefine("balls");
-    expect([made.has("balls/red"), conditions("balls").at(-1)]).toEqual([
+    expect([pipeline.has("balls/red"), conditions("balls").at(-1)]).toEqual([
       false,
       "Terminating=True InstanceDeletionInProgress",
     ]);
-    await made.patch("balls/held", { metadata: { finalizers: null } }, "application/merge-patch+json");
+    await pipeline.patch("balls/held", { metadata: { finalizers: null } }, "application/merge-patch+json");
     await idle();
     expect(exists("balls")).toBe(false);
   });

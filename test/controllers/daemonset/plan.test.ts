@@ -36,7 +36,7 @@ function set(
     },
   } as DaemonSet;
 }
-interface Made {
+interface PodOptions {
   hash?: string;
   ready?: boolean;
   readyAgo?: number;
@@ -48,7 +48,7 @@ interface Made {
 const pod = (
   name: string,
   on: string,
-  { hash = HASH, ready = true, readyAgo = 100, phase = "Running", going, age = 100, placed = true }: Made = {},
+  { hash = HASH, ready = true, readyAgo = 100, phase = "Running", going, age = 100, placed = true }: PodOptions = {},
 ): Pod =>
   ({
     metadata: {
@@ -66,7 +66,7 @@ const pod = (
       ],
     },
   }) as Pod;
-const world = (nodes: string[], pods: Record<string, Pod[]>, s = set()): DaemonSetState => ({
+const stateWith = (nodes: string[], pods: Record<string, Pod[]>, s = set()): DaemonSetState => ({
   set: s,
   nodes: nodes.map((name) => node(name)),
   podsByNode: new Map(Object.entries(pods)),
@@ -157,13 +157,13 @@ describe("DaemonSet pod placement", () => {
         { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 },
       ],
     });
-    const made = buildDaemonPod(template, "n1", HASH);
-    expect(made.metadata).toMatchObject({
+    const daemonPod = buildDaemonPod(template, "n1", HASH);
+    expect(daemonPod.metadata).toMatchObject({
       generateName: "ds-",
       labels: { a: "b", "pod-template-generation": "2", "controller-revision-hash": HASH },
       ownerReferences: [{ kind: "DaemonSet", name: "ds", controller: true }],
     });
-    expect(made.spec.affinity).toEqual({
+    expect(daemonPod.spec.affinity).toEqual({
       nodeAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
         requiredDuringSchedulingIgnoredDuringExecution: {
@@ -172,15 +172,15 @@ describe("DaemonSet pod placement", () => {
       },
     });
     // replaces the template's toleration, which had tolerationSeconds
-    expect(made.spec.tolerations?.[0]).toEqual({
+    expect(daemonPod.spec.tolerations?.[0]).toEqual({
       key: "node.kubernetes.io/not-ready",
       operator: "Exists",
       effect: "NoExecute",
     });
-    expect(made.spec.tolerations).toHaveLength(6);
+    expect(daemonPod.spec.tolerations).toHaveLength(6);
     expect(daemonTolerations({ containers: [], hostNetwork: true })).toHaveLength(7);
     expect([
-      targetNode(made),
+      targetNode(daemonPod),
       targetNode(pod("p", "n2")),
       targetNode({ metadata: {}, spec: { containers: [] } } as Pod),
     ]).toEqual(["n1", "n2", undefined]);
@@ -201,11 +201,16 @@ describe("DaemonSet pod placement", () => {
 
 describe("DaemonSet pod management", () => {
   it.each<[string, DaemonSetState, string[], string[]]>([
-    ["creates a pod on a node without one", world(["a", "b"], { a: [pod("p", "a")] }), ["b"], []],
-    ["waits for a terminating pod before replacing it", world(["a"], { a: [pod("p", "a", { going: true })] }), [], []],
+    ["creates a pod on a node without one", stateWith(["a", "b"], { a: [pod("p", "a")] }), ["b"], []],
+    [
+      "waits for a terminating pod before replacing it",
+      stateWith(["a"], { a: [pod("p", "a", { going: true })] }),
+      [],
+      [],
+    ],
     [
       "deletes duplicates, keeping the oldest scheduled pod",
-      world(["a"], {
+      stateWith(["a"], {
         a: [pod("young", "a", { age: 1 }), pod("unplaced", "a", { placed: false, age: 900 }), pod("old", "a")],
       }),
       [],
@@ -213,50 +218,54 @@ describe("DaemonSet pod management", () => {
     ],
     [
       "deletes pods on ineligible nodes",
-      world(["a"], { a: [pod("p", "a"), pod("q", "a", { going: true })] }, set({ nodeName: "b" })),
+      stateWith(["a"], { a: [pod("p", "a"), pod("q", "a", { going: true })] }, set({ nodeName: "b" })),
       [],
       ["p"],
     ],
     [
       "keeps pods that predate a NoSchedule taint",
-      { ...world([], { a: [pod("p", "a")] }), nodes: [node("a", [{ key: "k", effect: "NoSchedule" }])] },
+      { ...stateWith([], { a: [pod("p", "a")] }), nodes: [node("a", [{ key: "k", effect: "NoSchedule" }])] },
       [],
       [],
     ],
-    ["deletes a Succeeded pod", world(["a"], { a: [pod("done", "a", { phase: "Succeeded" })] }), [], ["done"]],
+    ["deletes a Succeeded pod", stateWith(["a"], { a: [pod("done", "a", { phase: "Succeeded" })] }), [], ["done"]],
     [
       "deletes an unscheduled pod for a deleted node",
-      world(["a"], { a: [pod("p", "a")], gone: [pod("q", "gone", { placed: false }), pod("r", "gone")] }),
+      stateWith(["a"], { a: [pod("p", "a")], gone: [pod("q", "gone", { placed: false }), pod("r", "gone")] }),
       [],
       ["q"],
     ],
     [
       "replaces a terminating pod immediately with maxSurge",
-      world(["a"], { a: [pod("p", "a", { going: true })] }, set({}, SURGE)),
+      stateWith(["a"], { a: [pod("p", "a", { going: true })] }, set({}, SURGE)),
       ["a"],
       [],
     ],
     [
       "keeps the old pod until the surge pod is ready",
-      world(["a"], { a: [pod("o", "a", stale), pod("n", "a", { ready: false })] }, set({}, SURGE)),
+      stateWith(["a"], { a: [pod("o", "a", stale), pod("n", "a", { ready: false })] }, set({}, SURGE)),
       [],
       [],
     ],
     [
       "deletes an unready old pod next to a surge pod",
-      world(["a"], { a: [pod("o", "a", { ...stale, ready: false }), pod("n", "a", { ready: false })] }, set({}, SURGE)),
+      stateWith(
+        ["a"],
+        { a: [pod("o", "a", { ...stale, ready: false }), pod("n", "a", { ready: false })] },
+        set({}, SURGE),
+      ),
       [],
       ["o"],
     ],
     [
       "deletes the old pod once the surge pod is ready",
-      world(["a"], { a: [pod("o", "a", stale), pod("n", "a")] }, set({}, SURGE)),
+      stateWith(["a"], { a: [pod("o", "a", stale), pod("n", "a")] }, set({}, SURGE)),
       [],
       ["o"],
     ],
     [
       "keeps one old and one new pod per node with maxSurge",
-      world(
+      stateWith(
         ["a"],
         {
           a: [
@@ -278,7 +287,7 @@ describe("DaemonSet pod management", () => {
 
   it("replaces failed pods with exponential backoff", () => {
     const failures = new FailedPodBackoff();
-    const failed = world(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
+    const failed = stateWith(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
     const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.checkOrStart("a", NOW + ms));
     expect(at(0)).toMatchObject({ podsToDelete: ["p"], retryMs: undefined, terminatedPods: [{ node: "a" }] });
     expect(at(500)).toMatchObject({ podsToDelete: [], retryMs: 1000, terminatedPods: [] });
@@ -295,29 +304,34 @@ describe("DaemonSet rolling update", () => {
     type: "RollingUpdate",
     rollingUpdate: { maxUnavailable, maxSurge },
   });
-  const all = (made: Made, names = ["a", "b", "c", "d"]) =>
-    Object.fromEntries(names.map((name) => [name, [pod(`p-${name}`, name, made)]]));
+  const all = (options: PodOptions, names = ["a", "b", "c", "d"]) =>
+    Object.fromEntries(names.map((name) => [name, [pod(`p-${name}`, name, options)]]));
   const names = ["a", "b", "c", "d"];
   it.each<[string, DaemonSetState, string[], string[]]>([
-    ["does nothing when all pods are updated", world(names, all({})), [], []],
-    ["deletes one pod at a time with maxUnavailable 1", world(names, all(stale)), [], ["p-a"]],
-    ["rounds a maxUnavailable percentage up", world(names, all(stale), set({}, strategy("30%"))), [], ["p-a", "p-b"]],
+    ["does nothing when all pods are updated", stateWith(names, all({})), [], []],
+    ["deletes one pod at a time with maxUnavailable 1", stateWith(names, all(stale)), [], ["p-a"]],
+    [
+      "rounds a maxUnavailable percentage up",
+      stateWith(names, all(stale), set({}, strategy("30%"))),
+      [],
+      ["p-a", "p-b"],
+    ],
     [
       "waits while an updated pod is unavailable",
-      world(names, { ...all(stale), d: [pod("p-d", "d", { ready: false })] }),
+      stateWith(names, { ...all(stale), d: [pod("p-d", "d", { ready: false })] }),
       [],
       [],
     ],
     [
       "deletes unavailable old pods first, counting them against maxUnavailable",
-      world(names, { ...all(stale), d: [pod("p-d", "d", { ...stale, ready: false })] }),
+      stateWith(names, { ...all(stale), d: [pod("p-d", "d", { ...stale, ready: false })] }),
       [],
       ["p-d"],
     ],
-    ["counts nodes without a pod as unavailable", world([...names, "e"], all(stale)), [], []],
+    ["counts nodes without a pod as unavailable", stateWith([...names, "e"], all(stale)), [], []],
     [
       "waits for minReadySeconds",
-      world(
+      stateWith(
         names,
         { ...all(stale), d: [pod("p-d", "d", { readyAgo: 5 })] },
         { ...set(), spec: { ...set().spec, minReadySeconds: 10 } },
@@ -327,26 +341,26 @@ describe("DaemonSet rolling update", () => {
     ],
     [
       "deletes one pod when maxUnavailable and maxSurge are both 0",
-      world(names, all(stale), set({}, strategy(0))),
+      stateWith(names, all(stale), set({}, strategy(0))),
       [],
       ["p-a"],
     ],
-    ["creates a surge pod next to an old pod", world(names, all(stale), set({}, SURGE)), ["a"], []],
+    ["creates a surge pod next to an old pod", stateWith(names, all(stale), set({}, SURGE)), ["a"], []],
     [
       "waits for a surge pod to become available",
-      world(names, { ...all(stale), b: [pod("o", "b", stale), pod("n", "b", { ready: false })] }, set({}, SURGE)),
+      stateWith(names, { ...all(stale), b: [pod("o", "b", stale), pod("n", "b", { ready: false })] }, set({}, SURGE)),
       [],
       [],
     ],
     [
       "deletes the old pod once its surge pod is available",
-      world(names, { ...all({}), b: [pod("o", "b", stale), pod("n", "b")] }, set({}, SURGE)),
+      stateWith(names, { ...all({}), b: [pod("o", "b", stale), pod("n", "b")] }, set({}, SURGE)),
       [],
       ["o"],
     ],
     [
       "replaces unavailable old pods regardless of maxSurge",
-      world(names, all({ ...stale, ready: false }), set({}, SURGE)),
+      stateWith(names, all({ ...stale, ready: false }), set({}, SURGE)),
       names,
       [],
     ],
@@ -355,12 +369,12 @@ describe("DaemonSet rolling update", () => {
   });
 
   it("keeps an available pod on an ineligible node until a surge pod is available elsewhere", () => {
-    const onlyB = (b: Pod[]) => world(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
+    const onlyB = (b: Pod[]) => stateWith(["a", "b"], { a: [pod("o", "a", stale)], b }, set({ nodeName: "b" }, SURGE));
     expect(planRollingUpdate(onlyB([pod("n", "b", { ready: false })])).podsToDelete).toEqual([]);
     expect(planRollingUpdate(onlyB([pod("n", "b")])).podsToDelete).toEqual(["o"]);
     expect(
       planRollingUpdate(
-        world(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE)),
+        stateWith(["a", "b"], { a: [pod("o", "a", { ...stale, ready: false })] }, set({ nodeName: "b" }, SURGE)),
       ).podsToDelete,
     ).toEqual(["o"]);
   });
@@ -368,7 +382,7 @@ describe("DaemonSet rolling update", () => {
 
 describe("DaemonSet status", () => {
   it("counts only the oldest pod on each node", () => {
-    const w = world(["a", "b", "c", "d"], {
+    const w = stateWith(["a", "b", "c", "d"], {
       a: [pod("n", "a", { age: 1 }), pod("o", "a", { ...stale, ready: false })],
       b: [pod("p", "b")],
       c: [pod("q", "c", { readyAgo: 1 })],
@@ -391,7 +405,7 @@ describe("DaemonSet status", () => {
     });
   });
   it("counts misscheduled pods, and omits optional fields that are zero", () => {
-    expect(calculateStatus(world(["a"], { a: [pod("p", "a")] }, set({ nodeName: "b" })))).toEqual({
+    expect(calculateStatus(stateWith(["a"], { a: [pod("p", "a")] }, set({ nodeName: "b" })))).toEqual({
       currentNumberScheduled: 0,
       numberMisscheduled: 1,
       desiredNumberScheduled: 0,

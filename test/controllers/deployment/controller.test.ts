@@ -64,7 +64,7 @@ describe("Deployment controller", () => {
       generation: 1,
       annotations: { "deployment.kubernetes.io/revision": "1" },
     });
-    const { conditions: told, ...counts } = get(cluster).status!;
+    const { conditions: reported, ...counts } = get(cluster).status!;
     expect(counts).toEqual({
       observedGeneration: 1,
       replicas: 3,
@@ -73,7 +73,7 @@ describe("Deployment controller", () => {
       availableReplicas: 3,
       terminatingReplicas: 0,
     });
-    expect(told?.map((c) => [c.type, c.status, c.reason, c.message])).toEqual([
+    expect(reported?.map((c) => [c.type, c.status, c.reason, c.message])).toEqual([
       ["Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability."],
       [
         "Progressing",

@@ -34,18 +34,18 @@ function set(
   available = replicas,
   { age = 0, desired = -1, max = -1, image = "old" } = {},
 ): ReplicaSet {
-  const made = replicaSet({ replicas }, name);
-  Object.assign(made.metadata, {
+  const set = replicaSet({ replicas }, name);
+  Object.assign(set.metadata, {
     uid: name,
     creationTimestamp: formatTimestamp(NOW - age * 1000),
     annotations: {},
     generation: 1,
   });
-  if (desired >= 0) made.metadata.annotations![DESIRED_REPLICAS_ANNOTATION] = String(desired);
-  if (max >= 0) made.metadata.annotations![MAX_REPLICAS_ANNOTATION] = String(max);
-  made.spec.template!.spec!.containers[0].image = image;
-  made.status = { replicas, availableReplicas: available, observedGeneration: 1 };
-  return made;
+  if (desired >= 0) set.metadata.annotations![DESIRED_REPLICAS_ANNOTATION] = String(desired);
+  if (max >= 0) set.metadata.annotations![MAX_REPLICAS_ANNOTATION] = String(max);
+  set.spec.template!.spec!.containers[0].image = image;
+  set.status = { replicas, availableReplicas: available, observedGeneration: 1 };
+  return set;
 }
 const show = (steps: readonly ScaleStep[]): string =>
   steps.map((s) => `${s.set.metadata.name}=${s.replicas}`).join(" ");

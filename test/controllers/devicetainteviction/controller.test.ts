@@ -3,18 +3,18 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { deviceTaintEvictionController } from "../../../controllers/devicetainteviction/index.js";
 import type { Fixture } from "../../support/fixture.js";
 import { DRIVER, device, slice } from "../scheduler/allocator/support.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
-let w: Live;
+let pipeline: ControllerHarness;
 beforeEach(async () => {
-  w = await live(deviceTaintEvictionController);
+  pipeline = await startControllers(deviceTaintEvictionController);
 });
-afterEach(() => w.stop());
+afterEach(() => pipeline.stop());
 
 /** Creates a scheduled pod that uses device `a` and tolerates its taints for `seconds`. */
 async function makeUser(seconds?: number) {
-  await w.create("resourceslices", slice("pool", ["a"]) as Fixture);
-  await w.create("pods", {
+  await pipeline.create("resourceslices", slice("pool", ["a"]) as Fixture);
+  await pipeline.create("pods", {
     metadata: { name: "p" },
     spec: {
       nodeName: "node-1",
@@ -24,25 +24,25 @@ async function makeUser(seconds?: number) {
   });
   const tolerations =
     seconds === undefined ? [] : [{ operator: "Exists", effect: "NoExecute", tolerationSeconds: seconds }];
-  await w.create("resourceclaims", {
+  await pipeline.create("resourceclaims", {
     metadata: { name: "c" },
     spec: { devices: { requests: [{ name: "r", exactly: { deviceClassName: "gpu" } }] } },
   });
   const results = [{ request: "r", driver: DRIVER, pool: "pool", device: "a", tolerations }];
-  const reservedFor = [{ resource: "pods", name: "p", uid: w.get("pods/p").metadata.uid }];
-  await w.put("resourceclaims/c/status", {
-    ...w.get("resourceclaims/c"),
+  const reservedFor = [{ resource: "pods", name: "p", uid: pipeline.get("pods/p").metadata.uid }];
+  await pipeline.put("resourceclaims/c/status", {
+    ...pipeline.get("resourceclaims/c"),
     status: { allocation: { devices: { results } }, reservedFor },
   } as KubeObject);
-  await w.settle();
+  await pipeline.settle();
 }
 const taint = async (...keys: string[]) => {
-  await w.patch("resourceslices/pool", {
+  await pipeline.patch("resourceslices/pool", {
     spec: { devices: [device("a", {}, { taints: keys.map((key) => ({ key, effect: "NoExecute" })) })] },
   });
-  await w.settle();
+  await pipeline.settle();
 };
-const isLeaving = () => w.get("pods/p").metadata.deletionTimestamp !== undefined;
+const isLeaving = () => pipeline.get("pods/p").metadata.deletionTimestamp !== undefined;
 
 describe("device taint eviction controller", () => {
   it("evicts a pod whose device is tainted, and sets DisruptionTarget", async () => {
@@ -50,7 +50,7 @@ describe("device taint eviction controller", () => {
     expect(isLeaving()).toBe(false);
     await taint("broken");
     expect(isLeaving()).toBe(true);
-    expect(w.get("pods/p").status.conditions).toMatchObject([
+    expect(pipeline.get("pods/p").status.conditions).toMatchObject([
       { type: "DisruptionTarget", reason: "DeletionByDeviceTaintManager" },
     ]);
   });
@@ -58,11 +58,11 @@ describe("device taint eviction controller", () => {
   it("delays the eviction by the claim's tolerationSeconds", async () => {
     await makeUser(60);
     await taint("broken");
-    w.clock.advance(59_000);
-    await w.settle();
+    pipeline.clock.advance(59_000);
+    await pipeline.settle();
     expect(isLeaving()).toBe(false);
-    w.clock.advance(2_000);
-    await w.settle();
+    pipeline.clock.advance(2_000);
+    await pipeline.settle();
     expect(isLeaving()).toBe(true);
   });
 
@@ -70,8 +70,8 @@ describe("device taint eviction controller", () => {
     await makeUser(60);
     await taint("broken");
     await taint();
-    w.clock.advance(100_000);
-    await w.settle();
+    pipeline.clock.advance(100_000);
+    await pipeline.settle();
     expect(isLeaving()).toBe(false);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { DeviceTaint, DeviceToleration } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { claimEvictionTime } from "../../../controllers/devicetainteviction/plan.js";
-import { device, holds, slice } from "../scheduler/allocator/support.js";
+import { allocationOf, device, slice } from "../scheduler/allocator/support.js";
 
 const AT = Date.parse("2026-01-01T00:00:00Z");
 const broken: DeviceTaint = { key: "broken", effect: "NoExecute", timeAdded: "2026-01-01T00:00:00Z" };
@@ -34,7 +34,11 @@ describe("eviction deadline of a ResourceClaim with tainted devices", () => {
       AT,
     ],
   ])("%s", (_, taints, tolerations, deadline) => {
-    const claim = { metadata: {}, spec: {}, status: { allocation: holds("p", "a", { tolerations }) } } as ResourceClaim;
+    const claim = {
+      metadata: {},
+      spec: {},
+      status: { allocation: allocationOf("p", "a", { tolerations }) },
+    } as ResourceClaim;
     const old = slice("old", [device("a", {}, { taints: [broken] })], {
       pool: { name: "p", generation: 0, resourceSliceCount: 1 },
     });

@@ -95,11 +95,11 @@ describe("planEndpoints", () => {
     expect(none.metadata.annotations).toBeUndefined();
   });
   it("takes over manually created Endpoints", () => {
-    const made: Fixture = {
+    const object: Fixture = {
       metadata: { name: "s", namespace: "d", resourceVersion: "7", labels: { other: "1" } },
       subsets: [],
     };
-    expect(planEndpoints(service(), [], made, undefined)?.metadata).toEqual({
+    expect(planEndpoints(service(), [], object, undefined)?.metadata).toEqual({
       name: "s",
       namespace: "d",
       resourceVersion: "7",

@@ -10,7 +10,7 @@ import {
 } from "../../../controllers/external/plan.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const service = (spec: object = {}, metadata: object = {}): Fixture => ({
   metadata: { name: "web", namespace: "default", uid: "0a1b2c3d-4e5f-4061-8273-849506a7b8c9", ...metadata },
@@ -116,31 +116,35 @@ describe("cloud load balancer planning", () => {
 
 describe("cloud load balancer controller", () => {
   const SERVICES = { group: "", version: "v1", resource: "services" };
-  let running: Live | undefined;
+  let running: ControllerHarness | undefined;
   afterEach(() => running?.stop());
   const open = async (environment: ClusterEnvironment) => {
-    const world = await live(createBalancerController(environment));
-    running = world;
-    const client = createClient(world.services);
-    const told = async (): Promise<string[]> => {
-      await world.settle();
+    const pipeline = await startControllers(createBalancerController(environment));
+    running = pipeline;
+    const client = createClient(pipeline.services);
+    const eventMessages = async (): Promise<string[]> => {
+      await pipeline.settle();
       const { items } = await client
         .resource<Fixture>({ group: "", version: "v1", resource: "events" })
         .list("default");
       return items.map((event) => (event as unknown as { reason: string }).reason);
     };
-    return { world, services: client.resource<Fixture>(SERVICES), told };
+    return { pipeline, services: client.resource<Fixture>(SERVICES), eventMessages };
   };
 
   it("assigns an ingress IP, and cleans up when the Service changes type or is deleted", async () => {
-    const { world, services, told } = await open("gke");
+    const { pipeline, services, eventMessages } = await open("gke");
     await services.create("default", {
       metadata: { name: "web" },
       spec: { type: "LoadBalancer", ports: [{ port: 80 }] },
     });
-    expect((await told()).sort()).toEqual(["EnsuredLoadBalancer", "EnsuringLoadBalancer", "UnAvailableLoadBalancer"]);
-    const made = await services.get("default", "web");
-    expect([made.metadata.finalizers, made.status]).toEqual([
+    expect((await eventMessages()).sort()).toEqual([
+      "EnsuredLoadBalancer",
+      "EnsuringLoadBalancer",
+      "UnAvailableLoadBalancer",
+    ]);
+    const service = await services.get("default", "web");
+    expect([service.metadata.finalizers, service.status]).toEqual([
       [CLEANUP_FINALIZER],
       { loadBalancer: { ingress: [{ ip: "203.0.113.1", ipMode: "VIP" }] } },
     ]);
@@ -148,27 +152,27 @@ describe("cloud load balancer controller", () => {
       metadata: { name: "next" },
       spec: { type: "LoadBalancer", ports: [{ port: 80 }] },
     });
-    await world.settle();
+    await pipeline.settle();
     expect((await services.get("default", "next")).status?.loadBalancer.ingress[0].ip).toBe("203.0.113.2");
     await services.modify("default", "next", (now) => ({ ...now, spec: { ...now.spec, type: "ClusterIP" } }));
-    await world.settle();
+    await pipeline.settle();
     const changed = await services.get("default", "next");
     expect([changed.metadata.finalizers, changed.status]).toEqual([undefined, { loadBalancer: {} }]);
     await services.delete("default", "web");
-    expect(await told()).toEqual(expect.arrayContaining(["DeletingLoadBalancer", "DeletedLoadBalancer"]));
+    expect(await eventMessages()).toEqual(expect.arrayContaining(["DeletingLoadBalancer", "DeletedLoadBalancer"]));
     expect((await services.list("default")).items.map(({ metadata }) => metadata.name)).toEqual(["next"]);
   });
 
   it("emits SyncLoadBalancerFailed, and retries when the Service changes", async () => {
-    const { world, services, told } = await open("eks");
+    const { pipeline, services, eventMessages } = await open("eks");
     const ports = (protocol: string) => [{ port: 53, protocol }];
     await services.create("default", {
       metadata: { name: "dns" },
       spec: { type: "LoadBalancer", ports: ports("UDP") },
     });
-    expect(await told()).toContain("SyncLoadBalancerFailed");
+    expect(await eventMessages()).toContain("SyncLoadBalancerFailed");
     await services.modify("default", "dns", (now) => ({ ...now, spec: { ...now.spec, ports: ports("TCP") } }));
-    await world.settle();
+    await pipeline.settle();
     expect((await services.get("default", "dns")).status?.loadBalancer.ingress).toEqual([
       { hostname: expect.stringContaining(".elb.amazonaws.com") },
     ]);

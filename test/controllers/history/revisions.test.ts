@@ -5,7 +5,7 @@ import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import { deploymentController } from "../../../controllers/deployment/index.js";
 import { computeHash } from "../../../controllers/runtime/hash.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 /** The output of upstream's getPatch, ComputeHash and HashControllerRevision for two templates. */
 const PLAIN = {
@@ -45,79 +45,80 @@ const RICH = {
 const setOf = (template: { readonly metadata: { readonly labels: object } }) => ({
   spec: { selector: { matchLabels: template.metadata.labels }, template },
 });
-const entries = (w: Live, resource: string) => w.services.store.list(`/registry/${resource}/default/`).entries;
-const names = (w: Live, resource: string): string[] =>
-  entries(w, resource).map((entry) => entry.key.slice(entry.key.lastIndexOf("/") + 1));
-const wireData = (w: Live): string[] =>
-  entries(w, "controllerrevisions").map((entry) => {
+const entries = (pipeline: ControllerHarness, resource: string) =>
+  pipeline.services.store.list(`/registry/${resource}/default/`).entries;
+const names = (pipeline: ControllerHarness, resource: string): string[] =>
+  entries(pipeline, resource).map((entry) => entry.key.slice(entry.key.lastIndexOf("/") + 1));
+const wireData = (pipeline: ControllerHarness): string[] =>
+  entries(pipeline, "controllerrevisions").map((entry) => {
     const text = entry.bytes.toString("utf8");
     return text.slice(text.indexOf('"data":') + 7, text.lastIndexOf(',"revision"'));
   });
 
 describe("workload revisions", () => {
   it("writes the same ControllerRevision name and data for a DaemonSet as upstream", async () => {
-    const w = await live(daemonSetController);
-    await w.create("daemonsets/plain", setOf(PLAIN.template));
-    await w.settle();
-    expect(names(w, "controllerrevisions")).toEqual([`plain-${PLAIN.hash}`]);
-    expect(wireData(w)).toEqual([PLAIN.data]);
-    w.stop();
+    const pipeline = await startControllers(daemonSetController);
+    await pipeline.create("daemonsets/plain", setOf(PLAIN.template));
+    await pipeline.settle();
+    expect(names(pipeline, "controllerrevisions")).toEqual([`plain-${PLAIN.hash}`]);
+    expect(wireData(pipeline)).toEqual([PLAIN.data]);
+    pipeline.stop();
   });
 
   it("writes the same ControllerRevision name and data for a StatefulSet as upstream", async () => {
-    const w = await live(statefulSetController);
-    await w.create("statefulsets/plain", setOf(PLAIN.template));
-    await w.create("statefulsets/rich", setOf(RICH.template));
-    await w.settle();
-    expect(wireData(w)).toEqual([PLAIN.data, RICH.data]);
-    expect(names(w, "controllerrevisions")).toEqual(["plain-6fc8c9d6d6", "rich-7dbb9bddf"]);
-    w.stop();
+    const pipeline = await startControllers(statefulSetController);
+    await pipeline.create("statefulsets/plain", setOf(PLAIN.template));
+    await pipeline.create("statefulsets/rich", setOf(RICH.template));
+    await pipeline.settle();
+    expect(wireData(pipeline)).toEqual([PLAIN.data, RICH.data]);
+    expect(names(pipeline, "controllerrevisions")).toEqual(["plain-6fc8c9d6d6", "rich-7dbb9bddf"]);
+    pipeline.stop();
   });
 
   it("gives a ReplicaSet the same hash suffix as upstream", async () => {
-    const w = await live(deploymentController);
-    await w.create("deployments/nginx", setOf(PLAIN.template));
-    await w.settle();
-    expect(names(w, "replicasets")).toEqual([`nginx-${PLAIN.hash}`]);
-    expect(computeHash(w.get("deployments/nginx").spec.template, 1, DEFAULT_RELEASE)).toBe(PLAIN.afterCollision);
-    w.stop();
+    const pipeline = await startControllers(deploymentController);
+    await pipeline.create("deployments/nginx", setOf(PLAIN.template));
+    await pipeline.settle();
+    expect(names(pipeline, "replicasets")).toEqual([`nginx-${PLAIN.hash}`]);
+    expect(computeHash(pipeline.get("deployments/nginx").spec.template, 1, DEFAULT_RELEASE)).toBe(PLAIN.afterCollision);
+    pipeline.stop();
   });
 
   it.each([
     ["daemonsets", daemonSetController, "controller-revision-hash"],
     ["statefulsets", statefulSetController, "controller.kubernetes.io/hash"],
   ])("reuses an equal revision of %s regardless of key order", async (resource, controller, label) => {
-    const w = await live(controller);
+    const pipeline = await startControllers(controller);
     const { metadata, spec } = JSON.parse(PLAIN.data).spec.template;
     const old: KubeObject = {
       metadata: { labels: { ...metadata.labels, [label]: "old" } },
       data: { spec: { template: { spec, metadata, $patch: "replace" } } },
       revision: 3,
     };
-    await w.create("controllerrevisions/set-old", old);
-    await w.create(`${resource}/set`, setOf(PLAIN.template));
-    await w.settle();
-    expect(names(w, "controllerrevisions")).toEqual(["set-old"]);
-    w.stop();
+    await pipeline.create("controllerrevisions/set-old", old);
+    await pipeline.create(`${resource}/set`, setOf(PLAIN.template));
+    await pipeline.settle();
+    expect(names(pipeline, "controllerrevisions")).toEqual(["set-old"]);
+    pipeline.stop();
   });
 
   it.each([
     ["daemonsets", daemonSetController],
     ["statefulsets", statefulSetController],
   ])("increments a revision number of %s above 2^53 exactly", async (resource, controller) => {
-    const w = await live(controller);
+    const pipeline = await startControllers(controller);
     const data = { spec: { template: {} } };
-    await w.create("controllerrevisions/set-old", {
+    await pipeline.create("controllerrevisions/set-old", {
       metadata: { labels: PLAIN.template.metadata.labels },
       data,
       revision: 3546343826724305832n,
     });
-    await w.create(`${resource}/set`, setOf(PLAIN.template));
-    await w.settle();
-    const numbers = entries(w, "controllerrevisions").map(
+    await pipeline.create(`${resource}/set`, setOf(PLAIN.template));
+    await pipeline.settle();
+    const numbers = entries(pipeline, "controllerrevisions").map(
       (entry) => /"revision":(\d+)/.exec(entry.bytes.toString("utf8"))?.[1],
     );
     expect(numbers.sort()).toEqual(["3546343826724305832", "3546343826724305833"]);
-    w.stop();
+    pipeline.stop();
   });
 });

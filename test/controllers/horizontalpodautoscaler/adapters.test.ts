@@ -17,7 +17,7 @@ let cluster: Cluster;
 
 /** Starts a metrics adapter on loopback, standing in for prometheus-adapter. */
 function adapter({ server: { key, cert } }: Certificates): Promise<Server> {
-  const made = createServer({ key, cert }, ({ url = "", headers }, answer) => {
+  const server = createServer({ key, cert }, ({ url = "", headers }, answer) => {
     const [, , group, version, ...rest] = decodeURIComponent(url).split("/");
     if (rest.length === 0)
       return void answer.end(
@@ -34,7 +34,7 @@ function adapter({ server: { key, cert } }: Certificates): Promise<Server> {
         .writeHead("code" in found ? Number(found.code) : 200, { "content-type": "application/json" })
         .end(JSON.stringify(found));
   });
-  return new Promise((resolve) => made.listen(0, "127.0.0.1", () => resolve(made)));
+  return new Promise((resolve) => server.listen(0, "127.0.0.1", () => resolve(server)));
 }
 
 const api = (group: string, version: string, versionPriority: number, caBundle: string) => ({

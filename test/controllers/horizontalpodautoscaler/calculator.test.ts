@@ -94,9 +94,9 @@ describe("HPA replica calculation for a Utilization target", () => {
 
   it("applies separate tolerances to scaling up and down", () => {
     const given = { ...measured(10, Array(10).fill(530)), tolerances: { up: 0.05, down: 0.5 } };
-    const ask = (target: number): number =>
+    const calculate = (target: number): number =>
       proposeForUtilization(given, target, () => computePodRequests(given.pods, "cpu", "")).replicas;
-    expect([ask(50), ask(100), ask(110)]).toEqual([11, 10, 5]);
+    expect([calculate(50), calculate(100), calculate(110)]).toEqual([11, 10, 5]);
   });
 });
 
@@ -188,8 +188,8 @@ describe("HPA pod resource requests", () => {
       "missing pod-level request for cpu in Pod p",
     ],
   ])("%s", (_, spec, container, expected) => {
-    const ask = () => computePodRequests(pod(spec), "cpu", container).get("p");
-    if (typeof expected === "string") expect(ask).toThrow(expected);
-    else expect(ask()).toBe(expected);
+    const calculate = () => computePodRequests(pod(spec), "cpu", container).get("p");
+    if (typeof expected === "string") expect(calculate).toThrow(expected);
+    else expect(calculate()).toBe(expected);
   });
 });

@@ -45,9 +45,9 @@ describe("HPA planning", () => {
     [6, 5, "Current number of replicas above Spec.MaxReplicas"],
     [1, 2, "Current number of replicas below Spec.MinReplicas"],
   ])("clamps %d replicas to %d, and reports the result of the rescale", (now, then, reason) => {
-    const made = plan(autoscaler(), target(now), NOW);
-    expect(made.rescale).toEqual({ replicas: then, reason });
-    const done = planAfterRescale(autoscaler(), made, undefined, NOW, DEFAULT_RELEASE.features);
+    const result = plan(autoscaler(), target(now), NOW);
+    expect(result.rescale).toEqual({ replicas: then, reason });
+    const done = planAfterRescale(autoscaler(), result, undefined, NOW, DEFAULT_RELEASE.features);
     expect(done.events).toEqual([
       { type: "Normal", reason: "SuccessfulRescale", message: `New size: ${then}; reason: ${reason}` },
     ]);
@@ -65,7 +65,7 @@ describe("HPA planning", () => {
         },
       ],
     });
-    const refused = planAfterRescale(autoscaler(), made, "no", NOW, DEFAULT_RELEASE.features);
+    const refused = planAfterRescale(autoscaler(), result, "no", NOW, DEFAULT_RELEASE.features);
     expect([brief(refused.status.conditions), refused.status.desiredReplicas, refused.events[0]?.message]).toEqual([
       ["AbleToScale=False FailedUpdateScale"],
       0,
@@ -125,10 +125,10 @@ describe("HPA planning", () => {
       "AmbiguousSelector",
       ["AmbiguousSelector two", "FailedComputeMetricsReplicas two"],
     ],
-  ])("sets ScalingActive to False for %s", (_title, more, reason, told) => {
+  ])("sets ScalingActive to False for %s", (_title, more, reason, expected) => {
     const { status, events } = plan(autoscaler(), target(3, more), NOW);
     expect([brief(status.conditions)[1], status.currentMetrics, events.map((e) => `${e.reason} ${e.message}`)]).toEqual(
-      [`ScalingActive=False ${reason}`, undefined, told],
+      [`ScalingActive=False ${reason}`, undefined, expected],
     );
   });
 

@@ -2,9 +2,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { buildIPAddress } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
 import { type AddressListers, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
-import { START } from "../../server/pipeline/world.js";
+import { START } from "../../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const service = (name: string, clusterIP: string, type = "ClusterIP"): Fixture => ({
   metadata: { name, namespace: "n" },
@@ -96,9 +96,9 @@ describe("IPAddress repair planning", () => {
 });
 
 describe("IPAddress repair controller", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   beforeEach(async () => {
-    cluster = await live(ipAddressRepairController);
+    cluster = await startControllers(ipAddressRepairController);
   });
   afterEach(() => cluster.stop());
   const events = (): string[] =>

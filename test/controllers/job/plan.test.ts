@@ -11,7 +11,7 @@ import { countReleasedPods, planTracking } from "../../../controllers/job/track.
 import { job } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);
-interface Made {
+interface PodOptions {
   phase?: string;
   index?: number;
   ready?: boolean;
@@ -35,7 +35,7 @@ function pod(
     failures,
     ago = 100,
     restarts = 0,
-  }: Made = {},
+  }: PodOptions = {},
 ): Pod {
   const at = formatTimestamp(NOW - ago * 1000);
   return {
@@ -202,7 +202,7 @@ describe("Job backoff", () => {
   });
 });
 
-const failed = (name: string, more: Made = {}): Pod => pod(name, { phase: "Failed", exitCode: 1, ...more });
+const failed = (name: string, more: PodOptions = {}): Pod => pod(name, { phase: "Failed", exitCode: 1, ...more });
 const startedAt = (seconds: number) => ({ startTime: formatTimestamp(NOW - seconds * 1000) });
 
 describe("Job completion and failure", () => {

@@ -4,7 +4,7 @@ import { estimateTerminationSeconds, planDeletionConditions } from "../../../con
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
-import { World } from "../../kubelet/world.js";
+import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const NS: ServedResource = { group: "", version: "v1", resource: "namespaces", kind: "Namespace", namespaced: false };
@@ -18,76 +18,78 @@ const SA: ServedResource = {
 };
 const POD: ServedResource = { group: "", version: "v1", resource: "pods", kind: "Pod", namespaced: true };
 
-async function world(): Promise<World> {
-  const w = new World();
-  createNamespaceController({ list: () => [NS, CM, SA, POD] }).start(w.ctx);
-  serviceAccountController.start(w.ctx);
-  createRootCAPublisher({ caCert: "PEM" }).start(w.ctx);
-  await w.add(NS, {
+async function createCluster(): Promise<FakeControlPlane> {
+  const cluster = new FakeControlPlane();
+  createNamespaceController({ list: () => [NS, CM, SA, POD] }).start(cluster.ctx);
+  serviceAccountController.start(cluster.ctx);
+  createRootCAPublisher({ caCert: "PEM" }).start(cluster.ctx);
+  await cluster.add(NS, {
     apiVersion: "v1",
     kind: "Namespace",
     metadata: { name: "x" },
     spec: { finalizers: ["kubernetes"] },
     status: { phase: "Active" },
   });
-  await w.settle();
-  return w;
+  await cluster.settle();
+  return cluster;
 }
-const namespace = (w: World): Fixture | undefined => w.store(NS).get("", "x");
+const namespace = (cluster: FakeControlPlane): Fixture | undefined => cluster.store(NS).get("", "x");
 
 describe("default objects in a namespace", () => {
   it("creates and restores the default ServiceAccount and kube-root-ca.crt", async () => {
-    const w = await world();
-    expect(w.store(SA).get("x", "default")).toBeDefined();
-    expect(w.store(CM).get("x", "kube-root-ca.crt")).toMatchObject({
+    const cluster = await createCluster();
+    expect(cluster.store(SA).get("x", "default")).toBeDefined();
+    expect(cluster.store(CM).get("x", "kube-root-ca.crt")).toMatchObject({
       data: { "ca.crt": "PEM" },
       metadata: { annotations: { "kubernetes.io/description": expect.stringMatching(/^Contains a CA bundle/) } },
     });
-    await w.ctx.client.resource(SA).delete("x", "default");
-    await w.ctx.client.resource(CM).modify("x", "kube-root-ca.crt", (o) => ({ ...o, data: { other: "1" } }));
-    await w.settle();
-    expect(w.store(SA).get("x", "default")).toBeDefined();
-    expect(w.store(CM).get("x", "kube-root-ca.crt")?.data).toEqual({ "ca.crt": "PEM" });
-    await w.ctx.client.resource(CM).delete("x", "kube-root-ca.crt");
-    await w.settle();
-    expect(w.store(CM).get("x", "kube-root-ca.crt")).toBeDefined();
+    await cluster.ctx.client.resource(SA).delete("x", "default");
+    await cluster.ctx.client.resource(CM).modify("x", "kube-root-ca.crt", (o) => ({ ...o, data: { other: "1" } }));
+    await cluster.settle();
+    expect(cluster.store(SA).get("x", "default")).toBeDefined();
+    expect(cluster.store(CM).get("x", "kube-root-ca.crt")?.data).toEqual({ "ca.crt": "PEM" });
+    await cluster.ctx.client.resource(CM).delete("x", "kube-root-ca.crt");
+    await cluster.settle();
+    expect(cluster.store(CM).get("x", "kube-root-ca.crt")).toBeDefined();
   });
 });
 
 describe("namespace deletion", () => {
   it("deletes all content and finalizes the namespace without recreating the default objects", async () => {
-    const w = await world();
-    await w.add(CM, { metadata: { name: "c", namespace: "x" } });
-    await w.ctx.client.resource(NS).delete("", "x");
-    await w.pass(500);
-    expect(namespace(w)).toBeUndefined();
-    expect([...w.store(CM).list("x"), ...w.store(SA).list("x")]).toEqual([]);
-    expect(w.writes.find((x) => x.subresource === "finalize")).toMatchObject({
+    const cluster = await createCluster();
+    await cluster.add(CM, { metadata: { name: "c", namespace: "x" } });
+    await cluster.ctx.client.resource(NS).delete("", "x");
+    await cluster.advance(500);
+    expect(namespace(cluster)).toBeUndefined();
+    expect([...cluster.store(CM).list("x"), ...cluster.store(SA).list("x")]).toEqual([]);
+    expect(cluster.writes.find((x) => x.subresource === "finalize")).toMatchObject({
       user: "system:serviceaccount:kube-system:namespace-controller",
     });
   });
 
   it("waits briefly before deleting the content", async () => {
-    const w = await world();
-    await w.ctx.client.resource(NS).delete("", "x");
-    await w.pass(400);
-    expect(w.store(SA).get("x", "default")?.metadata.deletionTimestamp).toBeUndefined();
-    expect(namespace(w)?.status.conditions).toBeUndefined();
+    const cluster = await createCluster();
+    await cluster.ctx.client.resource(NS).delete("", "x");
+    await cluster.advance(400);
+    expect(cluster.store(SA).get("x", "default")?.metadata.deletionTimestamp).toBeUndefined();
+    expect(namespace(cluster)?.status.conditions).toBeUndefined();
   });
 
   it("reports remaining content and finalizers in conditions, and finishes once they are gone", async () => {
-    const w = await world();
-    await w.add(CM, { metadata: { name: "held", namespace: "x", finalizers: ["example.com/hold"] } });
-    await w.ctx.client.resource(NS).delete("", "x");
-    await w.pass(500);
-    expect(namespace(w)?.status.phase).toBe("Terminating");
+    const cluster = await createCluster();
+    await cluster.add(CM, { metadata: { name: "held", namespace: "x", finalizers: ["example.com/hold"] } });
+    await cluster.ctx.client.resource(NS).delete("", "x");
+    await cluster.advance(500);
+    expect(namespace(cluster)?.status.phase).toBe("Terminating");
     expect(
-      namespace(w)?.status.conditions.map((c: { type: string; status: string; reason: string; message: string }) => [
-        c.type,
-        c.status,
-        c.reason,
-        c.message,
-      ]),
+      namespace(cluster)?.status.conditions.map(
+        (c: { type: string; status: string; reason: string; message: string }) => [
+          c.type,
+          c.status,
+          c.reason,
+          c.message,
+        ],
+      ),
     ).toEqual([
       ["NamespaceDeletionDiscoveryFailure", "False", "ResourcesDiscovered", "All resources successfully discovered"],
       [
@@ -115,35 +117,37 @@ describe("namespace deletion", () => {
         "Some content in the namespace has finalizers remaining: example.com/hold in 1 resource instances",
       ],
     ]);
-    await w.ctx.client.resource(CM).modify("x", "held", (o) => ({ ...o, metadata: { ...o.metadata, finalizers: [] } }));
-    await w.settle();
-    expect(namespace(w)).toBeUndefined();
+    await cluster.ctx.client
+      .resource(CM)
+      .modify("x", "held", (o) => ({ ...o, metadata: { ...o.metadata, finalizers: [] } }));
+    await cluster.settle();
+    expect(namespace(cluster)).toBeUndefined();
   });
 
   it("deletes pods before other resources", async () => {
-    const w = await world();
-    await w.add(CM, { metadata: { name: "c", namespace: "x" } });
-    await w.add(POD, {
+    const cluster = await createCluster();
+    await cluster.add(CM, { metadata: { name: "c", namespace: "x" } });
+    await cluster.add(POD, {
       metadata: { name: "p", namespace: "x" },
       spec: { nodeName: "node-0", terminationGracePeriodSeconds: 30, containers: [{ name: "c", image: "i" }] },
     });
-    await w.ctx.client.resource(NS).delete("", "x");
-    await w.pass(500);
-    expect(w.store(CM).get("x", "c")).toBeDefined();
-    createKubelet({ pace: "instant" }).start(w.ctx);
-    for (const node of defaultNodes(1)) await w.add({ group: "", version: "v1", resource: "nodes" }, node);
-    await w.settle();
-    expect(namespace(w)).toBeUndefined();
+    await cluster.ctx.client.resource(NS).delete("", "x");
+    await cluster.advance(500);
+    expect(cluster.store(CM).get("x", "c")).toBeDefined();
+    createKubelet({ pace: "instant" }).start(cluster.ctx);
+    for (const node of defaultNodes(1)) await cluster.add({ group: "", version: "v1", resource: "nodes" }, node);
+    await cluster.settle();
+    expect(namespace(cluster)).toBeUndefined();
   });
 
   it("keeps third-party finalizers on the namespace", async () => {
-    const w = await world();
-    await w.ctx.client
+    const cluster = await createCluster();
+    await cluster.ctx.client
       .resource(NS)
       .modify("", "x", (o) => ({ ...o, spec: { finalizers: ["kubernetes", "example.com/f"] } }));
-    await w.ctx.client.resource(NS).delete("", "x");
-    await w.pass(500);
-    expect(namespace(w)?.spec.finalizers).toEqual(["example.com/f"]);
+    await cluster.ctx.client.resource(NS).delete("", "x");
+    await cluster.advance(500);
+    expect(namespace(cluster)?.spec.finalizers).toEqual(["example.com/f"]);
   });
 });
 

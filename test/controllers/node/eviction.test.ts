@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Taint, Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import { getTolerationTime } from "../../../controllers/node/eviction-plan.js";
 import { taintEvictionController } from "../../../controllers/node/index.js";
-import { World } from "../../kubelet/world.js";
+import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
@@ -50,26 +50,26 @@ describe("taint eviction", () => {
   });
 
   it("deletes pods when their toleration expires, cancels when the taint is removed, and emits Events", async () => {
-    const w = new World();
-    taintEvictionController.start(w.ctx);
-    await w.add(NODES, { metadata: { name: "n" }, spec: {} });
-    await w.add(PODS, pod("now"));
-    await w.add(PODS, pod("later", { key: "own", operator: "Exists", tolerationSeconds: 10 }));
-    await w.add(PODS, pod("never", { key: "own", operator: "Exists" }));
-    await w.settle();
+    const cluster = new FakeControlPlane();
+    taintEvictionController.start(cluster.ctx);
+    await cluster.add(NODES, { metadata: { name: "n" }, spec: {} });
+    await cluster.add(PODS, pod("now"));
+    await cluster.add(PODS, pod("later", { key: "own", operator: "Exists", tolerationSeconds: 10 }));
+    await cluster.add(PODS, pod("never", { key: "own", operator: "Exists" }));
+    await cluster.settle();
     const deleting = (): string[] =>
-      w
+      cluster
         .store(PODS)
         .list()
         .filter((p) => p.metadata.deletionTimestamp)
         .map((p) => p.metadata.name ?? "");
     const set = (taints: Taint[]): Promise<unknown> =>
-      w.ctx.client.resource(NODES).modify("", "n", (n) => ({ ...n, spec: { taints } }));
+      cluster.ctx.client.resource(NODES).modify("", "n", (n) => ({ ...n, spec: { taints } }));
     expect(deleting()).toEqual([]);
     await set([taint]);
-    await w.settle();
+    await cluster.settle();
     expect(deleting()).toEqual(["now"]);
-    expect(w.store(PODS).get("d", "now")?.status.conditions).toMatchObject([
+    expect(cluster.store(PODS).get("d", "now")?.status.conditions).toMatchObject([
       {
         type: "DisruptionTarget",
         status: "True",
@@ -77,14 +77,14 @@ describe("taint eviction", () => {
         message: "Taint manager: deleting due to NoExecute taint",
       },
     ]);
-    await w.pass(9_000);
+    await cluster.advance(9_000);
     await set([]);
-    await w.pass(5_000);
+    await cluster.advance(5_000);
     expect(deleting()).toEqual(["now"]);
     await set([taint]);
-    await w.pass(10_000);
+    await cluster.advance(10_000);
     expect(deleting()).toEqual(["later", "now"]);
-    expect(w.events.map((e) => e.message)).toEqual([
+    expect(cluster.events.map((e) => e.message)).toEqual([
       "Marking for deletion Pod d/now",
       "Cancelling deletion of Pod d/later",
       // the pod is still terminating when the taint is added again

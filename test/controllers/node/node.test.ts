@@ -3,7 +3,7 @@ import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
 import { nodeLifecycleController } from "../../../controllers/node/index.js";
 import { planTaints } from "../../../controllers/node/plan.js";
 import { createKubelet } from "../../../kubelet/index.js";
-import { World } from "../../kubelet/world.js";
+import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const NOW = "2025-01-01T00:00:00Z";
@@ -40,13 +40,13 @@ describe("node lifecycle taints", () => {
   });
 
   it("removes the not-ready taint once the kubelet reports, and emits RegisteredNode", async () => {
-    const w = new World();
-    createKubelet({ pace: "instant" }).start(w.ctx);
-    nodeLifecycleController.start(w.ctx);
-    await w.add(NODES, { kind: "Node", metadata: { name: "n" }, spec: { taints: [own, notReady] } });
-    await w.settle();
-    expect(w.store(NODES).get("", "n")?.spec.taints).toEqual([own]);
-    expect(w.events.filter((e) => e.component === "node-controller").map((e) => e.message)).toEqual([
+    const cluster = new FakeControlPlane();
+    createKubelet({ pace: "instant" }).start(cluster.ctx);
+    nodeLifecycleController.start(cluster.ctx);
+    await cluster.add(NODES, { kind: "Node", metadata: { name: "n" }, spec: { taints: [own, notReady] } });
+    await cluster.settle();
+    expect(cluster.store(NODES).get("", "n")?.spec.taints).toEqual([own]);
+    expect(cluster.events.filter((e) => e.component === "node-controller").map((e) => e.message)).toEqual([
       "Node n event: Registered Node n in Controller",
     ]);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../../client/api.js";
 import { podGCController } from "../../../controllers/podgc/index.js";
 import { type PodGCInput, planCollection } from "../../../controllers/podgc/plan.js";
-import { World } from "../../kubelet/world.js";
+import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const PODS = { group: "", version: "v1", resource: "pods" };
@@ -98,25 +98,25 @@ describe("pod garbage collection planning", () => {
 
 describe("pod garbage collector", () => {
   it("marks a deleted node's pods as Failed and force-deletes them within a minute", async () => {
-    const w = new World();
-    await w.add(NODES, { kind: "Node", metadata: { name: "n" } });
+    const cluster = new FakeControlPlane();
+    await cluster.add(NODES, { kind: "Node", metadata: { name: "n" } });
     const spec = { nodeName: "n", containers: [] };
     const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
-    await w.add(PODS, { kind: "Pod", metadata: { name: "p", namespace: "d" }, spec, status });
-    await w.add(PODS, {
+    await cluster.add(PODS, { kind: "Pod", metadata: { name: "p", namespace: "d" }, spec, status });
+    await cluster.add(PODS, {
       kind: "Pod",
       metadata: { name: "held", namespace: "d", finalizers: ["example.com/hold"] },
       spec,
       status,
     });
-    podGCController.start(w.ctx);
-    await w.pass(30_000);
-    w.store(NODES).drop("/n");
-    await w.pass(40_000);
-    expect(w.writes.filter((x) => x.resource === "pods" && x.verb !== "create")).toEqual([]);
-    await w.pass(10_000);
-    expect(w.store(PODS).get("d", "p")).toBeUndefined();
-    expect(w.store(PODS).get("d", "held")).toMatchObject({
+    podGCController.start(cluster.ctx);
+    await cluster.advance(30_000);
+    cluster.store(NODES).drop("/n");
+    await cluster.advance(40_000);
+    expect(cluster.writes.filter((x) => x.resource === "pods" && x.verb !== "create")).toEqual([]);
+    await cluster.advance(10_000);
+    expect(cluster.store(PODS).get("d", "p")).toBeUndefined();
+    expect(cluster.store(PODS).get("d", "held")).toMatchObject({
       metadata: { deletionGracePeriodSeconds: 0 },
       status: {
         phase: "Failed",
@@ -134,30 +134,30 @@ describe("pod garbage collector", () => {
         ],
       },
     });
-    expect(new Set(w.writes.filter((x) => x.resource === "pods" && x.verb !== "create").map((x) => x.user))).toEqual(
-      new Set(["system:serviceaccount:kube-system:pod-garbage-collector"]),
-    );
+    expect(
+      new Set(cluster.writes.filter((x) => x.resource === "pods" && x.verb !== "create").map((x) => x.user)),
+    ).toEqual(new Set(["system:serviceaccount:kube-system:pod-garbage-collector"]));
   });
 
   it("continues after a failed deletion, and retries it", async () => {
-    const w = new World();
+    const cluster = new FakeControlPlane();
     for (const name of ["a", "b"])
-      await w.add(PODS, {
+      await cluster.add(PODS, {
         kind: "Pod",
         metadata: { name, namespace: "d" },
         spec: { nodeName: "gone" },
         status: { phase: "Succeeded" },
       });
-    podGCController.start(w.ctx);
-    w.failNext = { verb: "delete", resource: "pods", error: new Error("no") };
-    await w.pass(40_000);
+    podGCController.start(cluster.ctx);
+    cluster.failNext = { verb: "delete", resource: "pods", error: new Error("no") };
+    await cluster.advance(40_000);
     expect(
-      w
+      cluster
         .store(PODS)
         .list()
         .map((p) => p.metadata.name),
     ).toEqual(["a"]);
-    await w.pass(60_000);
-    expect(w.store(PODS).list()).toEqual([]);
+    await cluster.advance(60_000);
+    expect(cluster.store(PODS).list()).toEqual([]);
   });
 });

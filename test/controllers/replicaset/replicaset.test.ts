@@ -6,11 +6,11 @@ import { plan } from "../../../controllers/replicaset/plan.js";
 import { rankForDeletion } from "../../../controllers/replicaset/rank.js";
 import { ApiError } from "../../../server/errors.js";
 import { FakeCluster } from "../support/fake.js";
-import { live } from "../support/live.js";
+import { startControllers } from "../support/harness.js";
 import { replicaSet } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);
-interface Made {
+interface PodOptions {
   node?: string;
   phase?: string;
   ready?: boolean;
@@ -22,7 +22,7 @@ interface Made {
 /** Times in seconds before NOW. */
 function pod(
   name: string,
-  { node = "n1", phase = "Running", ready = true, readyAgo = 100, age = 200, cost, restarts = 0 }: Made = {},
+  { node = "n1", phase = "Running", ready = true, readyAgo = 100, age = 200, cost, restarts = 0 }: PodOptions = {},
 ): Pod {
   return {
     metadata: {
@@ -43,7 +43,7 @@ function pod(
 }
 
 describe("ReplicaSet scale-down order", () => {
-  it.each<[string, Made, Made]>([
+  it.each<[string, PodOptions, PodOptions]>([
     ["deletes unscheduled pods first", { node: "", phase: "Running" }, { phase: "Pending", ready: false }],
     ["deletes Pending pods before Running ones", { phase: "Pending", ready: false, age: 9999 }, { ready: false }],
     ["deletes unready pods first", { ready: false, cost: "100" }, { cost: "-5" }],
@@ -219,11 +219,11 @@ describe("ReplicationController controller", () => {
     },
   };
   it("creates, adopts and releases pods by its equality selector, and reports them in the status", async () => {
-    const w = await live(replicationControllerController);
-    await w.create("pods/mine", { metadata: { labels: { app: "a", extra: "x" } }, spec: rc.spec.template.spec });
-    await w.create("replicationcontrollers/rc", rc);
-    await w.settle();
-    expect(w.get("replicationcontrollers/rc").status).toEqual({
+    const pipeline = await startControllers(replicationControllerController);
+    await pipeline.create("pods/mine", { metadata: { labels: { app: "a", extra: "x" } }, spec: rc.spec.template.spec });
+    await pipeline.create("replicationcontrollers/rc", rc);
+    await pipeline.settle();
+    expect(pipeline.get("replicationcontrollers/rc").status).toEqual({
       replicas: 2,
       fullyLabeledReplicas: 2,
       observedGeneration: 1,
@@ -235,17 +235,17 @@ describe("ReplicationController controller", () => {
       controller: true,
       blockOwnerDeletion: true,
     };
-    expect(w.get("pods/mine").metadata.ownerReferences).toMatchObject([own]);
-    await w.patch("pods/mine", { metadata: { labels: { app: "b" } } });
-    await w.settle();
-    expect(w.get("pods/mine").metadata.ownerReferences).toBeUndefined();
-    expect(w.get("replicationcontrollers/rc").status.replicas).toBe(2);
-    const events = w.services.store
+    expect(pipeline.get("pods/mine").metadata.ownerReferences).toMatchObject([own]);
+    await pipeline.patch("pods/mine", { metadata: { labels: { app: "b" } } });
+    await pipeline.settle();
+    expect(pipeline.get("pods/mine").metadata.ownerReferences).toBeUndefined();
+    expect(pipeline.get("replicationcontrollers/rc").status.replicas).toBe(2);
+    const events = pipeline.services.store
       .list("/registry/events/")
       .entries.map((entry) => JSON.parse(entry.bytes.toString()));
     expect(
       events.map((e) => [e.source.component, e.involvedObject.kind, e.involvedObject.apiVersion, e.reason]),
     ).toEqual(Array(2).fill(["replication-controller", "ReplicationController", "v1", "SuccessfulCreate"]));
-    w.stop();
+    pipeline.stop();
   });
 });

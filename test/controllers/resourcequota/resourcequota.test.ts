@@ -4,13 +4,13 @@ import type { ResourceQuota } from "../../../client/api.js";
 import type { ActivityTracker, Controller } from "../../../client/component/types.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { hasUsageForAllLimits, plan } from "../../../controllers/resourcequota/plan.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const controller = createResourceQuotaController({ list: () => KINDS.filter((k) => !k.storedAs) });
 const pod = (spec: object = {}) => ({
   spec: { containers: [{ name: "c", image: "i", resources: { requests: { cpu: "100m" } } }], ...spec },
 });
-const status = (w: Live, name = "q") => w.get(`resourcequotas/${name}`).status;
+const status = (pipeline: ControllerHarness, name = "q") => pipeline.get(`resourcequotas/${name}`).status;
 const quota = (spec: object, status: object = {}): ResourceQuota =>
   ({ metadata: { name: "q", namespace: "ns" }, spec, status }) as ResourceQuota;
 
@@ -54,70 +54,79 @@ describe("ResourceQuota status planning", () => {
 
 describe("ResourceQuota controller", () => {
   it("counts the usage of existing objects for a new quota", async () => {
-    const w = await live(controller);
-    await w.create("pods/a", pod());
-    await w.create("secrets/s", {});
-    await w.create("resourcequotas/q", {
+    const pipeline = await startControllers(controller);
+    await pipeline.create("pods/a", pod());
+    await pipeline.create("secrets/s", {});
+    await pipeline.create("resourcequotas/q", {
       spec: { hard: { pods: "4", "requests.cpu": "1", "count/secrets": "3", "count/nothings.example.com": "1" } },
     });
-    await w.settle();
-    expect(status(w)).toEqual({
+    await pipeline.settle();
+    expect(status(pipeline)).toEqual({
       hard: { pods: "4", "requests.cpu": "1", "count/secrets": "3", "count/nothings.example.com": "1" },
       used: { pods: "1", "requests.cpu": "100m", "count/secrets": "1" },
     });
-    w.stop();
+    pipeline.stop();
   });
 
   it("releases usage when objects are deleted, finish or need less", async () => {
-    const w = await live(controller);
-    await w.create("resourcequotas/q", { spec: { hard: { pods: "4", configmaps: "2", "services.nodeports": "1" } } });
-    await w.settle();
-    for (const name of ["a", "b"]) await w.create(`pods/${name}`, pod());
-    await w.create("configmaps/c", {});
-    const service = await w.create("services/s", { spec: { type: "NodePort", ports: [{ port: 80 }] } });
-    expect(status(w).used).toEqual({ pods: "2", configmaps: "1", "services.nodeports": "1" });
-    await w.remove("pods/a", { gracePeriodSeconds: 0 });
-    await w.put("pods/b/status", { ...w.get("pods/b"), status: { phase: "Succeeded" } });
-    await w.remove("configmaps/c");
-    await w.put("services/s", { ...service, spec: { ...service.spec, type: "ClusterIP", ports: [{ port: 80 }] } });
-    await w.settle();
-    expect(status(w).used).toEqual({ pods: "0", configmaps: "0", "services.nodeports": "0" });
-    w.stop();
+    const pipeline = await startControllers(controller);
+    await pipeline.create("resourcequotas/q", {
+      spec: { hard: { pods: "4", configmaps: "2", "services.nodeports": "1" } },
+    });
+    await pipeline.settle();
+    for (const name of ["a", "b"]) await pipeline.create(`pods/${name}`, pod());
+    await pipeline.create("configmaps/c", {});
+    const service = await pipeline.create("services/s", { spec: { type: "NodePort", ports: [{ port: 80 }] } });
+    expect(status(pipeline).used).toEqual({ pods: "2", configmaps: "1", "services.nodeports": "1" });
+    await pipeline.remove("pods/a", { gracePeriodSeconds: 0 });
+    await pipeline.put("pods/b/status", { ...pipeline.get("pods/b"), status: { phase: "Succeeded" } });
+    await pipeline.remove("configmaps/c");
+    await pipeline.put("services/s", {
+      ...service,
+      spec: { ...service.spec, type: "ClusterIP", ports: [{ port: 80 }] },
+    });
+    await pipeline.settle();
+    expect(status(pipeline).used).toEqual({ pods: "0", configmaps: "0", "services.nodeports": "0" });
+    pipeline.stop();
   });
 
   it("applies new limits without losing concurrent usage, and skips no-op writes", async () => {
-    const w = await live(controller);
-    const made = await w.create("resourcequotas/q", { spec: { hard: { pods: "9" } } });
-    await w.settle();
-    await w.put("resourcequotas/q", {
-      ...made,
+    const pipeline = await startControllers(controller);
+    const created = await pipeline.create("resourcequotas/q", { spec: { hard: { pods: "9" } } });
+    await pipeline.settle();
+    await pipeline.put("resourcequotas/q", {
+      ...created,
       metadata: { name: "q", namespace: "default" },
       spec: { hard: { pods: "8", secrets: "2" } },
     });
-    await Promise.all([w.create("pods/a", pod()), w.create("secrets/s", {}), w.create("pods/b", pod())]);
-    await w.settle();
-    expect(status(w)).toEqual({ hard: { pods: "8", secrets: "2" }, used: { pods: "2", secrets: "1" } });
-    const { resourceVersion } = w.get("resourcequotas/q").metadata;
-    w.clock.advance(11 * 60_000);
-    await w.settle();
-    expect(w.get("resourcequotas/q").metadata.resourceVersion).toBe(resourceVersion);
-    w.stop();
+    await Promise.all([
+      pipeline.create("pods/a", pod()),
+      pipeline.create("secrets/s", {}),
+      pipeline.create("pods/b", pod()),
+    ]);
+    await pipeline.settle();
+    expect(status(pipeline)).toEqual({ hard: { pods: "8", secrets: "2" }, used: { pods: "2", secrets: "1" } });
+    const { resourceVersion } = pipeline.get("resourcequotas/q").metadata;
+    pipeline.clock.advance(11 * 60_000);
+    await pipeline.settle();
+    expect(pipeline.get("resourcequotas/q").metadata.resourceVersion).toBe(resourceVersion);
+    pipeline.stop();
   });
 
   it("releases pods stuck past their grace period at the five-minute resync", async () => {
-    const w = await live(controller);
-    await w.create("resourcequotas/q", { spec: { hard: { pods: "1" } } });
-    await w.settle();
-    await w.create("nodes/n", {});
-    await w.create("pods/a", pod({ nodeName: "n", terminationGracePeriodSeconds: 30 }));
-    await w.remove("pods/a");
-    await w.settle();
-    expect(status(w).used).toEqual({ pods: "1" });
-    w.clock.advance(5 * 60_000);
-    await w.settle();
-    expect(status(w).used).toEqual({ pods: "0" });
-    expect(w.has("pods/a")).toBe(true);
-    w.stop();
+    const pipeline = await startControllers(controller);
+    await pipeline.create("resourcequotas/q", { spec: { hard: { pods: "1" } } });
+    await pipeline.settle();
+    await pipeline.create("nodes/n", {});
+    await pipeline.create("pods/a", pod({ nodeName: "n", terminationGracePeriodSeconds: 30 }));
+    await pipeline.remove("pods/a");
+    await pipeline.settle();
+    expect(status(pipeline).used).toEqual({ pods: "1" });
+    pipeline.clock.advance(5 * 60_000);
+    await pipeline.settle();
+    expect(status(pipeline).used).toEqual({ pods: "0" });
+    expect(pipeline.has("pods/a")).toBe(true);
+    pipeline.stop();
   });
 });
 
@@ -133,17 +142,19 @@ describe("ResourceQuota controller in a busy cluster", () => {
         return controller.start({ ...ctx, activity: { ...ctx.activity, defer } });
       },
     };
-    const w = await live(batched);
-    await w.create("resourcequotas/q", { spec: { hard: { pods: "100", ...hard } } });
-    await w.settle();
-    for (const name of ["a", "b"]) await w.create(`pods/${name}`, pod());
+    const pipeline = await startControllers(batched);
+    await pipeline.create("resourcequotas/q", { spec: { hard: { pods: "100", ...hard } } });
+    await pipeline.settle();
+    for (const name of ["a", "b"]) await pipeline.create(`pods/${name}`, pod());
     isBusy = true;
     await Promise.all(
-      ["a", "b"].map((name) => w.put(`pods/${name}/status`, { ...w.get(`pods/${name}`), status: { phase: "Failed" } })),
+      ["a", "b"].map((name) =>
+        pipeline.put(`pods/${name}/status`, { ...pipeline.get(`pods/${name}`), status: { phase: "Failed" } }),
+      ),
     );
-    await w.settle();
-    w.stop();
-    return status(w).used.pods;
+    await pipeline.settle();
+    pipeline.stop();
+    return status(pipeline).used.pods;
   }
 
   it.each([

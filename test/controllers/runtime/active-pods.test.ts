@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Pod } from "../../../client/api.js";
 import { sortPodsForDeletion } from "../../../controllers/runtime/active-pods.js";
 
-interface Made {
+interface PodOptions {
   node?: string;
   phase?: string;
   ready?: string;
@@ -11,7 +11,7 @@ interface Made {
 }
 const pod = (
   name: string,
-  { node = "n", phase = "Running", ready, created = "2024-01-01T00:00:00Z", restarts = 0 }: Made,
+  { node = "n", phase = "Running", ready, created = "2024-01-01T00:00:00Z", restarts = 0 }: PodOptions,
 ): Pod =>
   ({
     metadata: { name, creationTimestamp: created },
@@ -24,7 +24,7 @@ const pod = (
   }) as unknown as Pod;
 
 describe("sortPodsForDeletion", () => {
-  it.each<[string, Made, Made]>([
+  it.each<[string, PodOptions, PodOptions]>([
     ["unscheduled", { node: "" }, { phase: "Pending" }],
     ["Pending", { phase: "Pending" }, { restarts: 3 }],
     ["unready", {}, { ready: "2024-01-01T00:00:00Z" }],

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { createInformers } from "../../../client/index.js";
 import { indexBySelector, listByLabels } from "../../../controllers/runtime/label-index.js";
-import { world } from "../../server/pipeline/world.js";
+import { createPipeline } from "../../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../../support/fixture.js";
 
 type Labels = Record<string, string>;
@@ -11,18 +11,18 @@ const hasAll = (wanted: Labels) => (object: Fixture) =>
 
 /** ConfigMaps with these labels, which also stand in their data. */
 async function labelled(all: Record<string, Labels>) {
-  const made = await world();
+  const pipeline = await createPipeline();
   for (const [name, labels] of Object.entries(all))
-    await made.create(`configmaps/${name}`, { metadata: { name, labels }, data: labels });
+    await pipeline.create(`configmaps/${name}`, { metadata: { name, labels }, data: labels });
   return {
-    made,
-    maps: createInformers(made.services).informer<Fixture>({ group: "", version: "v1", resource: "configmaps" }),
+    pipeline,
+    maps: createInformers(pipeline.services).informer<Fixture>({ group: "", version: "v1", resource: "configmaps" }),
   };
 }
 
 describe("label index", () => {
   it("scans only objects with the rarest label, sorts by name and tracks label changes", async () => {
-    const { made, maps } = await labelled({
+    const { pipeline, maps } = await labelled({
       c: { app: "web", tier: "a" },
       b: { app: "db", tier: "a" },
       a: { app: "web", tier: "a" },
@@ -32,8 +32,8 @@ describe("label index", () => {
     const matches = vi.fn(hasAll(wanted));
     expect(namesOf(listByLabels(maps, "default", wanted, matches))).toEqual(["a", "c"]);
     expect(matches).toHaveBeenCalledTimes(2);
-    await made.patch("configmaps/b", { metadata: { labels: { app: "web" } } });
-    await made.patch("configmaps/c", { metadata: { labels: { app: null } } });
+    await pipeline.patch("configmaps/b", { metadata: { labels: { app: "web" } } });
+    await pipeline.patch("configmaps/c", { metadata: { labels: { app: null } } });
     expect(namesOf(listByLabels(maps, "default", wanted, matches))).toEqual(["a", "b"]);
     expect(listByLabels(maps, "kube-system", wanted, matches)).toEqual([]);
   });

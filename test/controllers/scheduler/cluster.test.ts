@@ -95,8 +95,8 @@ describe("scheduler: preemption", () => {
       reason: "PreemptionByScheduler",
       message: "default-scheduler: preempting to accommodate a higher priority pod",
     });
-    const told = (await events(victim.metadata.name ?? "")).find((event) => event.reason === "Preempted");
-    expect(told).toMatchObject({
+    const event = (await events(victim.metadata.name ?? "")).find((event) => event.reason === "Preempted");
+    expect(event).toMatchObject({
       type: "Normal",
       action: "Preempting",
       message: `Preempted by pod ${urgent.metadata.uid} on node node-0`,

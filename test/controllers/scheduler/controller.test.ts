@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
+import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
 
-let cluster: Cluster;
+let cluster: FakeVolumeCluster;
 beforeEach(async () => {
-  cluster = new Cluster();
+  cluster = new FakeVolumeCluster();
   cluster.start(createVolumeController({ volumesDir: await cluster.volumesDir() }), schedulerController);
 });
 afterEach(() => cluster.close());
-const add = async (resource: string, ...objects: Parameters<Cluster["create"]>[1][]): Promise<void> => {
+const add = async (resource: string, ...objects: Parameters<FakeVolumeCluster["create"]>[1][]): Promise<void> => {
   for (const object of objects) cluster.create(resource, object);
   await cluster.settle();
 };

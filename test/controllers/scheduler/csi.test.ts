@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
-import { bound, message, NO_VICTIMS, UNRESOLVABLE, type World } from "./support.js";
+import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
+import { boundClaim, type ClusterState, NO_VICTIMS, schedulingMessage, UNRESOLVABLE } from "./support.js";
 
 const DRIVER = "hostpath.csi.k8s.io";
 const waits = (extra: object = {}) =>
@@ -22,7 +22,7 @@ const attached = (name: string, persistentVolumeName: string, nodeName: string) 
 });
 
 describe("scheduler: CSIStorageCapacity", () => {
-  const world = (capacities: object[], extra: World = {}): World => ({
+  const stateWith = (capacities: object[], extra: ClusterState = {}): ClusterState => ({
     claims: [claim("c", "5Gi", { storageClassName: "wait" })],
     classes: [waits()],
     drivers: [asks()],
@@ -30,41 +30,43 @@ describe("scheduler: CSIStorageCapacity", () => {
     ...extra,
   });
   const FULL = `0/2 nodes are available: 2 node(s) did not have enough free storage. ${UNRESOLVABLE}`;
-  it.each<[string, World, string]>([
-    ["rejects nodes when no capacity is published", world([]), FULL],
-    ["rejects nodes with too little capacity", world([room("a", { capacity: "4Gi", nodeTopology: {} })]), FULL],
+  it.each<[string, ClusterState, string]>([
+    ["rejects nodes when no capacity is published", stateWith([]), FULL],
+    ["rejects nodes with too little capacity", stateWith([room("a", { capacity: "4Gi", nodeTopology: {} })]), FULL],
     [
       "rejects a claim above maximumVolumeSize",
-      world([room("a", { capacity: "100Gi", maximumVolumeSize: "1Gi", nodeTopology: {} })]),
+      stateWith([room("a", { capacity: "100Gi", maximumVolumeSize: "1Gi", nodeTopology: {} })]),
       FULL,
     ],
-    ["ignores an object without a capacity", world([room("a", { nodeTopology: {} })]), FULL],
-    ["ignores an object without nodeTopology", world([room("a", { capacity: "100Gi" })]), FULL],
+    ["ignores an object without a capacity", stateWith([room("a", { nodeTopology: {} })]), FULL],
+    ["ignores an object without nodeTopology", stateWith([room("a", { capacity: "100Gi" })]), FULL],
     [
       "ignores the capacity of another StorageClass",
-      world([{ ...room("a", { capacity: "100Gi", nodeTopology: {} }), storageClassName: "other" }]),
+      stateWith([{ ...room("a", { capacity: "100Gi", nodeTopology: {} }), storageClassName: "other" }]),
       FULL,
     ],
     [
       "picks the node with enough capacity",
-      world([room("a", { capacity: "5Gi", ...on("node-1") }), room("b", { capacity: "1Gi", ...on("node-0") })]),
+      stateWith([room("a", { capacity: "5Gi", ...on("node-1") }), room("b", { capacity: "1Gi", ...on("node-0") })]),
       "on node-1",
     ],
-    ["skips the check if the driver disables storageCapacity", world([], { drivers: [asks(false)] }), "on node-0"],
-    ["skips the check without a CSIDriver", world([], { drivers: [] }), "on node-0"],
+    ["skips the check if the driver disables storageCapacity", stateWith([], { drivers: [asks(false)] }), "on node-0"],
+    ["skips the check without a CSIDriver", stateWith([], { drivers: [] }), "on node-0"],
     [
       "checks allowedTopologies before capacity",
-      world([], {
+      stateWith([], {
         classes: [waits({ allowedTopologies: [{ matchLabelExpressions: [{ key: "zone", values: ["z"] }] }] })],
       }),
       `0/2 nodes are available: 2 node(s) didn't find available persistent volumes to bind. ${UNRESOLVABLE}`,
     ],
     [
       "skips the check when an existing PV matches",
-      world([], { volumes: [{ ...volume("v", "9Gi", { storageClassName: "wait" }), status: { phase: "Available" } }] }),
+      stateWith([], {
+        volumes: [{ ...volume("v", "9Gi", { storageClassName: "wait" }), status: { phase: "Available" } }],
+      }),
       "on node-0",
     ],
-  ])("%s", (_, facts, expected) => expect(message(pod("p", withClaim("c")), facts)).toBe(expected));
+  ])("%s", (_, facts, expected) => expect(schedulingMessage(pod("p", withClaim("c")), facts)).toBe(expected));
 });
 
 describe("scheduler: node volume limits", () => {
@@ -73,45 +75,50 @@ describe("scheduler: node volume limits", () => {
     csiNode("node-1", count, driver),
   ];
   const EXCEEDED = `0/2 nodes are available: 2 node(s) exceed max volume count. ${NO_VICTIMS}`;
-  const world = (extra: World): World => ({
-    claims: [bound("c", "v"), bound("d", "w"), bound("same", "v2")],
+  const stateWith = (extra: ClusterState): ClusterState => ({
+    claims: [boundClaim("c", "v"), boundClaim("d", "w"), boundClaim("same", "v2")],
     volumes: [csiVolume("v"), csiVolume("w"), csiVolume("v2", "v")],
     ...extra,
   });
   const two = { volumes: ["c", "d"].map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })) };
-  const everywhere = (claimName: string): World["placed"] => [
+  const everywhere = (claimName: string): ClusterState["placed"] => [
     [pod("a", withClaim(claimName)), "node-0"],
     [pod("b", withClaim(claimName)), "node-1"],
   ];
-  it.each<[string, ReturnType<typeof pod>, World, string]>([
-    ["accepts volumes up to the limit", pod("p", two), world({ csiNodes: both(2) }), "on node-0"],
-    ["rejects one volume above the limit", pod("p", two), world({ csiNodes: both(1) }), EXCEEDED],
-    ["rejects any volume with a limit of zero", pod("p", withClaim("c")), world({ csiNodes: both(0) }), EXCEEDED],
-    ["accepts volumes without a limit", pod("p", two), world({ csiNodes: both(undefined) }), "on node-0"],
-    ["applies no limit without a CSINode", pod("p", two), world({ csiNodes: [csiNode("node-0", 1)] }), "on node-1"],
-    ["ignores another driver's limit", pod("p", two), world({ csiNodes: both(1, "other.example.com") }), "on node-0"],
+  it.each<[string, ReturnType<typeof pod>, ClusterState, string]>([
+    ["accepts volumes up to the limit", pod("p", two), stateWith({ csiNodes: both(2) }), "on node-0"],
+    ["rejects one volume above the limit", pod("p", two), stateWith({ csiNodes: both(1) }), EXCEEDED],
+    ["rejects any volume with a limit of zero", pod("p", withClaim("c")), stateWith({ csiNodes: both(0) }), EXCEEDED],
+    ["accepts volumes without a limit", pod("p", two), stateWith({ csiNodes: both(undefined) }), "on node-0"],
+    ["applies no limit without a CSINode", pod("p", two), stateWith({ csiNodes: [csiNode("node-0", 1)] }), "on node-1"],
+    [
+      "ignores another driver's limit",
+      pod("p", two),
+      stateWith({ csiNodes: both(1, "other.example.com") }),
+      "on node-0",
+    ],
     [
       "counts the volumes of existing pods",
       pod("p", withClaim("c")),
-      world({ csiNodes: both(1), placed: everywhere("d") }),
+      stateWith({ csiNodes: both(1), placed: everywhere("d") }),
       EXCEEDED,
     ],
     [
       "counts a shared volume once",
       pod("p", withClaim("c")),
-      world({ csiNodes: both(1), placed: everywhere("same") }),
+      stateWith({ csiNodes: both(1), placed: everywhere("same") }),
       "on node-0",
     ],
     [
       "counts a VolumeAttachment without a pod",
       pod("p", withClaim("c")),
-      world({ csiNodes: both(1), attachments: [attached("x", "w", "node-0")] }),
+      stateWith({ csiNodes: both(1), attachments: [attached("x", "w", "node-0")] }),
       "on node-1",
     ],
     [
       "does not count a pod's attached volume twice",
       pod("p", withClaim("c")),
-      world({
+      stateWith({
         csiNodes: both(2),
         placed: everywhere("d"),
         attachments: [attached("x", "w", "node-0"), attached("y", "w", "node-1")],
@@ -140,13 +147,13 @@ describe("scheduler: node volume limits", () => {
       { csiNodes: both(0, "file.csi.azure.com") },
       "on node-0",
     ],
-  ])("%s", (_, p, facts, expected) => expect(message(p, facts)).toBe(expected));
+  ])("%s", (_, p, facts, expected) => expect(schedulingMessage(p, facts)).toBe(expected));
 });
 
 describe("scheduler: a pod that waits for storage", () => {
-  let cluster: Cluster;
+  let cluster: FakeVolumeCluster;
   beforeEach(async () => {
-    cluster = new Cluster();
+    cluster = new FakeVolumeCluster();
     cluster.start(createVolumeController({ volumesDir: await cluster.volumesDir() }), schedulerController);
     cluster.create("nodes", node("node-0"));
     cluster.create("storageclasses", waits());

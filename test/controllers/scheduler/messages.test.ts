@@ -1,7 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
 import { slice } from "./allocator/support.js";
-import { bound, message, NO_VICTIMS, only, type Placed, plan, UNRESOLVABLE, type World } from "./support.js";
+import {
+  boundClaim,
+  type ClusterState,
+  NO_VICTIMS,
+  type PlacedPod,
+  pinnedToHost,
+  plan,
+  schedulingMessage,
+  UNRESOLVABLE,
+} from "./support.js";
 
 const wants = (requests: object) => ({ containers: [{ name: "c", image: "x", resources: { requests } }] });
 const affinity = (kind: string, term: object) => ({
@@ -13,7 +22,7 @@ describe("scheduler: Unschedulable messages", () => {
   const first = pod("first", {
     containers: [{ name: "c", image: "x", ports: [{ containerPort: 80, hostPort: 8080 }] }],
   });
-  it.each<[string, ReturnType<typeof pod>, World, string]>([
+  it.each<[string, ReturnType<typeof pod>, ClusterState, string]>([
     ["reports a cluster without nodes", pod("p"), { nodes: [] }, "no nodes available to schedule pods"],
     [
       "reports a request above every node's capacity",
@@ -198,13 +207,13 @@ describe("scheduler: Unschedulable messages", () => {
     [
       "reports a Lost PVC",
       pod("p", withClaim("c")),
-      { claims: [{ ...bound("c", "l"), status: { phase: "Lost" } }] },
+      { claims: [{ ...boundClaim("c", "l"), status: { phase: "Lost" } }] },
       '0/2 nodes are available: persistentvolumeclaim "c" bound to non-existent persistentvolume "l". not found',
     ],
     [
       "reports a PV node affinity conflict",
       pod("p", withClaim("c", { nodeSelector: { "kubernetes.io/hostname": "node-0" } })),
-      { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] },
+      { claims: [boundClaim("c", "v")], volumes: [volume("v", "1Gi", pinnedToHost("node-1"))] },
       `0/2 nodes are available: 1 node(s) didn't match PersistentVolume's node affinity, 1 node(s) didn't match Pod's node affinity/selector. ${UNRESOLVABLE}`,
     ],
     [
@@ -220,17 +229,17 @@ describe("scheduler: Unschedulable messages", () => {
       "reports a ReadWriteOncePod PVC in use",
       pod("p", withClaim("c")),
       {
-        claims: [bound("c", "v", { accessModes: ["ReadWriteOncePod"] })],
+        claims: [boundClaim("c", "v", { accessModes: ["ReadWriteOncePod"] })],
         volumes: [volume("v")],
         placed: [[pod("a", withClaim("c")), "node-0"]],
       },
       `0/2 nodes are available: 2 node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod. ${NO_VICTIMS}`,
     ],
-  ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
+  ])("%s", (_, p, state, expected) => expect(schedulingMessage(p, state)).toBe(expected));
 });
 
 describe("scheduler: node selection", () => {
-  it.each<[string, ReturnType<typeof pod>, World, string]>([
+  it.each<[string, ReturnType<typeof pod>, ClusterState, string]>([
     [
       "accepts a node with a tolerated taint",
       pod("p", { tolerations: [{ operator: "Exists" }] }),
@@ -258,7 +267,7 @@ describe("scheduler: node selection", () => {
     [
       "picks the node that matches the PV's affinity",
       pod("p", withClaim("c")),
-      { claims: [bound("c", "v")], volumes: [volume("v", "1Gi", only("node-1"))] },
+      { claims: [boundClaim("c", "v")], volumes: [volume("v", "1Gi", pinnedToHost("node-1"))] },
       "on node-1",
     ],
     ["prefers the less loaded node", pod("p"), { placed: [[pod("a"), "node-0"]] }, "on node-1"],
@@ -294,15 +303,21 @@ describe("scheduler: node selection", () => {
       },
       "on node-1",
     ],
-  ])("%s", (_, p, world, expected) => expect(message(p, world)).toBe(expected));
+  ])("%s", (_, p, state, expected) => expect(schedulingMessage(p, state)).toBe(expected));
 
   it("picks the smallest PV usable on the node for a WaitForFirstConsumer claim", () => {
     const result = plan(pod("p", withClaim("c")), {
       claims: [claim("c", "1Gi", { storageClassName: "wait" })],
       classes: [storageClass("wait", "kubernetes.io/no-provisioner", { volumeBindingMode: "WaitForFirstConsumer" })],
       volumes: [
-        { ...volume("big", "9Gi", { storageClassName: "wait", ...only("node-1") }), status: { phase: "Available" } },
-        { ...volume("fit", "2Gi", { storageClassName: "wait", ...only("node-1") }), status: { phase: "Available" } },
+        {
+          ...volume("big", "9Gi", { storageClassName: "wait", ...pinnedToHost("node-1") }),
+          status: { phase: "Available" },
+        },
+        {
+          ...volume("fit", "2Gi", { storageClassName: "wait", ...pinnedToHost("node-1") }),
+          status: { phase: "Available" },
+        },
       ],
     });
     expect(result).toMatchObject({
@@ -323,7 +338,7 @@ describe("scheduler: node selection", () => {
           ownerReferences: [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "web", uid: "set", controller: true }],
         },
       }) as unknown as ReturnType<typeof pod>;
-    const placed: Placed[] = [];
+    const placed: PlacedPod[] = [];
     for (let i = 0; i < 4; i++) {
       const result = plan(owned(`web-${i}`), { nodes: zones, placed });
       if ("message" in result) throw new Error(result.message);
@@ -360,7 +375,7 @@ describe("scheduler: pods that claim devices", () => {
       ],
     },
   ];
-  it.each<[string, World, string]>([
+  it.each<[string, ClusterState, string]>([
     [
       "reports a claim that cannot be allocated",
       { devices: devices({}), deviceClasses: ["gpu"] },
@@ -393,7 +408,7 @@ describe("scheduler: pods that claim devices", () => {
       { devices: devices(on("node-9")) },
       `0/2 nodes are available: 2 resourceclaim not available on the node. deallocation of ResourceClaim completed, ${HELPLESS}`,
     ],
-  ])("%s", (_, world, said) => {
-    expect(message(user, world).slice(0, said.length)).toBe(said);
+  ])("%s", (_, state, expected) => {
+    expect(schedulingMessage(user, state).slice(0, expected.length)).toBe(expected);
   });
 });

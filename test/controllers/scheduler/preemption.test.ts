@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import { node, pod } from "../volume/support.js";
-import { message, type Placed, plan, type World } from "./support.js";
+import { type ClusterState, type PlacedPod, plan, schedulingMessage } from "./support.js";
 
 type Extra = { labels?: Record<string, string>; started?: string; spec?: object; status?: object; deleted?: true };
 /** Builds a pod with a priority and a CPU request. Nodes have 4 CPUs. */
 const of = (name: string, priority: number, cpu: string, { labels, started, spec, status, deleted }: Extra = {}) => {
-  const made = pod(
+  const built = pod(
     name,
     { priority, containers: [{ name: "c", image: "x", resources: { requests: { cpu } } }], ...spec },
     labels,
   );
-  const metadata = { ...made.metadata, ...(deleted ? { deletionTimestamp: "2026-01-01T00:00:00Z" } : {}) };
+  const metadata = { ...built.metadata, ...(deleted ? { deletionTimestamp: "2026-01-01T00:00:00Z" } : {}) };
   return {
-    ...made,
+    ...built,
     metadata,
     status: { phase: "Running", ...(started ? { startTime: started } : {}), ...status },
   } as ReturnType<typeof pod>;
 };
 const singleNode = { nodes: [node("node-0")] };
-const on = (where: string, ...pods: ReturnType<typeof pod>[]): Placed[] => pods.map((p) => [p, where]);
+const on = (where: string, ...pods: ReturnType<typeof pod>[]): PlacedPod[] => pods.map((p) => [p, where]);
 /** Returns `node: victims`, or the scheduler's message if there are no victims. */
-const preempted = (p: ReturnType<typeof pod>, world: World): string => {
-  const result = plan(p, world);
+const preempted = (p: ReturnType<typeof pod>, state: ClusterState): string => {
+  const result = plan(p, state);
   if (!("message" in result)) return `on ${result.node.name}`;
   return result.victims.length > 0
     ? `${result.nominatedNode}: ${result.victims.map((victim) => victim.pod.metadata.name).join(", ")}`
@@ -40,7 +40,7 @@ describe("scheduler preemption", () => {
     deleted: true as const,
     status: { conditions: [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }] },
   };
-  it.each<[string, ReturnType<typeof pod>, World, string]>([
+  it.each<[string, ReturnType<typeof pod>, ClusterState, string]>([
     [
       "evicts as few pods as necessary",
       of("p", 10, "2"),
@@ -113,9 +113,9 @@ describe("scheduler preemption", () => {
       },
       "node-0: y",
     ],
-  ])("%s", (_, p, world, expected) => expect(preempted(p, world)).toBe(expected));
+  ])("%s", (_, p, state, expected) => expect(preempted(p, state)).toBe(expected));
 
-  it.each<[string, World, string]>([
+  it.each<[string, ClusterState, string]>([
     [
       "victims that violate no PDB",
       {
@@ -161,26 +161,26 @@ describe("scheduler preemption", () => {
       },
       "node-1: y",
     ],
-  ])("chooses %s", (_, world, expected) => expect(preempted(of("p", 10, "2"), world)).toBe(expected));
+  ])("chooses %s", (_, state, expected) => expect(preempted(of("p", 10, "2"), state)).toBe(expected));
 
   it("chooses the node with fewer victims", () => {
-    const world = { placed: [...on("node-0", of("x", 1, "1"), of("y", 1, "3")), ...on("node-1", of("z", 1, "4"))] };
-    expect(preempted(of("p", 10, "4"), world)).toBe("node-1: z");
+    const state = { placed: [...on("node-0", of("x", 1, "1"), of("y", 1, "3")), ...on("node-1", of("z", 1, "4"))] };
+    expect(preempted(of("p", 10, "4"), state)).toBe("node-1: z");
   });
 
   it("omits preemption from the message when it succeeds", () => {
-    expect(message(of("p", 10, "2"), { ...singleNode, placed: on("node-0", of("x", 1, "4")) })).toBe(
+    expect(schedulingMessage(of("p", 10, "2"), { ...singleNode, placed: on("node-0", of("x", 1, "4")) })).toBe(
       "0/1 nodes are available: 1 Insufficient cpu.",
     );
   });
 
   it("reserves resources for a nominated pod, except against higher priorities", () => {
-    const world = { ...singleNode, nominated: on("node-0", of("first", 10, "3")) };
-    expect(preempted(of("p", 5, "2"), world)).toBe(
+    const state = { ...singleNode, nominated: on("node-0", of("first", 10, "3")) };
+    expect(preempted(of("p", 5, "2"), state)).toBe(
       `${NOBODY}0/1 nodes are available: 1 No preemption victims found for incoming pod.`,
     );
-    expect(preempted(of("first", 10, "3"), world)).toBe("on node-0");
-    expect(preempted(of("p", 11, "2"), world)).toBe("on node-0");
+    expect(preempted(of("first", 10, "3"), state)).toBe("on node-0");
+    expect(preempted(of("p", 11, "2"), state)).toBe("on node-0");
   });
 
   it("prefers the nominated node to one with a higher score", () => {

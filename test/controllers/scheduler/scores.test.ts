@@ -5,7 +5,7 @@ import { balanceScore } from "../../../controllers/scheduler/scores.js";
 import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
 import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { node, pod } from "../volume/support.js";
-import { message } from "./support.js";
+import { schedulingMessage } from "./support.js";
 
 const asking = (name: string, requests: object) => pod(name, { containers: [{ name: "c", resources: { requests } }] });
 const infoOf = (fixture: ReturnType<typeof pod>, more: object = {}) =>
@@ -110,7 +110,7 @@ describe("PodTopologySpread", () => {
     ] as const;
     const web = { app: "web" };
     const chosen = (kind: string, services?: Record<string, string>): string =>
-      message(owned("new", kind, web), { placed: [[owned("a", kind, web), "node-0"], ...others], services });
+      schedulingMessage(owned("new", kind, web), { placed: [[owned("a", kind, web), "node-0"], ...others], services });
     // without a group, the node with fewer pods is chosen
     expect([chosen("DaemonSet"), chosen("DaemonSet", web), chosen("ReplicaSet"), chosen("StatefulSet", web)]).toEqual([
       "on node-0",
@@ -144,6 +144,6 @@ describe("InterPodAffinity", () => {
       "on node-0",
     ],
   ])("%s", (_, affinity, at, incoming, expected) => {
-    expect(message(incoming, { placed: [[pod("old", { affinity }), at]] })).toBe(expected);
+    expect(schedulingMessage(incoming, { placed: [[pod("old", { affinity }), at]] })).toBe(expected);
   });
 });

@@ -25,10 +25,10 @@ export const UNRESOLVABLE =
 export const NO_VICTIMS =
   "no new claims to deallocate, preemption: 0/2 nodes are available: 2 No preemption victims found for incoming pod.";
 
-export type Placed = readonly [pod: ReturnType<typeof pod>, node: string];
-export interface World {
+export type PlacedPod = readonly [pod: ReturnType<typeof pod>, node: string];
+export interface ClusterState {
   nodes?: ReturnType<typeof node>[];
-  placed?: Placed[];
+  placed?: PlacedPod[];
   claims?: object[];
   volumes?: object[];
   classes?: object[];
@@ -40,7 +40,7 @@ export interface World {
   csiNodes?: object[];
   attachments?: object[];
   /** Unscheduled pods with a nominated node. */
-  nominated?: Placed[];
+  nominated?: PlacedPod[];
   budgets?: object[];
   /** The joined selectors of the Services that select the pod. */
   services?: Record<string, string>;
@@ -49,35 +49,35 @@ export interface World {
 const inDefault = (p: ReturnType<typeof pod>): Pod =>
   ({ ...p, metadata: { ...p.metadata, namespace: "default" } }) as unknown as Pod;
 
-function facts(world: World): SchedulingContext {
+function schedulingContext(state: ClusterState): SchedulingContext {
   const cluster = new ClusterInfo();
-  for (const n of world.nodes ?? [node("node-0"), node("node-1")]) cluster.setNode(n as unknown as Node);
+  for (const n of state.nodes ?? [node("node-0"), node("node-1")]) cluster.setNode(n as unknown as Node);
   const nominations = new Nominations();
-  for (const [p, where] of world.nominated ?? []) nominations.set(podInfo(inDefault(p)), where);
+  for (const [p, where] of state.nominated ?? []) nominations.set(podInfo(inDefault(p)), where);
   const named = <T>(list: object[] = []): Map<string, T> =>
     new Map(list.map((o) => [(o as { metadata: { name: string } }).metadata.name, o as T]));
-  for (const [p, where] of world.placed ?? []) cluster.setPod(podInfo(inDefault(p)), where);
+  for (const [p, where] of state.placed ?? []) cluster.setPod(podInfo(inDefault(p)), where);
   const [claims, volumes, classes] = [
-    named<PersistentVolumeClaim>(world.claims),
-    named<PersistentVolume>(world.volumes),
-    named<StorageClass>(world.classes),
+    named<PersistentVolumeClaim>(state.claims),
+    named<PersistentVolume>(state.volumes),
+    named<StorageClass>(state.classes),
   ];
   return {
     features: DEFAULT_RELEASE.features,
     cluster,
     nominations,
-    budgets: () => (world.budgets ?? []) as PodDisruptionBudget[],
+    budgets: () => (state.budgets ?? []) as PodDisruptionBudget[],
     namespaceLabels: () => ({}),
-    serviceSelector: () => selectorFromSet(world.services),
+    serviceSelector: () => selectorFromSet(state.services),
     devices: {
-      claim: (_, name) => named<ResourceClaim>(world.devices).get(name),
+      claim: (_, name) => named<ResourceClaim>(state.devices).get(name),
       isPending: () => false,
       now: () => 0,
       classFor: () => undefined,
       extendedClaimOf: () => undefined,
       ...deviceFacts(
-        (world.slices ?? []) as ResourceSlice[],
-        (world.deviceClasses ?? []).map((name) => gpuClass({}, name)),
+        (state.slices ?? []) as ResourceSlice[],
+        (state.deviceClasses ?? []).map((name) => gpuClass({}, name)),
       ),
     },
     volumes: {
@@ -87,29 +87,29 @@ function facts(world: World): SchedulingContext {
       volumesFor: (claim) =>
         [...volumes.values()].filter((v) => v.spec.storageClassName === claim.spec.storageClassName),
       claimInUse: (key) => cluster.claimInUse(key),
-      driver: (name) => named<CSIDriver>(world.drivers).get(name),
+      driver: (name) => named<CSIDriver>(state.drivers).get(name),
       capacities: (name) =>
-        ((world.capacities ?? []) as CSIStorageCapacity[]).filter((c) => c.storageClassName === name),
-      csiNode: (name) => named<CSINode>(world.csiNodes).get(name),
-      attachments: (name) => ((world.attachments ?? []) as VolumeAttachment[]).filter((a) => a.spec.nodeName === name),
+        ((state.capacities ?? []) as CSIStorageCapacity[]).filter((c) => c.storageClassName === name),
+      csiNode: (name) => named<CSINode>(state.csiNodes).get(name),
+      attachments: (name) => ((state.attachments ?? []) as VolumeAttachment[]).filter((a) => a.spec.nodeName === name),
     },
   };
 }
-export const plan = (p: ReturnType<typeof pod>, world: World = {}) =>
+export const plan = (p: ReturnType<typeof pod>, state: ClusterState = {}) =>
   planPod(
     podInfo({ ...p, metadata: { ...p.metadata, namespace: "default", uid: "u" } } as unknown as Pod),
-    facts(world),
+    schedulingContext(state),
   );
-export const message = (p: ReturnType<typeof pod>, world: World = {}): string => {
-  const result = plan(p, world);
+export const schedulingMessage = (p: ReturnType<typeof pod>, state: ClusterState = {}): string => {
+  const result = plan(p, state);
   return "message" in result ? result.message : `on ${result.node.name}`;
 };
-export const bound = (name: string, to: string, extra: object = {}) => ({
+export const boundClaim = (name: string, to: string, extra: object = {}) => ({
   ...claim(name, "1Gi", { volumeName: to, ...extra }),
   metadata: { name, namespace: "default", annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
   status: { phase: "Bound" },
 });
-export const only = (host: string) => ({
+export const pinnedToHost = (host: string) => ({
   nodeAffinity: {
     required: {
       nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }] }],

@@ -8,7 +8,7 @@ import {
 } from "../../../controllers/servicecidr/index.js";
 import { planServiceCIDR, SERVICE_CIDR_FINALIZER } from "../../../controllers/servicecidr/plan.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const RANGE = "10.96.0.0/16";
 const cidr = (name: string, cidrs: string[], going = false): Fixture => ({
@@ -89,9 +89,9 @@ describe("ServiceCIDR planning", () => {
 });
 
 describe("ServiceCIDR controller", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   beforeEach(async () => {
-    cluster = await live(serviceCIDRController, createDefaultServiceCIDRController({ cidrs: [RANGE] }));
+    cluster = await startControllers(serviceCIDRController, createDefaultServiceCIDRController({ cidrs: [RANGE] }));
     await cluster.settle();
   });
   afterEach(() => cluster.stop());
@@ -142,11 +142,11 @@ describe("ServiceCIDR controller", () => {
     await cluster.remove("servicecidrs/kubernetes");
     const client = createClient(cluster.services, "system:apiserver", "kube-apiserver");
     await ensureDefaultServiceCIDR(client, [RANGE], cluster.clock.now());
-    const made = cluster.get("servicecidrs/kubernetes");
-    expect(made.status.conditions).toMatchObject([
+    const serviceCidr = cluster.get("servicecidrs/kubernetes");
+    expect(serviceCidr.status.conditions).toMatchObject([
       { status: "True", message: "Kubernetes default Service CIDR is ready" },
     ]);
     await ensureDefaultServiceCIDR(client, [RANGE], cluster.clock.now());
-    expect(cluster.get("servicecidrs/kubernetes")).toEqual(made);
+    expect(cluster.get("servicecidrs/kubernetes")).toEqual(serviceCidr);
   });
 });

@@ -43,10 +43,10 @@ describe("a StatefulSet pod rejected by the kubelet", () => {
     expect(again.metadata.uid).not.toBe(refused.metadata.uid);
     expect(again.status).toMatchObject({ phase: "Failed", reason: "NodePorts" });
     const { items } = await resource("", "events").list("default");
-    const told = items
+    const messages = items
       .filter((event) => event.involvedObject.kind === "StatefulSet")
       .map((event) => `${event.type} ${event.reason} x${event.count}`);
-    expect(told.sort()).toEqual(["Normal SuccessfulCreate x2", "Normal SuccessfulDelete x1"]);
+    expect(messages.sort()).toEqual(["Normal SuccessfulCreate x2", "Normal SuccessfulDelete x1"]);
     expect((await cluster.why("sts/web")).text).toContain("web-0 has ended (Failed)");
     await pods.delete("default", "first");
     await cluster.time?.advance(2_000);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { StatefulSet } from "../../../client/api.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
-import { live } from "../support/live.js";
+import { startControllers } from "../support/harness.js";
 
 const labels = { app: "db" };
 const main = { name: "main", image: "db:1", resources: { requests: { cpu: "500m" } } };
@@ -13,17 +13,17 @@ const template = (container: object = {}, spec: object = {}, metadata: object = 
 
 /** The status of a set that finds a revision with this template, as after restoring a backup. */
 async function restored(stored: unknown): Promise<StatefulSet["status"]> {
-  const w = await live(statefulSetController);
-  await w.create("controllerrevisions/db-restored", {
+  const pipeline = await startControllers(statefulSetController);
+  await pipeline.create("controllerrevisions/db-restored", {
     metadata: { labels },
     revision: 1,
     data: { spec: { template: stored } },
   });
-  await w.create("statefulsets/db", { spec: { selector: { matchLabels: labels }, template: template() } });
-  await w.settle();
-  w.stop();
-  const { status } = w.get("statefulsets/db");
-  expect(w.get("pods/db-0").metadata.labels?.["controller-revision-hash"]).toBe(status.updateRevision);
+  await pipeline.create("statefulsets/db", { spec: { selector: { matchLabels: labels }, template: template() } });
+  await pipeline.settle();
+  pipeline.stop();
+  const { status } = pipeline.get("statefulsets/db");
+  expect(pipeline.get("pods/db-0").metadata.labels?.["controller-revision-hash"]).toBe(status.updateRevision);
   return status;
 }
 

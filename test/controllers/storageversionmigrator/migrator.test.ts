@@ -3,9 +3,9 @@ import { startCluster } from "../../../cluster/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
 import { createStorageVersionMigrator } from "../../../controllers/storageversionmigrator/index.js";
 import { crdStatusAtFinish } from "../../../controllers/storageversionmigrator/plan.js";
-import { world } from "../../server/pipeline/world.js";
+import { createPipeline } from "../../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, runControllers } from "../support/live.js";
+import { type ControllerHarness, runControllers } from "../support/harness.js";
 
 const CRD = "customresourcedefinitions/widgets.example.com";
 
@@ -28,49 +28,54 @@ function definition(kind: string, group: string) {
 }
 
 describe("storage version migrator", () => {
-  let w: Live;
-  afterEach(() => w.stop());
+  let pipeline: ControllerHarness;
+  afterEach(() => pipeline.stop());
 
   async function start(): Promise<void> {
-    const base = await world({ kubernetesVersion: "1.37" });
-    w = runControllers(base, customResourceDefinitionController, createStorageVersionMigrator(base.services.kinds));
+    const base = await createPipeline({ kubernetesVersion: "1.37" });
+    pipeline = runControllers(
+      base,
+      customResourceDefinitionController,
+      createStorageVersionMigrator(base.services.kinds),
+    );
   }
   async function create(resource: string, object: Record<string, unknown>): Promise<void> {
-    await w.create(resource, object);
-    await w.settle();
+    await pipeline.create(resource, object);
+    await pipeline.settle();
   }
   const migrate = (name: string, resource = "widgets", group = "example.com") =>
     create("storageversionmigrations", { metadata: { name }, spec: { resource: { group, resource } } });
-  const conditionsOf = (name: string) => w.get(`storageversionmigrations/${name}`).status.conditions;
+  const conditionsOf = (name: string) => pipeline.get(`storageversionmigrations/${name}`).status.conditions;
   const storedApiVersions = () =>
-    w.store
+    pipeline.store
       .list("/registry/example.com/widgets/")
       .entries.map(({ bytes }) => JSON.parse(Buffer.from(bytes).toString()).apiVersion);
 
   it("rewrites custom objects in the storage version, and trims storedVersions", async () => {
     await start();
     await create("customresourcedefinitions", definition("Widget", "example.com"));
-    const apiVersion = `example.com/${w.target("widgets").kind.version}`;
+    const apiVersion = `example.com/${pipeline.target("widgets").kind.version}`;
     await create("widgets", { apiVersion, kind: "Widget", metadata: { name: "a" } });
-    await w.patch(CRD, { spec: { versions: versions("v2") } });
-    await w.settle();
+    await pipeline.patch(CRD, { spec: { versions: versions("v2") } });
+    await pipeline.settle();
     expect(storedApiVersions()).toEqual(["example.com/v1"]);
 
     await migrate("m");
     expect(storedApiVersions()).toEqual(["example.com/v2"]);
-    expect(w.get("widgets/a").metadata.generation).toBe(1);
+    expect(pipeline.get("widgets/a").metadata.generation).toBe(1);
     expect(conditionsOf("m")).toMatchObject([
       { type: "Running", status: "False" },
       { type: "Succeeded", status: "True" },
     ]);
-    expect(w.get(CRD).status.storedVersions).toEqual(["v2"]);
-    expect(w.get(CRD).status.conditions).toContainEqual(
+    expect(pipeline.get(CRD).status.storedVersions).toEqual(["v2"]);
+    expect(pipeline.get(CRD).status.conditions).toContainEqual(
       expect.objectContaining({ type: "StorageMigrating", status: "False", reason: "MigrationSucceeded" }),
     );
 
-    const changedMeanwhile = await w.patch(CRD, { spec: { versions: versions("v1") } });
+    const changedMeanwhile = await pipeline.patch(CRD, { spec: { versions: versions("v1") } });
     expect(
-      crdStatusAtFinish(w.get("storageversionmigrations/m") as Fixture, changedMeanwhile as Fixture).storedVersions,
+      crdStatusAtFinish(pipeline.get("storageversionmigrations/m") as Fixture, changedMeanwhile as Fixture)
+        .storedVersions,
     ).toBeUndefined();
   });
 
@@ -94,10 +99,10 @@ describe("storage version migrator", () => {
   ])("ends a migration of %s as %s", async (resource, type, message) => {
     await start();
     await migrate("m", resource, "");
-    w.clock.advance(60_000);
-    await w.settle();
+    pipeline.clock.advance(60_000);
+    await pipeline.settle();
     expect(conditionsOf("m")).toMatchObject([{ status: "False" }, { type, message }]);
-    await expect(w.patch("storageversionmigrations/m/status", { status: { conditions: null } })).rejects.toThrow(
+    await expect(pipeline.patch("storageversionmigrations/m/status", { status: { conditions: null } })).rejects.toThrow(
       "cannot be set to false once it is true",
     );
   });

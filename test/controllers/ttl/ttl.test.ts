@@ -3,9 +3,10 @@ import { NODES } from "../../../client/api.js";
 import { nodeTtl, TTL_ANNOTATION } from "../../../client/helpers/node-ttl.js";
 import { ttlController } from "../../../controllers/ttl/index.js";
 import { defaultNodes } from "../../../kubelet/index.js";
-import { World } from "../../kubelet/world.js";
+import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 
-const ttlOf = (world: World, name: string) => world.store(NODES).get("", name)?.metadata.annotations?.[TTL_ANNOTATION];
+const ttlOf = (cluster: FakeControlPlane, name: string) =>
+  cluster.store(NODES).get("", name)?.metadata.annotations?.[TTL_ANNOTATION];
 
 describe("the TTL annotation of nodes", () => {
   it.each([
@@ -21,26 +22,26 @@ describe("the TTL annotation of nodes", () => {
   });
 
   it("is added to a new node, and again after a client removes it", async () => {
-    const world = new World();
-    const running = ttlController.start(world.ctx);
-    await world.add(NODES, { metadata: { name: "n" } });
-    await world.settle();
-    expect(ttlOf(world, "n")).toBe("0");
-    await world.ctx.client
+    const cluster = new FakeControlPlane();
+    const running = ttlController.start(cluster.ctx);
+    await cluster.add(NODES, { metadata: { name: "n" } });
+    await cluster.settle();
+    expect(ttlOf(cluster, "n")).toBe("0");
+    await cluster.ctx.client
       .resource(NODES)
       .modify("", "n", (node) => ({ ...node, metadata: { ...node.metadata, annotations: { other: "kept" } } }));
-    await world.settle();
+    await cluster.settle();
     running.stop();
-    expect(world.store(NODES).get("", "n")?.metadata.annotations).toEqual({ other: "kept", [TTL_ANNOTATION]: "0" });
+    expect(cluster.store(NODES).get("", "n")?.metadata.annotations).toEqual({ other: "kept", [TTL_ANNOTATION]: "0" });
   });
 
   it("needs no extra write for the nodes of a new cluster", async () => {
-    const world = new World();
-    for (const node of defaultNodes(120)) await world.add(NODES, node);
-    world.writes.length = 0;
-    const running = ttlController.start(world.ctx);
-    await world.settle();
+    const cluster = new FakeControlPlane();
+    for (const node of defaultNodes(120)) await cluster.add(NODES, node);
+    cluster.writes.length = 0;
+    const running = ttlController.start(cluster.ctx);
+    await cluster.settle();
     running.stop();
-    expect([ttlOf(world, "node-0"), world.writes]).toEqual(["15", []]);
+    expect([ttlOf(cluster, "node-0"), cluster.writes]).toEqual(["15", []]);
   });
 });

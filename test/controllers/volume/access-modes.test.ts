@@ -9,8 +9,13 @@ const GCE = "pd.csi.storage.gke.io";
 const device = { volumeMode: "Block" };
 
 function request(provisioner: string, accessModes: string[], spec: object, parameters: object): ProvisionRequest {
-  const made = claim("c", "1Gi", { accessModes, ...spec });
-  return { claim: made, storageClass: storageClass("s", provisioner, { parameters }), name: "pvc-u", node: undefined };
+  const newClaim = claim("c", "1Gi", { accessModes, ...spec });
+  return {
+    claim: newClaim,
+    storageClass: storageClass("s", provisioner, { parameters }),
+    name: "pvc-u",
+    node: undefined,
+  };
 }
 
 describe("CSI driver access modes", () => {

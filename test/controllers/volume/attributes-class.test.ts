@@ -4,14 +4,14 @@ import {
   claimClasses,
   planFinalizers,
 } from "../../../controllers/volume/attributes-class/index.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const FINALIZER = "kubernetes.io/vac-protection";
 
 describe("VolumeAttributesClass protection", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   beforeEach(async () => {
-    cluster = await live(attributesClassProtectionController);
+    cluster = await startControllers(attributesClassProtectionController);
   });
   afterEach(() => cluster.stop());
 
@@ -21,8 +21,8 @@ describe("VolumeAttributesClass protection", () => {
   const gold = { driverName: "d.example.com", parameters: { iops: "1" } };
 
   it("adds a finalizer on creation, and removes it when an unused class is deleted", async () => {
-    const made = await cluster.create("volumeattributesclasses/gold", gold);
-    expect(made.metadata.finalizers).toEqual([FINALIZER]);
+    const created = await cluster.create("volumeattributesclasses/gold", gold);
+    expect(created.metadata.finalizers).toEqual([FINALIZER]);
     await cluster.remove("volumeattributesclasses/gold");
     await cluster.settle();
     expect(cluster.has("volumeattributesclasses/gold")).toBe(false);

@@ -3,21 +3,21 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "./support.js";
+import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "./support.js";
 
 const SELECTED_NODE = "volume.kubernetes.io/selected-node";
 const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 
-let cluster: Cluster;
+let cluster: FakeVolumeCluster;
 let dir: string;
 beforeEach(async () => {
-  cluster = new Cluster();
+  cluster = new FakeVolumeCluster();
   dir = await cluster.volumesDir();
   cluster.start(createVolumeController({ volumesDir: dir }));
 });
 afterEach(() => cluster.close());
 
-async function add(resource: string, object: Parameters<Cluster["create"]>[1]): Promise<void> {
+async function add(resource: string, object: Parameters<FakeVolumeCluster["create"]>[1]): Promise<void> {
   cluster.create(resource, object);
   await cluster.settle();
 }

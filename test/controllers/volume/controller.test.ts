@@ -3,17 +3,17 @@ import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "./support.js";
+import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "./support.js";
 
-let cluster: Cluster;
+let cluster: FakeVolumeCluster;
 let dir: string;
 beforeEach(async () => {
-  cluster = new Cluster();
+  cluster = new FakeVolumeCluster();
   dir = await cluster.volumesDir();
   cluster.start(createVolumeController({ volumesDir: dir }));
 });
 afterEach(() => cluster.close());
-const add = async (resource: string, object: Parameters<Cluster["create"]>[1]): Promise<void> => {
+const add = async (resource: string, object: Parameters<FakeVolumeCluster["create"]>[1]): Promise<void> => {
   cluster.create(resource, object);
   await cluster.settle();
 };
@@ -224,14 +224,17 @@ describe("volume provisioning and protection", () => {
       "volume.kubernetes.io/storage-provisioner": "kubernetes.io/host-path",
     });
     expect(dyn.status).toEqual({ phase: "Bound", accessModes: ["ReadWriteOnce"], capacity: { storage: "1500M" } });
-    const made = cluster.get("persistentvolumes", name);
-    expect(made.metadata.finalizers).toEqual(["kubernetes.io/pv-controller", "kubernetes.io/pv-protection"]);
-    expect(made.metadata.annotations).toEqual({
+    const provisionedVolume = cluster.get("persistentvolumes", name);
+    expect(provisionedVolume.metadata.finalizers).toEqual([
+      "kubernetes.io/pv-controller",
+      "kubernetes.io/pv-protection",
+    ]);
+    expect(provisionedVolume.metadata.annotations).toEqual({
       "kubernetes.io/createdby": "hostpath-dynamic-provisioner",
       "pv.kubernetes.io/bound-by-controller": "yes",
       "pv.kubernetes.io/provisioned-by": "kubernetes.io/host-path",
     });
-    expect(made.spec.hostPath.path).toBe(join(dir, name));
+    expect(provisionedVolume.spec.hostPath.path).toBe(join(dir, name));
     expect(cluster.events("dyn")).toEqual([
       `ProvisioningSucceeded: Successfully provisioned volume ${name} using kubernetes.io/host-path`,
     ]);
@@ -312,21 +315,21 @@ describe("volume provisioning and protection", () => {
       "volume.kubernetes.io/selected-node": "n1",
       "volume.kubernetes.io/storage-provisioner": "ebs.csi.aws.com",
     });
-    const made = cluster.get("persistentvolumes", spec.volumeName);
-    expect(made.metadata.annotations).toMatchObject({
+    const provisionedVolume = cluster.get("persistentvolumes", spec.volumeName);
+    expect(provisionedVolume.metadata.annotations).toMatchObject({
       "pv.kubernetes.io/provisioned-by": "kubernetes.io/aws-ebs",
       "pv.kubernetes.io/migrated-to": "ebs.csi.aws.com",
     });
-    expect(made.metadata.annotations).not.toHaveProperty(["pv.kubernetes.io/bound-by-controller"]);
-    expect(made.metadata.finalizers).toEqual([
+    expect(provisionedVolume.metadata.annotations).not.toHaveProperty(["pv.kubernetes.io/bound-by-controller"]);
+    expect(provisionedVolume.metadata.finalizers).toEqual([
       "external-provisioner.volume.kubernetes.io/finalizer",
       "kubernetes.io/pv-protection",
     ]);
-    expect(made.spec.awsElasticBlockStore).toMatchObject({
+    expect(provisionedVolume.spec.awsElasticBlockStore).toMatchObject({
       fsType: "ext4",
       volumeID: expect.stringMatching(/^vol-0[0-9a-f]{16}$/),
     });
-    expect(made.spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions[0]).toEqual({
+    expect(provisionedVolume.spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions[0]).toEqual({
       key: "topology.kubernetes.io/zone",
       operator: "In",
       values: ["us-east-1a"],

@@ -7,11 +7,11 @@ import { DriverError } from "../../../controllers/volume/driver/errors.js";
 import { createSimulatedDrivers } from "../../../controllers/volume/driver/simulated.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { createDirectories } from "../../../controllers/volume/provisioner/directory.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 import { volume } from "./support.js";
 
 describe("a VolumeDriver", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   const calls: string[] = [];
   let refuses = false;
   const driver: VolumeDriver = {
@@ -33,7 +33,7 @@ describe("a VolumeDriver", () => {
     calls.length = 0;
     refuses = false;
     const drivers = (name: string | undefined) => (name === driver.name ? driver : undefined);
-    cluster = await live(createVolumeController({ volumesDir: "/nowhere", drivers }));
+    cluster = await startControllers(createVolumeController({ volumesDir: "/nowhere", drivers }));
     await cluster.create("storageclasses/real", { provisioner: driver.name, allowVolumeExpansion: true });
   });
   afterEach(() => cluster.stop());
@@ -97,10 +97,10 @@ describe("a VolumeDriver", () => {
       node: undefined,
     });
     await access(join(dir, "pvc-1"));
-    const made = volume("pvc-1", "1Gi", { hostPath: undefined, ...provisioned?.source });
-    expect(await disk?.attach?.({ volume: made, node: "n", readOnly: false })).toEqual({});
-    await disk?.detach?.(made, "n");
-    await disk?.delete(made);
+    const provisionedVolume = volume("pvc-1", "1Gi", { hostPath: undefined, ...provisioned?.source });
+    expect(await disk?.attach?.({ volume: provisionedVolume, node: "n", readOnly: false })).toEqual({});
+    await disk?.detach?.(provisionedVolume, "n");
+    await disk?.delete(provisionedVolume);
     await expect(access(join(dir, "pvc-1"))).rejects.toThrow();
     expect(drivers("nfs.csi.k8s.io")?.attach).toBeUndefined();
     expect(drivers("rancher.io/local-path")?.attach).toBeUndefined();

@@ -15,8 +15,8 @@ import { createVolumeController } from "../../../controllers/volume/index.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { nodeExpansionSize } from "../../../kubelet/volume-manager/expansion.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, live } from "../support/live.js";
-import { Cluster, claim, pod, volume, withClaim } from "./support.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
+import { claim, FakeVolumeCluster, pod, volume, withClaim } from "./support.js";
 
 interface State {
   asks: string;
@@ -157,7 +157,7 @@ describe("volume expansion planning", () => {
 });
 
 describe("volume expansion with driver errors", () => {
-  let cluster: Cluster;
+  let cluster: FakeVolumeCluster;
   let resizer: Resizer;
   let answer: GrpcCode | undefined;
   const asked: string[] = [];
@@ -174,7 +174,7 @@ describe("volume expansion with driver errors", () => {
     },
   };
   beforeEach(async () => {
-    cluster = new Cluster();
+    cluster = new FakeVolumeCluster();
     const { informers } = cluster.context;
     const of = <T extends KubeObject>(resource: string) =>
       informers.informer<T>({ group: "", version: "v1", resource });
@@ -209,28 +209,28 @@ describe("volume expansion with driver errors", () => {
   afterEach(() => cluster.close());
   const sync = () => resizer.syncClaim("default/c");
   const status = () => cluster.get("persistentvolumeclaims", "c").status;
-  const ask = (storage: string) =>
+  const requestSize = (storage: string) =>
     cluster.change("persistentvolumeclaims", "c", (c) => Object.assign(c.spec.resources.requests, { storage }));
-  const said = (): string[] => cluster.events("c").filter((e) => e.startsWith("VolumeResizeFailed"));
+  const resizeFailures = (): string[] => cluster.events("c").filter((e) => e.startsWith("VolumeResizeFailed"));
 
   it("retries the original size after a timeout, even if the request is lowered", async () => {
     answer = "DeadlineExceeded";
-    ask("5Gi");
+    requestSize("5Gi");
     expect(await sync()).toEqual({ requeueAfterMs: RETRY_START_MS });
     expect(status().allocatedResourceStatuses).toEqual({ storage: "ControllerResizeInProgress" });
     expect(status().conditions.map((c: { type: string }) => c.type)).toEqual(["Resizing"]);
-    ask("2Gi");
+    requestSize("2Gi");
     expect(await sync()).toEqual({ requeueAfterMs: 2 * RETRY_START_MS });
     expect(asked).toEqual(["5Gi", "5Gi"]);
     await cluster.settle();
-    expect(said()).toEqual([
+    expect(resizeFailures()).toEqual([
       'VolumeResizeFailed: resize volume "v" by resizer "d" failed: rpc error: code = DeadlineExceeded desc = no',
     ]);
   });
 
   it("sets ControllerResizeError after a final error, and retries with the current request", async () => {
     answer = "Internal";
-    ask("5Gi");
+    requestSize("5Gi");
     await sync();
     expect(status()).toMatchObject({
       allocatedResourceStatuses: { storage: "ControllerResizeInProgress" },
@@ -240,7 +240,7 @@ describe("volume expansion with driver errors", () => {
       type: "ControllerResizeError",
       message: "failed to expand pvc with rpc error: code = Internal desc = no",
     });
-    ask("2Gi");
+    requestSize("2Gi");
     answer = undefined;
     expect(await sync()).toBeUndefined();
     expect(asked).toEqual(["5Gi", "2Gi"]);
@@ -267,7 +267,7 @@ describe("volume expansion with driver errors", () => {
     await sync();
     await cluster.settle();
     expect(asked).toHaveLength(1);
-    expect(said()[1]).toBe(
+    expect(resizeFailures()[1]).toBe(
       "VolumeResizeFailed: Unable to expand default/c because CSI driver d only supports offline expansion and volume is currently in-use",
     );
     cluster.delete("pods", "p");
@@ -277,11 +277,11 @@ describe("volume expansion with driver errors", () => {
 });
 
 describe("volume expansion end to end", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   let dir: string;
   beforeEach(async () => {
     dir = await mkdtemp(join(tmpdir(), "mockube-expansion-"));
-    cluster = await live(
+    cluster = await startControllers(
       createVolumeController({ volumesDir: dir }),
       schedulerController,
       createKubelet({ pace: "instant" }),
@@ -373,10 +373,10 @@ describe("volume expansion end to end", () => {
       allocatedResources: { storage: "3Gi" },
     });
     expect(volumeOf("c").metadata.annotations).not.toHaveProperty(["volume.alpha.kubernetes.io/pre-resize-capacity"]);
-    const told = `kubelet: FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume "${name}" node-0`;
-    expect((await events("c")).at(-1)).toBe(told);
+    const resizedEvent = `kubelet: FileSystemResizeSuccessful: MountVolume.NodeExpandVolume succeeded for volume "${name}" node-0`;
+    expect((await events("c")).at(-1)).toBe(resizedEvent);
     // After scheduling, and before any container starts.
-    expect((await events("p")).indexOf(told)).toBe(1);
+    expect((await events("p")).indexOf(resizedEvent)).toBe(1);
     // The Event is not repeated.
     expect((await events("c")).filter((e) => e.includes("ExternalExpanding"))).toHaveLength(1);
   });

@@ -7,7 +7,7 @@ import { RETRY_MAX_MS } from "../../../controllers/volume/expansion/slow-set.js"
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { planModify } from "../../../controllers/volume/modify/plan.js";
 import type { Fixture } from "../../support/fixture.js";
-import { type Live, live } from "../support/live.js";
+import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 interface State {
   wants?: string;
@@ -79,7 +79,7 @@ describe("VolumeAttributesClass modification planning", () => {
 });
 
 describe("VolumeAttributesClass modification", () => {
-  let cluster: Live;
+  let cluster: ControllerHarness;
   let answer: GrpcCode | undefined;
   const asked: object[] = [];
   const driver: VolumeDriver = {
@@ -101,7 +101,7 @@ describe("VolumeAttributesClass modification", () => {
     answer = undefined;
     const plain: VolumeDriver = { ...driver, name: "plain.example.com", modify: undefined };
     const drivers = (name: string | undefined) => [driver, plain].find((candidate) => candidate.name === name);
-    cluster = await live(createVolumeController({ volumesDir: "/nowhere", drivers }));
+    cluster = await startControllers(createVolumeController({ volumesDir: "/nowhere", drivers }));
     await cluster.create("storageclasses/s", { provisioner: "d.example.com" });
     await cluster.create("storageclasses/plain", { provisioner: "plain.example.com" });
     for (const [name, iops] of Object.entries({ silver: "100", gold: "900" })) await attributes(name, { iops });

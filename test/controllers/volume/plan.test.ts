@@ -22,7 +22,11 @@ import { driverForClaim } from "../../../controllers/volume/provisioner/reconcil
 import { claim, node, pod, storageClass, volume, withClaim } from "./support.js";
 
 const REF = { namespace: "default", name: "c" };
-const C = (spec: object = {}, metadata: object = {}, status: object = { phase: "Pending" }): PersistentVolumeClaim => {
+const claimWith = (
+  spec: object = {},
+  metadata: object = {},
+  status: object = { phase: "Pending" },
+): PersistentVolumeClaim => {
   const base = claim("c", "1Gi", spec);
   return {
     ...base,
@@ -30,7 +34,7 @@ const C = (spec: object = {}, metadata: object = {}, status: object = { phase: "
     status,
   } as PersistentVolumeClaim;
 };
-const V = (
+const volumeWith = (
   name: string,
   size = "1Gi",
   spec: object = {},
@@ -40,71 +44,91 @@ const V = (
   const base = volume(name, size, spec);
   return { ...base, metadata: { name, uid: `v-${name}`, ...metadata }, status: { phase } } as PersistentVolume;
 };
-const S = (name: string, extra: object = {}, annotations?: Record<string, string>): StorageClass =>
+const classWith = (name: string, extra: object = {}, annotations?: Record<string, string>): StorageClass =>
   storageClass(name, "kubernetes.io/host-path", extra, annotations) as StorageClass;
 const COMPLETED = { annotations: { "pv.kubernetes.io/bind-completed": "yes" } };
 
 describe("matching PVs to a PVC", () => {
   it.each<[string, PersistentVolumeClaim, PersistentVolume[], string | undefined]>([
-    ["picks the smallest PV that is large enough", C(), [V("five", "5Gi"), V("one"), V("half", "512Mi")], "one"],
+    [
+      "picks the smallest PV that is large enough",
+      claimWith(),
+      [volumeWith("five", "5Gi"), volumeWith("one"), volumeWith("half", "512Mi")],
+      "one",
+    ],
     [
       "compares sizes numerically across units",
-      C({ resources: { requests: { storage: "1500Mi" } } }),
-      [V("a", "1Gi"), V("b", "2000000k"), V("c", "1536Mi")],
+      claimWith({ resources: { requests: { storage: "1500Mi" } } }),
+      [volumeWith("a", "1Gi"), volumeWith("b", "2000000k"), volumeWith("c", "1536Mi")],
       "c",
     ],
-    ["skips another StorageClass", C(), [V("a", "1Gi", { storageClassName: "other" })], undefined],
+    ["skips another StorageClass", claimWith(), [volumeWith("a", "1Gi", { storageClassName: "other" })], undefined],
     [
       "matches an empty class with an unset one",
-      C({ storageClassName: "" }),
-      [V("a", "1Gi", { storageClassName: undefined })],
+      claimWith({ storageClassName: "" }),
+      [volumeWith("a", "1Gi", { storageClassName: undefined })],
       "a",
     ],
-    ["skips another volumeMode", C({ volumeMode: "Block" }), [V("a")], undefined],
+    ["skips another volumeMode", claimWith({ volumeMode: "Block" }), [volumeWith("a")], undefined],
     [
       "skips PVs that are not Available",
-      C(),
-      [V("a", "1Gi", {}, {}, "Pending"), V("b", "1Gi", {}, {}, "Released")],
+      claimWith(),
+      [volumeWith("a", "1Gi", {}, {}, "Pending"), volumeWith("b", "1Gi", {}, {}, "Released")],
       undefined,
     ],
-    ["skips terminating PVs", C(), [V("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })], undefined],
+    [
+      "skips terminating PVs",
+      claimWith(),
+      [volumeWith("a", "1Gi", {}, { deletionTimestamp: "2024-01-01T00:00:00Z" })],
+      undefined,
+    ],
     [
       "applies matchLabels",
-      C({ selector: { matchLabels: { tier: "fast" } } }),
-      [V("a"), V("b", "9Gi", {}, { labels: { tier: "fast" } })],
+      claimWith({ selector: { matchLabels: { tier: "fast" } } }),
+      [volumeWith("a"), volumeWith("b", "9Gi", {}, { labels: { tier: "fast" } })],
       "b",
     ],
     [
       "applies matchExpressions",
-      C({ selector: { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["slow"] }] } }),
-      [V("a", "1Gi", {}, { labels: { tier: "slow" } })],
+      claimWith({ selector: { matchExpressions: [{ key: "tier", operator: "NotIn", values: ["slow"] }] } }),
+      [volumeWith("a", "1Gi", {}, { labels: { tier: "slow" } })],
       undefined,
     ],
-    ["prefers a pre-bound PV in any phase", C(), [V("a"), V("mine", "9Gi", { claimRef: REF }, {}, "Pending")], "mine"],
+    [
+      "prefers a pre-bound PV in any phase",
+      claimWith(),
+      [volumeWith("a"), volumeWith("mine", "9Gi", { claimRef: REF }, {}, "Pending")],
+      "mine",
+    ],
     [
       "skips a PV pre-bound to another claim UID",
-      C(),
-      [V("a", "1Gi", { claimRef: { ...REF, uid: "old" } })],
+      claimWith(),
+      [volumeWith("a", "1Gi", { claimRef: { ...REF, uid: "old" } })],
       undefined,
     ],
-    ["skips a pre-bound PV that is too small", C(), [V("a", "1Mi", { claimRef: REF })], undefined],
+    ["skips a pre-bound PV that is too small", claimWith(), [volumeWith("a", "1Mi", { claimRef: REF })], undefined],
     [
       "skips a PV without the requested access mode",
-      C({ accessModes: ["ReadOnlyMany"] }),
-      [V("a", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })],
+      claimWith({ accessModes: ["ReadOnlyMany"] }),
+      [volumeWith("a", "1Gi", { accessModes: ["ReadWriteOnce", "ReadWriteMany"] })],
       undefined,
     ],
     [
       "prefers fewer access modes to a smaller size",
-      C(),
-      [V("rich", "1Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }), V("plain", "5Gi")],
+      claimWith(),
+      [volumeWith("rich", "1Gi", { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }), volumeWith("plain", "5Gi")],
       "plain",
     ],
-    ["skips another VolumeAttributesClass", C({ volumeAttributesClassName: "gold" }), [V("a")], undefined],
+    [
+      "skips another VolumeAttributesClass",
+      claimWith({ volumeAttributesClassName: "gold" }),
+      [volumeWith("a")],
+      undefined,
+    ],
   ])("%s", (_, c, volumes, expected) => expect(findBestMatch(c, volumes, false)?.metadata.name).toBe(expected));
 
   it("matches only pre-bound PVs with delayed binding, unless the scheduler passes a node", () => {
-    const there = V("there", "1Gi", {
+    const there = volumeWith("there", "1Gi", {
       nodeAffinity: {
         required: {
           nodeSelectorTerms: [
@@ -113,14 +137,16 @@ describe("matching PVs to a PVC", () => {
         },
       },
     });
-    expect(findBestMatch(C(), [V("a"), there], true)).toBeUndefined();
-    expect(findBestMatch(C(), [V("a", "1Gi", { claimRef: REF })], true)?.metadata.name).toBe("a");
+    expect(findBestMatch(claimWith(), [volumeWith("a"), there], true)).toBeUndefined();
+    expect(findBestMatch(claimWith(), [volumeWith("a", "1Gi", { claimRef: REF })], true)?.metadata.name).toBe("a");
     const on = (name: string) =>
-      findMatchingVolume(C(), [there], { node: node(name) as never, delayBinding: true })?.metadata.name;
+      findMatchingVolume(claimWith(), [there], { node: node(name) as never, delayBinding: true })?.metadata.name;
     expect([on("n1"), on("n2")]).toEqual(["there", undefined]);
     expect(
-      findMatchingVolume(C(), [V("a"), V("b", "2Gi")], { node: node("n1") as never, excluded: new Set(["a"]) })
-        ?.metadata.name,
+      findMatchingVolume(claimWith(), [volumeWith("a"), volumeWith("b", "2Gi")], {
+        node: node("n1") as never,
+        excluded: new Set(["a"]),
+      })?.metadata.name,
     ).toBe("b");
   });
 
@@ -145,7 +171,7 @@ describe("matching PVs to a PVC", () => {
     ["rejects a named PV of another class", { storageClassName: "x" }, {}, "storageClassName does not match"],
     ["rejects a named PV with another volumeMode", { volumeMode: "Block" }, {}, "incompatible volumeMode"],
     ["rejects a named PV without the access mode", { accessModes: ["ReadWriteMany"] }, {}, "incompatible accessMode"],
-  ])("%s", (_, c, v, expected) => expect(volumeMismatch(V("v", "1Gi", v), C(c))).toBe(expected));
+  ])("%s", (_, c, v, expected) => expect(volumeMismatch(volumeWith("v", "1Gi", v), claimWith(c))).toBe(expected));
 
   it.each([
     ["1Gi", 2 ** 30],
@@ -158,80 +184,90 @@ describe("matching PVs to a PVC", () => {
 });
 
 const facts = (
-  over: Partial<ClaimPlanInput> & { all?: PersistentVolume[]; made?: StorageClass[] } = {},
+  over: Partial<ClaimPlanInput> & { all?: PersistentVolume[]; storageClasses?: StorageClass[] } = {},
 ): ClaimPlanInput => ({
   volume: (name) => over.all?.find((v) => v.metadata.name === name),
   candidates: () => over.all ?? [],
-  storageClass: (name) => over.made?.find((c) => c.metadata.name === name),
-  classes: () => over.made ?? [],
+  storageClass: (name) => over.storageClasses?.find((c) => c.metadata.name === name),
+  classes: () => over.storageClasses ?? [],
   waitingPods: () => [],
   ...over,
 });
-const WAIT = S("manual", { volumeBindingMode: "WaitForFirstConsumer" });
+const WAIT = classWith("manual", { volumeBindingMode: "WaitForFirstConsumer" });
 
 describe("binder planning for a PVC", () => {
   it.each<[string, PersistentVolumeClaim, ClaimPlanInput, object]>([
-    ["binds a matching PV", C(), facts({ all: [V("a")] }), { do: "bind" }],
-    ["provisions when no PV matches", C(), facts({ made: [S("manual")] }), { do: "provision", className: "manual" }],
-    ["attempts provisioning even if the class is missing", C(), facts(), { do: "provision", storageClass: undefined }],
+    ["binds a matching PV", claimWith(), facts({ all: [volumeWith("a")] }), { do: "bind" }],
+    [
+      "provisions when no PV matches",
+      claimWith(),
+      facts({ storageClasses: [classWith("manual")] }),
+      { do: "provision", className: "manual" },
+    ],
+    [
+      "attempts provisioning even if the class is missing",
+      claimWith(),
+      facts(),
+      { do: "provision", storageClass: undefined },
+    ],
     [
       "assigns the default class when none is set",
-      C({ storageClassName: undefined }),
-      facts({ made: [S("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
+      claimWith({ storageClassName: undefined }),
+      facts({ storageClasses: [classWith("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
       { do: "assign-class", storageClass: "d" },
     ],
     [
       "does not default an empty storageClassName",
-      C({ storageClassName: "" }),
-      facts({ made: [S("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
+      claimWith({ storageClassName: "" }),
+      facts({ storageClasses: [classWith("d", {}, { "storageclass.kubernetes.io/is-default-class": "true" })] }),
       { do: "pending", event: { reason: "FailedBinding" } },
     ],
     [
       "waits for the first consumer",
-      C(),
-      facts({ made: [WAIT] }),
+      claimWith(),
+      facts({ storageClasses: [WAIT] }),
       { do: "pending", event: { reason: "WaitForFirstConsumer" } },
     ],
     [
       "waits for its pod to be scheduled",
-      C(),
-      facts({ made: [WAIT], waitingPods: () => ["p"] }),
+      claimWith(),
+      facts({ storageClasses: [WAIT], waitingPods: () => ["p"] }),
       { do: "pending", event: { reason: "WaitForPodScheduled", message: "waiting for pod p to be scheduled" } },
     ],
     [
       "lists all pods that wait to be scheduled",
-      C(),
-      facts({ made: [WAIT], waitingPods: () => ["p", "q"] }),
+      claimWith(),
+      facts({ storageClasses: [WAIT], waitingPods: () => ["p", "q"] }),
       { do: "pending", event: { message: "waiting for pods p,q to be scheduled" } },
     ],
     [
       "provisions once a node is selected",
-      C({}, { annotations: { "volume.kubernetes.io/selected-node": "n" } }),
-      facts({ made: [WAIT] }),
+      claimWith({}, { annotations: { "volume.kubernetes.io/selected-node": "n" } }),
+      facts({ storageClasses: [WAIT] }),
       { do: "provision" },
     ],
-    ["stays Pending while the named PV is missing", C({ volumeName: "x" }), facts(), { do: "pending" }],
+    ["stays Pending while the named PV is missing", claimWith({ volumeName: "x" }), facts(), { do: "pending" }],
     [
       "binds a named PV that is pre-bound to it",
-      C({ volumeName: "x" }),
-      facts({ all: [V("x", "1Gi", { claimRef: REF })] }),
+      claimWith({ volumeName: "x" }),
+      facts({ all: [volumeWith("x", "1Gi", { claimRef: REF })] }),
       { do: "bind" },
     ],
     [
       "rebinds a PV that lost its claimRef",
-      C({ volumeName: "x" }, COMPLETED),
-      facts({ all: [V("x")] }),
+      claimWith({ volumeName: "x" }, COMPLETED),
+      facts({ all: [volumeWith("x")] }),
       { do: "bind" },
     ],
     [
       "marks the claim Lost when its PV is deleted",
-      C({ volumeName: "x" }, COMPLETED),
+      claimWith({ volumeName: "x" }, COMPLETED),
       facts(),
       { do: "lost", event: { reason: "ClaimLost" } },
     ],
     [
       "marks a bound claim without volumeName Lost",
-      C({}, COMPLETED),
+      claimWith({}, COMPLETED),
       facts(),
       {
         do: "lost",
@@ -240,8 +276,8 @@ describe("binder planning for a PVC", () => {
     ],
     [
       "marks the claim Lost when its PV is bound to another UID",
-      C({ volumeName: "x" }, COMPLETED),
-      facts({ all: [V("x", "1Gi", { claimRef: { ...REF, uid: "other" } })] }),
+      claimWith({ volumeName: "x" }, COMPLETED),
+      facts({ all: [volumeWith("x", "1Gi", { claimRef: { ...REF, uid: "other" } })] }),
       { do: "lost", event: { reason: "ClaimMisbound" } },
     ],
   ])("%s", (_, c, f, expected) => expect(planClaim(c, f)).toMatchObject(expected));
@@ -249,7 +285,7 @@ describe("binder planning for a PVC", () => {
   it("picks the newest default class, breaking ties by name", () => {
     const mark = { "storageclass.kubernetes.io/is-default-class": "true" };
     const at = (name: string, time: string): StorageClass => ({
-      ...S(name, {}, mark),
+      ...classWith(name, {}, mark),
       metadata: { name, annotations: mark, creationTimestamp: time },
     });
     expect(
@@ -257,18 +293,18 @@ describe("binder planning for a PVC", () => {
         at("b", "2024-01-01T00:00:00Z"),
         at("a", "2024-01-01T00:00:00Z"),
         at("new", "2025-01-01T00:00:00Z"),
-        S("x"),
+        classWith("x"),
       ])?.metadata.name,
     ).toBe("new");
     expect(defaultClass([at("b", "2024-01-01T00:00:00Z"), at("a", "2024-01-01T00:00:00Z")])?.metadata.name).toBe("a");
-    expect(defaultClass([S("x")])).toBeUndefined();
+    expect(defaultClass([classWith("x")])).toBeUndefined();
   });
 
   it("indexes unbound claims by class, by volume name, or as needing a default class", () => {
-    expect(waitingKeys(C())).toEqual(["class:manual"]);
-    expect(waitingKeys(C({ volumeName: "v" }))).toEqual(["volume:v"]);
-    expect(waitingKeys(C({ storageClassName: undefined }))).toEqual(["class:", "no-class"]);
-    expect(waitingKeys(C({}, COMPLETED))).toEqual([]);
+    expect(waitingKeys(claimWith())).toEqual(["class:manual"]);
+    expect(waitingKeys(claimWith({ volumeName: "v" }))).toEqual(["volume:v"]);
+    expect(waitingKeys(claimWith({ storageClassName: undefined }))).toEqual(["class:", "no-class"]);
+    expect(waitingKeys(claimWith({}, COMPLETED))).toEqual([]);
   });
 });
 
@@ -276,20 +312,25 @@ describe("binder planning for a PV", () => {
   const bound = { claimRef: { ...REF, uid: "u" } };
   const provisioned = { annotations: { "pv.kubernetes.io/provisioned-by": "kubernetes.io/host-path" } };
   it.each<[string, PersistentVolume, PersistentVolumeClaim | undefined, object]>([
-    ["marks an unclaimed PV Available", V("v"), undefined, { do: "phase", phase: "Available" }],
+    ["marks an unclaimed PV Available", volumeWith("v"), undefined, { do: "phase", phase: "Available" }],
     [
       "marks a PV pre-bound by name Available",
-      V("v", "1Gi", { claimRef: REF }),
-      C(),
+      volumeWith("v", "1Gi", { claimRef: REF }),
+      claimWith(),
       { do: "phase", phase: "Available" },
     ],
-    ["reclaims a PV whose claim is deleted", V("v", "1Gi", bound), undefined, { do: "reclaim" }],
-    ["reclaims a PV whose claim was recreated", V("v", "1Gi", bound), C({}, { uid: "new" }), { do: "reclaim" }],
-    ["syncs a claim that has no volumeName yet", V("v", "1Gi", bound), C(), { do: "sync-claim" }],
+    ["reclaims a PV whose claim is deleted", volumeWith("v", "1Gi", bound), undefined, { do: "reclaim" }],
+    [
+      "reclaims a PV whose claim was recreated",
+      volumeWith("v", "1Gi", bound),
+      claimWith({}, { uid: "new" }),
+      { do: "reclaim" },
+    ],
+    ["syncs a claim that has no volumeName yet", volumeWith("v", "1Gi", bound), claimWith(), { do: "sync-claim" }],
     [
       "reports a volumeMode mismatch",
-      V("v", "1Gi", bound),
-      C({ volumeMode: "Block" }),
+      volumeWith("v", "1Gi", bound),
+      claimWith({ volumeMode: "Block" }),
       {
         do: "mismatch",
         claimEvent: {
@@ -300,26 +341,35 @@ describe("binder planning for a PV", () => {
     ],
     [
       "marks the PV Bound when the claim refers back to it",
-      V("v", "1Gi", bound),
-      C({ volumeName: "v" }),
+      volumeWith("v", "1Gi", bound),
+      claimWith({ volumeName: "v" }),
       { do: "phase", phase: "Bound" },
     ],
-    ["unbinds a PV whose claim is bound elsewhere", V("v", "1Gi", bound), C({ volumeName: "w" }), { do: "unbind" }],
+    [
+      "unbinds a PV whose claim is bound elsewhere",
+      volumeWith("v", "1Gi", bound),
+      claimWith({ volumeName: "w" }),
+      { do: "unbind" },
+    ],
     [
       "reclaims a provisioned PV whose claim is bound elsewhere",
-      V("v", "1Gi", { ...bound, persistentVolumeReclaimPolicy: "Delete" }, provisioned),
-      C({ volumeName: "w" }),
+      volumeWith("v", "1Gi", { ...bound, persistentVolumeReclaimPolicy: "Delete" }, provisioned),
+      claimWith({ volumeName: "w" }),
       { do: "reclaim" },
     ],
   ])("%s", (_, v, c, expected) => expect(planVolume(v, c)).toMatchObject(expected));
 
   it("treats a PV as released when its claim is deleted or bound elsewhere", () => {
     expect(
-      [undefined, C({}, { uid: "x" }), C({ volumeName: "w" }), C({ volumeName: "v" }), C()].map((c) =>
-        isVolumeReleased(V("v", "1Gi", bound), c),
-      ),
+      [
+        undefined,
+        claimWith({}, { uid: "x" }),
+        claimWith({ volumeName: "w" }),
+        claimWith({ volumeName: "v" }),
+        claimWith(),
+      ].map((c) => isVolumeReleased(volumeWith("v", "1Gi", bound), c)),
     ).toEqual([true, true, true, false, false]);
-    expect(isVolumeReleased(V("v", "1Gi", { claimRef: REF }), undefined)).toBe(false);
+    expect(isVolumeReleased(volumeWith("v", "1Gi", { claimRef: REF }), undefined)).toBe(false);
   });
 
   it.each<[string, string | undefined, string, string[], string[] | undefined]>([
@@ -355,7 +405,9 @@ describe("binder planning for a PV", () => {
     ["adds no finalizer to an externally provisioned PV", "csi.example.com", "Delete", [], undefined],
   ])("%s", (_, by, policy, now, next) => {
     const metadata = { finalizers: now, ...(by && { annotations: { "pv.kubernetes.io/provisioned-by": by } }) };
-    expect(deletionFinalizers(V("v", "1Gi", { persistentVolumeReclaimPolicy: policy }, metadata))).toEqual(next);
+    expect(deletionFinalizers(volumeWith("v", "1Gi", { persistentVolumeReclaimPolicy: policy }, metadata))).toEqual(
+      next,
+    );
   });
 
   it("keeps the migrated-to annotation in line with the provisioner", () => {
@@ -415,7 +467,7 @@ describe("PVC and PV protection", () => {
       [user(ephemeral)],
       "remove",
     ],
-  ])("%s", (_, metadata, pods, expected) => expect(planClaimProtection(C({}, metadata), pods)).toBe(expected));
+  ])("%s", (_, metadata, pods, expected) => expect(planClaimProtection(claimWith({}, metadata), pods)).toBe(expected));
 
   it.each([
     ["Bound", "leave"],
@@ -424,7 +476,7 @@ describe("PVC and PV protection", () => {
   ])("decides for a terminating %s PV to %s the finalizer", (phase, expected) =>
     expect(
       planVolumeProtection(
-        V(
+        volumeWith(
           "v",
           "1Gi",
           {},
@@ -439,7 +491,7 @@ describe("PVC and PV protection", () => {
 describe("simulated storage drivers", () => {
   const zoned = node("n1", { labels: { "topology.kubernetes.io/zone": "z1", "topology.gke.io/zone": "z1" } });
   const request = (provisioner: string, size = "1500M") => ({
-    claim: C(
+    claim: claimWith(
       { resources: { requests: { storage: size } } },
       { annotations: { "volume.kubernetes.io/selected-node": "n1" } },
     ),
@@ -489,14 +541,21 @@ describe("simulated storage drivers", () => {
   it("provisions only annotated unbound claims, and with WaitForFirstConsumer only after node selection", () => {
     const asked = { "volume.kubernetes.io/storage-provisioner": "ebs.csi.aws.com" };
     const wait = storageClass("s", "ebs.csi.aws.com", { volumeBindingMode: "WaitForFirstConsumer" }) as StorageClass;
-    expect(driverForClaim(drivers, C(), S("s"))).toBeUndefined();
-    expect(driverForClaim(drivers, C({}, { annotations: asked }), S("s"))?.name).toBe("ebs.csi.aws.com");
-    expect(driverForClaim(drivers, C({}, { annotations: asked }), wait)).toBeUndefined();
+    expect(driverForClaim(drivers, claimWith(), classWith("s"))).toBeUndefined();
+    expect(driverForClaim(drivers, claimWith({}, { annotations: asked }), classWith("s"))?.name).toBe(
+      "ebs.csi.aws.com",
+    );
+    expect(driverForClaim(drivers, claimWith({}, { annotations: asked }), wait)).toBeUndefined();
     expect(
-      driverForClaim(drivers, C({}, { annotations: { ...asked, "volume.kubernetes.io/selected-node": "n" } }), wait)
-        ?.name,
+      driverForClaim(
+        drivers,
+        claimWith({}, { annotations: { ...asked, "volume.kubernetes.io/selected-node": "n" } }),
+        wait,
+      )?.name,
     ).toBe("ebs.csi.aws.com");
-    expect(driverForClaim(drivers, C({ volumeName: "v" }, { annotations: asked }), S("s"))).toBeUndefined();
+    expect(
+      driverForClaim(drivers, claimWith({ volumeName: "v" }, { annotations: asked }), classWith("s")),
+    ).toBeUndefined();
   });
 
   it.each([

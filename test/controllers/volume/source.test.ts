@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import { Cluster, claim, node, pod, storageClass, withClaim } from "./support.js";
+import { claim, FakeVolumeCluster, node, pod, storageClass, withClaim } from "./support.js";
 
 const CLASSES = {
   disk: "pd.csi.storage.gke.io",
@@ -16,10 +16,10 @@ const SNAPSHOT = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", 
 const copyOf = (name: string): object => ({ dataSource: { kind: "PersistentVolumeClaim", name } });
 
 describe("a PVC with a data source", () => {
-  let cluster: Cluster;
+  let cluster: FakeVolumeCluster;
   let dir: string;
   beforeEach(async () => {
-    cluster = new Cluster();
+    cluster = new FakeVolumeCluster();
     dir = await cluster.volumesDir();
     cluster.start(createVolumeController({ volumesDir: dir }));
     for (const [name, provisioner] of Object.entries(CLASSES))
@@ -27,7 +27,12 @@ describe("a PVC with a data source", () => {
   });
   afterEach(() => cluster.close());
 
-  const ask = async (name: string, storageClassName: string, spec: object = {}, size?: string): Promise<void> => {
+  const createClaim = async (
+    name: string,
+    storageClassName: string,
+    spec: object = {},
+    size?: string,
+  ): Promise<void> => {
     cluster.create("persistentvolumeclaims", claim(name, size, { storageClassName, ...spec }));
     await cluster.settle();
   };
@@ -40,7 +45,7 @@ describe("a PVC with a data source", () => {
       ?.replace(/^ProvisioningFailed: failed to provision volume with StorageClass "\w+": /, "");
 
   it("gets an independent copy of the source PVC's files and their ownership", async () => {
-    await ask("src", "disk");
+    await createClaim("src", "disk");
     await writeFile(join(folderOf("src"), "file"), "precious");
     await chmod(join(folderOf("src"), "file"), 0o640);
     await symlink("/etc/passwd", join(folderOf("src"), "link"));
@@ -48,7 +53,7 @@ describe("a PVC with a data source", () => {
       join(dir, `.${cluster.get("persistentvolumeclaims", "src").spec.volumeName}.owners`),
       '["file",999,999,416]\n',
     );
-    await ask("copy", "disk", copyOf("src"), "2Gi");
+    await createClaim("copy", "disk", copyOf("src"), "2Gi");
     expect(phase("copy")).toBe("Bound");
     await writeFile(join(folderOf("src"), "file"), "spoilt");
     expect(await readFile(join(folderOf("copy"), "file"), "utf8")).toBe("precious");
@@ -113,27 +118,27 @@ describe("a PVC with a data source", () => {
       "rpc error: code = InvalidArgument desc = Volume capabilities not supported",
     ],
   ])("stays Pending with an Event for %s", async (_, storageClassName, spec, message) => {
-    await ask("src", "disk");
-    await ask("c", storageClassName, spec);
+    await createClaim("src", "disk");
+    await createClaim("c", storageClassName, spec);
     expect(phase("c")).toBe("Pending");
     expect(refusal("c")).toBe(message);
   });
 
   it("waits for its source to exist, and must be at least as large", async () => {
-    await ask("copy", "disk", copyOf("src"), "1Gi");
+    await createClaim("copy", "disk", copyOf("src"), "1Gi");
     expect(phase("copy")).toBe("Pending");
-    await ask("src", "disk", {}, "1Gi");
+    await createClaim("src", "disk", {}, "1Gi");
     expect(phase("copy")).toBe("Bound");
-    await ask("large", "disk", {}, "3Gi");
-    await ask("small", "disk", copyOf("large"), "2Gi");
+    await createClaim("large", "disk", {}, "3Gi");
+    await createClaim("small", "disk", copyOf("large"), "2Gi");
     expect(refusal("small")).toContain(
       "new PVC request must be greater than or equal in size to the specified PVC data source, requested 2147483648 but source is 3221225472",
     );
   });
 
   it("cannot copy a volume with an in-tree source, such as those of EKS's gp2", async () => {
-    await ask("src", "gp2");
-    await ask("copy", "gp2", copyOf("src"));
+    await createClaim("src", "gp2");
+    await createClaim("copy", "gp2", copyOf("src"));
     expect(refusal("copy")).toBe(`${getting("src")}claim in dataSource not bound or invalid`);
   });
 
@@ -143,10 +148,10 @@ describe("a PVC with a data source", () => {
     cluster.create("nodes", node("near", { labels: { ...zone("a"), at: "near" } }));
     cluster.create("nodes", node("far", { labels: { ...zone("b"), at: "far" } }));
     cluster.create("storageclasses", storageClass("late", CLASSES.disk, { volumeBindingMode: "WaitForFirstConsumer" }));
-    await ask("src", "late");
+    await createClaim("src", "late");
     cluster.create("pods", pod("writer", withClaim("src", { nodeSelector: { at: "near" } })));
     await cluster.settle();
-    await ask("copy", "late", copyOf("src"));
+    await createClaim("copy", "late", copyOf("src"));
     // the writer pod makes the scheduler try the far node first
     cluster.create("pods", pod("reader", withClaim("copy")));
     await cluster.settle();
@@ -161,7 +166,7 @@ describe("a PVC with a data source", () => {
   });
 
   it("waits for an external populator if the source kind is unknown", async () => {
-    await ask("c", "disk", { dataSourceRef: { apiGroup: "example.com", kind: "Backup", name: "b" } });
+    await createClaim("c", "disk", { dataSourceRef: { apiGroup: "example.com", kind: "Backup", name: "b" } });
     expect(phase("c")).toBe("Pending");
     expect(cluster.events("c")).toContain("Provisioning: Assuming an external populator will provision the volume");
     expect(refusal("c")).toBeUndefined();

@@ -72,7 +72,7 @@ class Table implements Informer<KubeObject> {
   }
 }
 
-export class Cluster {
+export class FakeVolumeCluster {
   readonly clock: ManualClock = manualClock(Date.UTC(2024, 0, 1));
   readonly activity = createActivity();
   readonly context: ControllerContext;
@@ -119,7 +119,7 @@ export class Cluster {
   }
 
   get(resource: string, name: string, namespace = "default"): KubeObject {
-    return this.must(resource, namespace, name);
+    return this.mustGet(resource, namespace, name);
   }
   find(resource: string, name: string, namespace = "default"): KubeObject | undefined {
     return this.table(resource).get(CLUSTER.has(resource) ? "" : namespace, name);
@@ -136,28 +136,28 @@ export class Cluster {
     object: Partial<KubeObject> & { metadata: KubeObject["metadata"] },
     namespace = "default",
   ): KubeObject {
-    const made = clone(object) as KubeObject;
+    const created = clone(object) as KubeObject;
     const ns = CLUSTER.has(resource) ? "" : namespace;
-    if (ns) made.metadata.namespace = ns;
-    const name = made.metadata.name ?? "";
+    if (ns) created.metadata.namespace = ns;
+    const name = created.metadata.name ?? "";
     if (this.table(resource).get(ns, name)) throw alreadyExists({ group: "", resource }, name);
-    made.metadata.uid = `uid-${++this.revision}`;
-    made.metadata.creationTimestamp = new Date(this.clock.now()).toISOString();
-    made.metadata.generation = 1;
+    created.metadata.uid = `uid-${++this.revision}`;
+    created.metadata.creationTimestamp = new Date(this.clock.now()).toISOString();
+    created.metadata.generation = 1;
     const protection = PROTECTION[resource];
-    if (protection) made.metadata.finalizers = [...(made.metadata.finalizers ?? []), protection];
-    if (resource === "persistentvolumes") made.status = { phase: "Pending" };
-    if (resource === "persistentvolumeclaims" || resource === "pods") made.status ??= { phase: "Pending" };
-    return this.store(resource, made);
+    if (protection) created.metadata.finalizers = [...(created.metadata.finalizers ?? []), protection];
+    if (resource === "persistentvolumes") created.status = { phase: "Pending" };
+    if (resource === "persistentvolumeclaims" || resource === "pods") created.status ??= { phase: "Pending" };
+    return this.store(resource, created);
   }
   /** A user's write of spec, metadata or status. */
   change(resource: string, name: string, edit: (object: KubeObject) => void, namespace = "default"): KubeObject {
-    const object = clone(this.must(resource, namespace, name));
+    const object = clone(this.mustGet(resource, namespace, name));
     edit(object);
     return this.store(resource, object);
   }
   delete(resource: string, name: string, namespace = "default"): void {
-    const object = clone(this.must(resource, namespace, name));
+    const object = clone(this.mustGet(resource, namespace, name));
     if (!object.metadata.finalizers?.length) {
       this.table(resource).put(`${CLUSTER.has(resource) ? "" : namespace}/${name}`, undefined);
       return;
@@ -175,7 +175,7 @@ export class Cluster {
     }
     return table;
   }
-  private must(resource: string, namespace: string, name: string): KubeObject {
+  private mustGet(resource: string, namespace: string, name: string): KubeObject {
     const object = this.table(resource).get(CLUSTER.has(resource) ? "" : namespace, name);
     if (!object) throw notFound({ group: "", resource }, name);
     return object;
@@ -192,7 +192,7 @@ export class Cluster {
       throw new Error("not in this fake");
     };
     return {
-      get: async (ns, name) => this.must(resource, ns, name),
+      get: async (ns, name) => this.mustGet(resource, ns, name),
       list: unused,
       update: unused,
       updateStatus: unused,
@@ -203,7 +203,7 @@ export class Cluster {
       },
       modify: async (ns, name, change, options) => {
         await Promise.resolve();
-        const current = this.must(resource, ns, name);
+        const current = this.mustGet(resource, ns, name);
         const next = change(current);
         if (!next) return current;
         this.writes.push(`${options?.subresource || "modify"} ${resource} ${name}`);

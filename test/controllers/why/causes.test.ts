@@ -4,7 +4,7 @@ import { inEnglish } from "../../../client/component/phrase.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { explainRequest } from "../../../controllers/certificates/explanations.js";
 import type { Fixture } from "../../support/fixture.js";
-import { claim, pod, Stage, set, still, storageClass } from "./support.js";
+import { claim, pod, startManualCluster, storageClass, TestNamespace, workload } from "./support.js";
 
 const mounted = (name: string, volume: object, spec: object = {}) =>
   pod(name, {
@@ -28,18 +28,18 @@ const autoscaler = (name: string) => ({
 
 describe("mockube why: root causes", () => {
   let cluster: Cluster;
-  let stage: Stage;
+  let stage: TestNamespace;
   let count = 0;
   beforeAll(async () => {
-    cluster = await still();
+    cluster = await startManualCluster();
   });
   afterAll(() => cluster.stop());
   const open = async (...objects: readonly Record<string, unknown>[]): Promise<void> => {
-    stage = await Stage.open(cluster, `causes-${++count}`);
-    await stage.make(...objects);
+    stage = await TestNamespace.open(cluster, `causes-${++count}`);
+    await stage.create(...objects);
   };
   /** The printed lines, without the reporting component and the duration. */
-  const told = async (object: string): Promise<string[]> => {
+  const explain = async (object: string): Promise<string[]> => {
     const { text } = await cluster.why(object, { namespace: stage.namespace });
     return text
       .split("\n")
@@ -56,25 +56,25 @@ describe("mockube why: root causes", () => {
       pod("pull", { image: "nginx:does-not-exist", spec: { imagePullSecrets: [{ name: "regcred" }] } }),
       pod("never", { spec: { containers: [{ name: "c", image: "other:1.0", imagePullPolicy: "Never" }] } }),
     );
-    await stage.pass(1);
-    const [volume, ...after] = await told("pod/volume");
+    await stage.advanceSeconds(1);
+    const [volume, ...after] = await explain("pod/volume");
     expect(volume).toMatch(
       /^volume is not Ready: its volume v cannot be mounted: configmap "absent" not found, next try in \d+ s$/,
     );
     expect(after[0]).toContain("`kubectl create configmap absent -n NAMESPACE`");
-    expect((await told("pod/several"))[0]).toContain('[configmap "one" not found, secret "two" not found]');
-    expect((await told("pod/env")).slice(0, 2)).toEqual([
+    expect((await explain("pod/several"))[0]).toContain('[configmap "one" not found, secret "two" not found]');
+    expect((await explain("pod/env")).slice(0, 2)).toEqual([
       expect.stringMatching(
         /^env is not Ready: its container is in CreateContainerConfigError: secret "absent" not found, next try in \d+ s$/,
       ),
       expect.stringContaining("`kubectl create secret generic absent -n NAMESPACE`"),
     ]);
-    const [pull, way] = await told("pod/pull");
+    const [pull, way] = await explain("pod/pull");
     expect(pull).toMatch(
       /^pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
     );
     expect(way).toContain("create the pull secret");
-    expect(await told("pod/never")).toContain("  fix: load the image: `mockube image load other:1.0`");
+    expect(await explain("pod/never")).toContain("  fix: load the image: `mockube image load other:1.0`");
   });
 
   it("names the missing PV when a pod and its claim wait for each other", async () => {
@@ -87,12 +87,12 @@ describe("mockube why: root causes", () => {
       "claim data is not bound: class by-hand does not provision volumes, and no available volume matches (provisioner kubernetes.io/no-provisioner)";
     const way = "  fix: create a PersistentVolume of class by-hand with 1Gi or more, on a node that the pod can use";
     const pending = "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind";
-    expect((await told("pod/user")).slice(0, 3)).toEqual([
+    expect((await explain("pod/user")).slice(0, 3)).toEqual([
       cause,
       way,
       `  effect: user is not scheduled: ${pending} (VolumeBinding)`,
     ]);
-    expect((await told("pvc/data")).slice(0, 2)).toEqual([cause, way]);
+    expect((await explain("pvc/data")).slice(0, 2)).toEqual([cause, way]);
   });
 
   it("explains a WaitForFirstConsumer claim whose pod bypasses the scheduler", async () => {
@@ -101,7 +101,7 @@ describe("mockube why: root causes", () => {
       claim("data", { storageClassName: "later" }),
       using("fixed", "data", { nodeName: "node-1" }),
     );
-    expect((await told("pvc/data"))[0]).toBe(
+    expect((await explain("pvc/data"))[0]).toBe(
       "claim data is not bound: it gets a volume when the scheduler places a pod that uses it, but fixed bypasses the scheduler (spec.nodeName)",
     );
     expect((await stage.why("pod/fixed"))[0]).toContain(
@@ -115,15 +115,15 @@ describe("mockube why: root causes", () => {
       storageClass("none", "example.com/x"),
       claim("data", { storageClassName: "none" }),
     );
-    expect(await told("pod/slow")).toContain(
+    expect(await explain("pod/slow")).toContain(
       "  time is paused in this cluster (--clock manual): mockube clock advance 30s",
     );
-    expect(await told("pvc/data")).toContain(
+    expect(await explain("pvc/data")).toContain(
       "  time is paused in this cluster (--clock manual): mockube clock advance 60s",
     );
     expect((await cluster.why("pod/slow", { namespace: stage.namespace })).timeStandsStill).toBe(true);
-    await stage.pass(30);
-    expect(await told("pod/slow")).toEqual(["slow is ready (Running)"]);
+    await stage.advanceSeconds(30);
+    expect(await explain("pod/slow")).toEqual(["slow is ready (Running)"]);
   });
 
   it("explains missing external addresses and Ingress backends", async () => {
@@ -138,30 +138,30 @@ describe("mockube why: root causes", () => {
         spec: { ingressClassName: "nginx", rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }] },
       },
     );
-    expect((await told("svc/web"))[0]).toBe(
+    expect((await explain("svc/web"))[0]).toBe(
       "service web has no external address: a cloud provider creates load balancers, and none runs in this cluster (type LoadBalancer)",
     );
-    expect((await told("ing/web")).filter((line) => !line.startsWith(" "))).toEqual([
+    expect((await explain("ing/web")).filter((line) => !line.startsWith(" "))).toEqual([
       "ingress web has a backend that does not exist: there is no service shop (spec.rules)",
       "ingress web has no external address: no ingress controller runs in this cluster (ingressClassName nginx)",
     ]);
     const status = { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } };
     await stage.patch("Service", "web", status, "status");
-    expect(await told("svc/web")).toEqual(["service web is ready"]);
+    expect(await explain("svc/web")).toEqual(["service web is ready"]);
   });
 
   it("explains an HPA without metrics or without a target", async () => {
-    await open(set("Deployment", "web"), autoscaler("web"), autoscaler("gone"));
-    expect((await told("hpa/web"))[0]).toBe(
+    await open(workload("Deployment", "web"), autoscaler("web"), autoscaler("gone"));
+    expect((await explain("hpa/web"))[0]).toBe(
       "horizontalpodautoscaler web does not scale: its controller has not looked at it yet (it does so every 15 s)",
     );
-    await stage.pass(16);
-    const [web, way] = await told("hpa/web");
+    await stage.advanceSeconds(16);
+    const [web, way] = await explain("hpa/web");
     expect(web).toBe(
       "horizontalpodautoscaler web does not scale: nothing in this cluster serves metrics, so it only keeps deployment web between 1 and 5 replicas (FailedGetResourceMetric)",
     );
     expect(way).toContain("kubectl scale deployment/web -n NAMESPACE --replicas=5");
-    expect((await told("hpa/gone"))[0]).toContain('deployments.apps "gone" not found (FailedGetScale)');
+    expect((await explain("hpa/gone"))[0]).toContain('deployments.apps "gone" not found (FailedGetScale)');
   });
 
   it("explains idle or blocked DaemonSets, PodDisruptionBudgets and CronJobs", async () => {
@@ -180,20 +180,20 @@ describe("mockube why: root causes", () => {
       },
       { kind: "CronJob", metadata: { name: "nightly" }, spec: { schedule: "0 0 * * *", jobTemplate: { spec: job } } },
     );
-    await stage.pass(1);
-    expect((await told("ds/ds"))[0]).toBe(
+    await stage.advanceSeconds(1);
+    expect((await explain("ds/ds"))[0]).toBe(
       "daemonset ds has no pods: its pods cannot run on any node (nodeSelector, affinity, taints)",
     );
-    expect((await told("pdb/all"))[0]).toBe(
+    expect((await explain("pdb/all"))[0]).toBe(
       "poddisruptionbudget all allows no evictions: 1 of its 1 pods is healthy, and 1 must be (minAvailable 1)",
     );
-    expect((await told("cj/nightly"))[0]).toMatch(
+    expect((await explain("cj/nightly"))[0]).toMatch(
       /^cronjob nightly has no running job: it is not time for its next job yet, next job in .* \(schedule 0 0 \* \* \*\)$/,
     );
     await stage.patch("DaemonSet", "ds", {
       spec: { template: { spec: { nodeSelector: null, containers: [{ name: "c", image: "nginx:does-not-exist" }] } } },
     });
-    await stage.pass(1);
+    await stage.advanceSeconds(1);
     expect((await stage.why("ds/ds"))[0]).toMatch(
       /^daemonset ds has 0 of 3 pods available: .* are not Ready\. ds-\w+'s container is in ImagePullBackOff/,
     );
@@ -202,20 +202,20 @@ describe("mockube why: root causes", () => {
   it("names the finalizer that blocks a namespace's deletion, and how to remove it", async () => {
     await open({ ...pod("held"), metadata: { name: "held", finalizers: ["example.com/x"] } });
     await stage.remove("Namespace", stage.namespace);
-    await stage.pass(2);
-    expect(await told(`ns/${stage.namespace}`)).toContain(
+    await stage.advanceSeconds(2);
+    expect(await explain(`ns/${stage.namespace}`)).toContain(
       `  fix: run the controller of that finalizer, or skip its cleanup: \`kubectl patch pod/held -n NAMESPACE --type=merge -p '{"metadata":{"finalizers":null}}'\``,
     );
   });
 
   it("explains a pod creation rejected for a missing ServiceAccount or a quota", async () => {
-    await open(set("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
-    expect((await told("deploy/web"))[1]).toContain("`kubectl create serviceaccount ghost -n NAMESPACE`");
+    await open(workload("Deployment", "web", { spec: { serviceAccountName: "ghost" } }));
+    expect((await explain("deploy/web"))[1]).toContain("`kubectl create serviceaccount ghost -n NAMESPACE`");
     await open(
       { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "0" } } },
-      set("StatefulSet", "web", {}, { replicas: 1 }),
+      workload("StatefulSet", "web", {}, { replicas: 1 }),
     );
-    expect((await told("sts/web"))[1]).toContain("raise the quota: `kubectl edit resourcequota/few");
+    expect((await explain("sts/web"))[1]).toContain("raise the quota: `kubectl edit resourcequota/few");
   });
 
   it("explains a deferred pod resize", async () => {
@@ -225,8 +225,8 @@ describe("mockube why: root causes", () => {
       });
     await open(taking("big", "1"), taking("other", "20"));
     await stage.patch("Pod", "big", taking("big", "20"), "resize");
-    await stage.pass(5);
-    const [big, way] = await told("pod/big");
+    await stage.advanceSeconds(5);
+    const [big, way] = await explain("pod/big");
     expect(big).toMatch(/^big is not resized: .*cpu.* \(Deferred\)$/);
     expect(way).toBe("  fix: request less, or move other pods off its node");
   });

@@ -31,7 +31,7 @@ function templateAt(text: string, from: number): { readonly template: string; re
   }
 }
 
-const said = new Set(
+const phrases = new Set(
   ["controllers", "kubelet", "cluster"]
     .flatMap((folder) => projectFiles(folder))
     .flatMap((file) => {
@@ -43,12 +43,12 @@ const placesIn = (text: string): string[] => [...new Set(text.match(/\{\d\}/g))]
 
 describe("Korean translation of mockube why", () => {
   it("covers every phrase in the source code", () => {
-    expect(said.size).toBeGreaterThan(200);
+    expect(phrases.size).toBeGreaterThan(200);
     const hasWords = (template: string): boolean => /\p{L}/u.test(template.replace(/\{\d\}/g, ""));
-    expect([...said].filter((template) => hasWords(template) && !(template in KOREAN))).toEqual([]);
+    expect([...phrases].filter((template) => hasWords(template) && !(template in KOREAN))).toEqual([]);
   });
   it("has no unused entries, apart from kind names", () => {
-    expect(Object.keys(KOREAN).filter((template) => !said.has(template) && !/^[a-z]+$/.test(template))).toEqual([]);
+    expect(Object.keys(KOREAN).filter((template) => !phrases.has(template) && !/^[a-z]+$/.test(template))).toEqual([]);
   });
   it("uses only placeholders that the English phrase has", () => {
     for (const [english, korean] of Object.entries(KOREAN))

@@ -1,17 +1,27 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { claim, mounting, pod, Stage, set, still, storageClass, tell, volume } from "./support.js";
+import {
+  claim,
+  pod,
+  simulateAnnotation,
+  startManualCluster,
+  storageClass,
+  TestNamespace,
+  volume,
+  withClaim,
+  workload,
+} from "./support.js";
 
 interface Situation {
   readonly name: string;
   /** Sets up the situation. */
-  play(stage: Stage): Promise<void>;
+  play(stage: TestNamespace): Promise<void>;
   /** The expected explanation of each object. */
   readonly says: Readonly<Record<string, readonly string[]>>;
 }
 
-const crashing = { annotations: tell("exit", "1") };
-const never = { annotations: tell("ready", "never") };
+const crashing = { annotations: simulateAnnotation("exit", "1") };
+const never = { annotations: simulateAnnotation("ready", "never") };
 const image = (name: string) => ({ template: { spec: { containers: [{ name: "nginx", image: name }] } } });
 const service = (name: string, spec: object) => ({
   kind: "Service",
@@ -34,8 +44,8 @@ const SETS: readonly Situation[] = [
   {
     name: "a StatefulSet blocked by a crashing pod",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", crashing));
-      await stage.pass(5);
+      await stage.create(workload("StatefulSet", "web", crashing));
+      await stage.advanceSeconds(5);
     },
     says: {
       "pod/web-0": ["web-0 is not Ready: its container is in CrashLoopBackOff, next try in 5 s (restartPolicy Always)"],
@@ -53,9 +63,9 @@ const SETS: readonly Situation[] = [
   {
     name: "a StatefulSet stuck after a rollback",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", { image: "nginx:does-not-exist" }));
+      await stage.create(workload("StatefulSet", "web", { image: "nginx:does-not-exist" }));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:1.27") });
-      await stage.pass(1);
+      await stage.advanceSeconds(1);
     },
     says: {
       "pod/web-0": [
@@ -66,9 +76,9 @@ const SETS: readonly Situation[] = [
   {
     name: "an update blocked by an unready pod",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web"));
+      await stage.create(workload("StatefulSet", "web"));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:no-such") });
-      await stage.pass(1);
+      await stage.advanceSeconds(1);
     },
     says: {
       "sts/web": [
@@ -83,7 +93,7 @@ const SETS: readonly Situation[] = [
   {
     name: "an update held by a partition",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web"));
+      await stage.create(workload("StatefulSet", "web"));
       await stage.patch("StatefulSet", "web", {
         spec: { updateStrategy: { rollingUpdate: { partition: 2 } }, ...image("nginx:1.28") },
       });
@@ -99,7 +109,7 @@ const SETS: readonly Situation[] = [
   {
     name: "an update held by OnDelete",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", {}, { updateStrategy: { type: "OnDelete" } }));
+      await stage.create(workload("StatefulSet", "web", {}, { updateStrategy: { type: "OnDelete" } }));
       await stage.patch("StatefulSet", "web", { spec: image("nginx:1.28") });
     },
     says: {
@@ -110,8 +120,8 @@ const SETS: readonly Situation[] = [
   {
     name: "a wait for minReadySeconds",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", {}, { minReadySeconds: 60 }));
-      await stage.pass(1);
+      await stage.create(workload("StatefulSet", "web", {}, { minReadySeconds: 60 }));
+      await stage.advanceSeconds(1);
     },
     says: {
       "pod/web-1": [
@@ -122,7 +132,7 @@ const SETS: readonly Situation[] = [
   {
     name: "a scale-down blocked by an unready pod",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web"));
+      await stage.create(workload("StatefulSet", "web"));
       await stage.patch("Pod", "web-0", { status: { conditions: [{ type: "Ready", status: "False" }] } }, "status");
       await stage.patch("StatefulSet", "web", { spec: { replicas: 1 } });
     },
@@ -135,7 +145,7 @@ const SETS: readonly Situation[] = [
   {
     name: "an incomplete Parallel StatefulSet",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", never, { podManagementPolicy: "Parallel", replicas: 2 }));
+      await stage.create(workload("StatefulSet", "web", never, { podManagementPolicy: "Parallel", replicas: 2 }));
     },
     says: {
       "sts/web": [
@@ -146,9 +156,9 @@ const SETS: readonly Situation[] = [
   {
     name: "a pod rejected by a quota",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         { kind: "ResourceQuota", metadata: { name: "few" }, spec: { hard: { pods: "1" } } },
-        set("StatefulSet", "web"),
+        workload("StatefulSet", "web"),
       );
     },
     says: {
@@ -159,7 +169,7 @@ const SETS: readonly Situation[] = [
   },
   {
     name: "a healthy StatefulSet",
-    play: (stage) => stage.make(set("StatefulSet", "web")),
+    play: (stage) => stage.create(workload("StatefulSet", "web")),
     says: {
       "sts/web": ["statefulset web is ready (3 of 3 pods)"],
       "statefulsets.apps/web": ["statefulset web is ready (3 of 3 pods)"],
@@ -171,7 +181,7 @@ const VOLUMES: readonly Situation[] = [
   {
     name: "claims that are not bound",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         storageClass("wait", "ebs.csi.aws.com", { volumeBindingMode: "WaitForFirstConsumer" }),
         storageClass("outside", "example.com/x"),
         claim("none"),
@@ -179,7 +189,7 @@ const VOLUMES: readonly Situation[] = [
         claim("later", { storageClassName: "wait" }),
         claim("out", { storageClassName: "outside" }),
         claim("named", { storageClassName: "", volumeName: "absent" }),
-        pod("user", { spec: mounting("out") }),
+        pod("user", { spec: withClaim("out") }),
       );
     },
     says: {
@@ -203,7 +213,7 @@ const VOLUMES: readonly Situation[] = [
     name: "a StatefulSet pod blocked by its PVC",
     async play(stage) {
       const data = { metadata: { name: "data" }, spec: claim("data").spec };
-      await stage.make(set("StatefulSet", "web", {}, { volumeClaimTemplates: [data] }));
+      await stage.create(workload("StatefulSet", "web", {}, { volumeClaimTemplates: [data] }));
     },
     says: {
       "pod/web-1": [
@@ -214,10 +224,10 @@ const VOLUMES: readonly Situation[] = [
   {
     name: "terminating volumes that are in use",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         volume("used", { storageClassName: "used" }),
         claim("data", { storageClassName: "used" }),
-        pod("user", { spec: mounting("data") }),
+        pod("user", { spec: withClaim("data") }),
       );
       await stage.remove("PersistentVolumeClaim", "data");
       await stage.remove("PersistentVolume", "used");
@@ -232,12 +242,12 @@ const VOLUMES: readonly Situation[] = [
   {
     name: "Released and unused PVs, and Lost PVCs",
     async play(stage) {
-      await stage.make(volume("kept", { storageClassName: "kept" }), claim("kept", { storageClassName: "kept" }));
+      await stage.create(volume("kept", { storageClassName: "kept" }), claim("kept", { storageClassName: "kept" }));
       await stage.remove("PersistentVolumeClaim", "kept");
-      await stage.make(volume("lost", { storageClassName: "lost" }), claim("lost", { storageClassName: "lost" }));
+      await stage.create(volume("lost", { storageClassName: "lost" }), claim("lost", { storageClassName: "lost" }));
       await stage.remove("PersistentVolume", "lost");
       await stage.patch("PersistentVolume", "lost", { metadata: { finalizers: null } });
-      await stage.make(
+      await stage.create(
         volume("free", { storageClassName: "free" }),
         volume("reserved", { storageClassName: "", claimRef: { namespace: stage.namespace, name: "absent" } }),
       );
@@ -260,7 +270,7 @@ const OTHERS: readonly Situation[] = [
     name: "unschedulable pods",
     async play(stage) {
       const big = [{ name: "c", image: "nginx", resources: { requests: { cpu: "100" } } }];
-      await stage.make(
+      await stage.create(
         pod("big", { spec: { containers: big } }),
         pod("gated", { spec: { schedulingGates: [{ name: "example.com/later" }] } }),
         pod("foreign", { spec: { schedulerName: "mine" } }),
@@ -275,15 +285,15 @@ const OTHERS: readonly Situation[] = [
   {
     name: "scheduled pods that are not Ready",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         pod("init", { spec: { initContainers: [{ name: "setup", image: "busybox:not-found" }] } }),
-        pod("slow", { annotations: tell("ready", "30s") }),
+        pod("slow", { annotations: simulateAnnotation("ready", "30s") }),
         pod("gate", { spec: { readinessGates: [{ conditionType: "example.com/up" }] } }),
-        pod("over", { annotations: tell("exit", "3 after 1s"), spec: { restartPolicy: "Never" } }),
+        pod("over", { annotations: simulateAnnotation("exit", "3 after 1s"), spec: { restartPolicy: "Never" } }),
         { ...pod("held"), metadata: { name: "held", finalizers: ["example.com/x"] } },
       );
       await stage.remove("Pod", "held");
-      await stage.pass(10);
+      await stage.advanceSeconds(10);
     },
     says: {
       "pod/init": ["init is not Ready: its init container setup is in ImagePullBackOff, next try in 20 s"],
@@ -298,7 +308,7 @@ const OTHERS: readonly Situation[] = [
   {
     name: "services without endpoints",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         pod("a", never),
         service("unready", { selector: { app: "a" } }),
         service("lonely", { selector: { app: "b", tier: "c" } }),
@@ -318,9 +328,9 @@ const OTHERS: readonly Situation[] = [
   {
     name: "a stalled rollout",
     async play(stage) {
-      await stage.make(set("Deployment", "web"));
+      await stage.create(workload("Deployment", "web"));
       await stage.patch("Deployment", "web", { spec: image("nginx:does-not-exist") });
-      await stage.pass(1);
+      await stage.advanceSeconds(1);
     },
     says: {
       "deploy/web": [
@@ -331,8 +341,8 @@ const OTHERS: readonly Situation[] = [
   {
     name: "a rollout past its progress deadline",
     async play(stage) {
-      await stage.make(set("Deployment", "web", never, { replicas: 1, progressDeadlineSeconds: 30 }));
-      await stage.pass(60);
+      await stage.create(workload("Deployment", "web", never, { replicas: 1, progressDeadlineSeconds: 30 }));
+      await stage.advanceSeconds(60);
     },
     says: {
       "deploy/web": [
@@ -343,7 +353,7 @@ const OTHERS: readonly Situation[] = [
   {
     name: "a rollout that is paused",
     async play(stage) {
-      await stage.make(set("Deployment", "web"));
+      await stage.create(workload("Deployment", "web"));
       await stage.patch("Deployment", "web", { spec: { paused: true, ...image("nginx:1.28") } });
     },
     says: { "deploy/web": ["deployment web is not rolled out: it is paused with 0 of 3 pods updated (spec.paused)"] },
@@ -351,12 +361,12 @@ const OTHERS: readonly Situation[] = [
   {
     name: "unfinished Jobs",
     async play(stage) {
-      await stage.make(
+      await stage.create(
         job("idle", { suspend: true }),
-        job("fails", {}, tell("exit", "3")),
-        job("gives-up", { backoffLimit: 0 }, tell("exit", "3")),
+        job("fails", {}, simulateAnnotation("exit", "3")),
+        job("gives-up", { backoffLimit: 0 }, simulateAnnotation("exit", "3")),
       );
-      await stage.pass(1);
+      await stage.advanceSeconds(1);
     },
     says: {
       "job/idle": ["job idle has 0 of 1 completions: it is suspended (spec.suspend)"],
@@ -367,11 +377,11 @@ const OTHERS: readonly Situation[] = [
   {
     name: "objects stuck in Terminating",
     async play(stage) {
-      await stage.make(set("StatefulSet", "web", {}, { replicas: 1 }));
+      await stage.create(workload("StatefulSet", "web", {}, { replicas: 1 }));
       await stage.patch("Pod", "web-0", { metadata: { finalizers: ["example.com/x"] } });
       await stage.remove("StatefulSet", "web", "Foreground");
       await stage.remove("Namespace", stage.namespace);
-      await stage.pass(2);
+      await stage.advanceSeconds(2);
     },
     says: {
       "sts/web": [
@@ -385,9 +395,9 @@ const OTHERS: readonly Situation[] = [
   {
     name: "a node that is stopped",
     async play(stage) {
-      await stage.make(pod("there", { spec: { nodeName: "node-2" } }));
+      await stage.create(pod("there", { spec: { nodeName: "node-2" } }));
       await stage.patch("Node", "node-2", { metadata: { annotations: { "simulate.mockube.dev/stopped": "true" } } });
-      await stage.pass(60);
+      await stage.advanceSeconds(60);
     },
     says: {
       "pod/there": [
@@ -401,23 +411,23 @@ const OTHERS: readonly Situation[] = [
 describe("mockube why", () => {
   let cluster: Cluster;
   beforeAll(async () => {
-    cluster = await still();
+    cluster = await startManualCluster();
   });
   afterAll(() => cluster.stop());
 
   let count = 0;
   it.each([...SETS, ...VOLUMES, ...OTHERS])("explains $name", async ({ play, says }) => {
-    const stage = await Stage.open(cluster, `situation-${++count}`);
+    const stage = await TestNamespace.open(cluster, `situation-${++count}`);
     await play(stage);
-    const told: Record<string, readonly string[]> = {};
+    const explanations: Record<string, readonly string[]> = {};
     for (const object of Object.keys(says)) {
       const lines = await stage.why(object.replace("NAMESPACE", stage.namespace));
-      told[object] = lines.map((line) =>
+      explanations[object] = lines.map((line) =>
         line
           .replaceAll(stage.namespace, "NAMESPACE")
           .replace(/\bweb-[0-9a-f]{8,10}(-[0-9a-z]{5})?\b/g, (_, end) => (end ? "web-HASH-POD" : "web-HASH")),
       );
     }
-    expect(told).toEqual(says);
+    expect(explanations).toEqual(says);
   });
 });

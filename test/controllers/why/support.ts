@@ -21,7 +21,7 @@ const REFS: Readonly<Record<string, readonly [group: string, resource: string]>>
   PodDisruptionBudget: ["policy", "poddisruptionbudgets"],
   HorizontalPodAutoscaler: ["autoscaling", "horizontalpodautoscalers"],
 };
-const CLUSTER = new Set(["CertificateSigningRequest", "Node", "Namespace", "PersistentVolume", "StorageClass"]);
+const CLUSTER_SCOPED = new Set(["CertificateSigningRequest", "Node", "Namespace", "PersistentVolume", "StorageClass"]);
 const ref = (kind: string) => ({
   group: REFS[kind][0],
   version: kind === "HorizontalPodAutoscaler" ? "v2" : "v1",
@@ -31,41 +31,41 @@ const ref = (kind: string) => ({
 type Doc = Record<string, unknown>;
 
 /** One namespace of a cluster. */
-export class Stage {
+export class TestNamespace {
   private constructor(
     readonly cluster: Cluster,
     readonly namespace: string,
   ) {}
 
-  static async open(cluster: Cluster, namespace: string): Promise<Stage> {
+  static async open(cluster: Cluster, namespace: string): Promise<TestNamespace> {
     await cluster.client.resource(ref("Namespace")).create("", { metadata: { name: namespace } });
     await cluster.settle();
-    return new Stage(cluster, namespace);
+    return new TestNamespace(cluster, namespace);
   }
 
-  private at = (kind: string): string => (CLUSTER.has(kind) ? "" : this.namespace);
+  private namespaceOf = (kind: string): string => (CLUSTER_SCOPED.has(kind) ? "" : this.namespace);
 
   /** Creates objects and waits until nothing is left to do at this moment. */
-  async make(...objects: readonly Doc[]): Promise<void> {
+  async create(...objects: readonly Doc[]): Promise<void> {
     for (const object of objects) {
       const kind = object.kind as string;
-      await this.cluster.client.resource(ref(kind)).create(this.at(kind), object as unknown as KubeObject);
+      await this.cluster.client.resource(ref(kind)).create(this.namespaceOf(kind), object as unknown as KubeObject);
     }
     await this.cluster.settle();
   }
   async patch(kind: string, name: string, patch: Doc, subresource = ""): Promise<void> {
     await this.cluster.client
       .resource(ref(kind))
-      .patch(this.at(kind), name, "application/merge-patch+json", patch, { subresource });
+      .patch(this.namespaceOf(kind), name, "application/merge-patch+json", patch, { subresource });
     await this.cluster.settle();
   }
   async remove(kind: string, name: string, propagationPolicy?: "Foreground"): Promise<void> {
     await this.cluster.client
       .resource(ref(kind))
-      .delete(this.at(kind), name, propagationPolicy ? { propagationPolicy } : {});
+      .delete(this.namespaceOf(kind), name, propagationPolicy ? { propagationPolicy } : {});
     await this.cluster.settle();
   }
-  async pass(seconds: number): Promise<void> {
+  async advanceSeconds(seconds: number): Promise<void> {
     await this.cluster.time?.advance(seconds * 1000);
   }
   /** An object's chains of reasons, or its state if it has none. */
@@ -77,7 +77,7 @@ export class Stage {
 }
 
 /** Starts on 2026-01-01, at pace instant, with three nodes. */
-export const still = (): Promise<Cluster> =>
+export const startManualCluster = (): Promise<Cluster> =>
   startCluster({
     clock: manualClock(Date.parse("2026-01-01T00:00:00Z")),
     seed: 1,
@@ -87,7 +87,7 @@ export const still = (): Promise<Cluster> =>
   });
 
 const labels = { app: "a" };
-export const tell = (what: string, value: string): Doc => ({ [`simulate.mockube.dev/${what}`]: value });
+export const simulateAnnotation = (what: string, value: string): Doc => ({ [`simulate.mockube.dev/${what}`]: value });
 
 interface PodOptions {
   readonly annotations?: Doc;
@@ -109,7 +109,7 @@ const template = (options: PodOptions = {}): Doc => ({
 });
 
 /** Anything that has a template and replicas. */
-export const set = (kind: string, name: string, options: PodOptions = {}, spec: Doc = {}): Doc => ({
+export const workload = (kind: string, name: string, options: PodOptions = {}, spec: Doc = {}): Doc => ({
   kind,
   metadata: { name },
   spec: {
@@ -136,6 +136,6 @@ export const storageClass = (name: string, provisioner: string, more: Doc = {}):
   provisioner,
   ...more,
 });
-export const mounting = (claimName: string): Doc => ({
+export const withClaim = (claimName: string): Doc => ({
   volumes: [{ name: "data", persistentVolumeClaim: { claimName } }],
 });

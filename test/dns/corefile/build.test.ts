@@ -6,7 +6,7 @@ import { requireOnce, unknownProperty } from "../../../dns/corefile/read.js";
 import type { PluginSetup, SetupContext } from "../../../dns/plugin.js";
 import { PLUGIN_ORDER, PLUGINS } from "../../../dns/plugins/registry.js";
 import { DEFAULTS } from "./defaults.js";
-import { contextOf } from "./support.js";
+import { setupContext } from "./support.js";
 
 const parts = {} as Omit<SetupContext, "block">;
 
@@ -98,7 +98,7 @@ describe("building plugins from a Corefile", () => {
 
 describe("default Corefiles", () => {
   it.each(Object.entries(DEFAULTS))("builds the plugin chain of %s", async (_, { text }) => {
-    const [block] = await buildBlocks(parseCorefile(text.replace("/etc/resolv.conf", "127.0.0.1")), contextOf());
+    const [block] = await buildBlocks(parseCorefile(text.replace("/etc/resolv.conf", "127.0.0.1")), setupContext());
     const wanted = [
       "ready",
       "health",

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { type HostsFile, hosts } from "../../../dns/plugins/hosts/serve.js";
 import { parseHostsOptions, setup } from "../../../dns/plugins/hosts/setup.js";
 import type { DnsAnswer } from "../../../dns/wire/records.js";
-import { contextOf, directiveOf, faultOf, logOf, nextOf, request, shown } from "./support.js";
+import { firstDirective, formatAnswer, recordingLog, request, setupContext, setupError, stubNext } from "./support.js";
 
 const FILE = `
 127.0.0.1 localhost localhost.domain # comment
@@ -27,17 +27,17 @@ const never: HostsFile = { read: async () => undefined, setInterval: () => () =>
 
 /** The plugin of the lines in braces, with the file above. */
 async function started(lines = "", args = "/etc/hosts", file: Partial<HostsFile> = {}) {
-  const options = parseHostsOptions(directiveOf(`. {\nhosts ${args} {\n${lines}\n}\n}`), [""], "/");
+  const options = parseHostsOptions(firstDirective(`. {\nhosts ${args} {\n${lines}\n}\n}`), [""], "/");
   const plugin = hosts(options, { ...never, read: async () => FILE, ...file });
   await plugin.start?.();
   return plugin;
 }
 
 /** What "name TYPE" is answered, by the plugin or by the next. */
-async function ask(text: string, lines?: string, args?: string): Promise<string[]> {
-  const next = nextOf();
+async function query(text: string, lines?: string, args?: string): Promise<string[]> {
+  const next = stubNext();
   const answer = (await (await started(lines, args)).serve(request(text), next)) as DnsAnswer;
-  return next.asked.length > 0 ? ["next"] : shown(answer);
+  return next.asked.length > 0 ? ["next"] : formatAnswer(answer);
 }
 
 describe("DNS hosts plugin", () => {
@@ -70,7 +70,7 @@ describe("DNS hosts plugin", () => {
     ["7.0.0.10.in-addr.arpa PTR", ["next"]],
     ["1.0.0.127.in-addr.arpa A", ["SERVFAIL"]],
     ["localhost PTR", ["next"]],
-  ])("answers the query %s", async (text, expected) => expect(await ask(text)).toEqual(expected));
+  ])("answers the query %s", async (text, expected) => expect(await query(text)).toEqual(expected));
 
   it.each<[string, string, string, string[]]>([
     [
@@ -100,16 +100,16 @@ describe("DNS hosts plugin", () => {
       ["NODATA"],
     ],
   ])("%s", async (_, lines, text, expected) => {
-    const got = await ask(text, lines);
+    const got = await query(text, lines);
     expect(got).toHaveLength(expected.length);
     for (const [i, part] of expected.entries()) expect(got[i]).toContain(part);
   });
 
   it("serves only names in its zones, and their PTR records", async () => {
-    expect(await ask("a.example.org A", "", "/etc/hosts example.org")).toHaveLength(2);
-    expect(await ask("localhost A", "", "/etc/hosts example.org")).toEqual(["next"]);
-    expect(await ask("1.0.0.10.in-addr.arpa PTR", "", "/etc/hosts example.org")).toHaveLength(2);
-    expect(await ask("1.0.0.127.in-addr.arpa PTR", "", "/etc/hosts example.org")).toEqual(["next"]);
+    expect(await query("a.example.org A", "", "/etc/hosts example.org")).toHaveLength(2);
+    expect(await query("localhost A", "", "/etc/hosts example.org")).toEqual(["next"]);
+    expect(await query("1.0.0.10.in-addr.arpa PTR", "", "/etc/hosts example.org")).toHaveLength(2);
+    expect(await query("1.0.0.127.in-addr.arpa PTR", "", "/etc/hosts example.org")).toEqual(["next"]);
   });
 
   it("reloads the file periodically, and signals changes", async () => {
@@ -123,7 +123,7 @@ describe("DNS hosts plugin", () => {
       },
       notifyChanged: () => changes++,
     });
-    const addresses = (): string[] => shown(plugin.serve(request("a.org A"), nextOf()) as DnsAnswer);
+    const addresses = (): string[] => formatAnswer(plugin.serve(request("a.org A"), stubNext()) as DnsAnswer);
     expect([addresses(), period, changes]).toEqual([["a.org. 3600 A 10.0.0.1"], 2000, 1]);
     run();
     await Promise.resolve();
@@ -153,8 +153,8 @@ describe("DNS hosts plugin", () => {
     const folder = await mkdtemp(path.join(tmpdir(), "hosts-"));
     folders.push(folder);
     const lines: string[] = [];
-    const context = contextOf({ folder, log: logOf(lines) });
-    const directive = directiveOf(". {\nhosts names {\nreload 1ms\n}\n}");
+    const context = setupContext({ folder, log: recordingLog(lines) });
+    const directive = firstDirective(". {\nhosts names {\nreload 1ms\n}\n}");
     const plugin = setup(directive, { ...context, block: { zones: [""], line: 1, directives: [] } }, [directive]);
     expect(lines).toEqual([`warn File does not exist: ${path.join(folder, "names")}`]);
     await plugin?.start?.();
@@ -163,7 +163,7 @@ describe("DNS hosts plugin", () => {
       await writeFile(path.join(folder, "names"), "10.0.0.1 a.org\n");
       await expect.poll(() => context.clusterZone.generation).toBeGreaterThan(generation);
       await expect
-        .poll(() => shown(plugin?.serve(request("a.org A"), nextOf()) as DnsAnswer))
+        .poll(() => formatAnswer(plugin?.serve(request("a.org A"), stubNext()) as DnsAnswer))
         .toEqual(["a.org. 3600 A 10.0.0.1"]);
     } finally {
       await plugin?.stop?.();
@@ -185,5 +185,5 @@ describe("DNS hosts plugin", () => {
       "2: plugin/hosts: Wrong argument count or unexpected line ending after 'x'",
       "hosts {\n fallthrough_unsupported x\n}",
     ],
-  ])("reports the error at line %s", async (message, text) => expect(await faultOf(text)).toBe(message));
+  ])("reports the error at line %s", async (message, text) => expect(await setupError(text)).toBe(message));
 });

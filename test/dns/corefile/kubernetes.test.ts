@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { CorefileError } from "../../../dns/corefile/directive.js";
 import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetesOptions } from "../../../dns/plugins/kubernetes/setup.js";
-import { directiveOf, faultOf, pluginOf } from "./support.js";
+import { buildPlugin, firstDirective, setupError } from "./support.js";
 
-const read = (text: string) => kubernetesOptions(directiveOf(`. {\n${text}\n}`), ["block.org"]);
+const read = (text: string) => kubernetesOptions(firstDirective(`. {\n${text}\n}`), ["block.org"]);
 const withLines = (...lines: string[]): string => `kubernetes cluster.local {\n${lines.join("\n")}\n}`;
 
 describe("DNS kubernetes directive", () => {
@@ -101,7 +101,7 @@ describe("DNS kubernetes directive", () => {
     ],
     ["1: plugin/kubernetes: non-reverse zone name must be used", "kubernetes 10.0.0.0/8 ip6.arpa"],
     ["2: plugin/kubernetes: this plugin can only be used once per Server Block", "kubernetes\nkubernetes"],
-  ])("reports the error at line %s", async (message, text) => expect(await faultOf(text)).toBe(message));
+  ])("reports the error at line %s", async (message, text) => expect(await setupError(text)).toBe(message));
 
   it("reports a malformed label selector", () => {
     const fault = (): CorefileError => {
@@ -120,7 +120,7 @@ describe("DNS kubernetes directive", () => {
   it("watches pods only in the verified mode", async () => {
     const followed = async (lines: string, pods?: "verified" | "insecure"): Promise<number> => {
       let calls = 0;
-      await pluginOf(lines, { watchPods: () => calls++, podsMode: pods });
+      await buildPlugin(lines, { watchPods: () => calls++, podsMode: pods });
       return calls;
     };
     expect(await followed(withLines("pods verified"))).toBe(1);

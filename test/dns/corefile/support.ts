@@ -5,13 +5,13 @@ import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsHandler, DnsPlugin, DnsRequest, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
-import { line, question } from "../support.js";
+import { question, zoneFileLine } from "../support.js";
 
 /** The first directive of a Corefile. */
-export const directiveOf = (text: string): CorefileDirective => parseCorefile(text, { env: {} })[0].directives[0];
+export const firstDirective = (text: string): CorefileDirective => parseCorefile(text, { env: {} })[0].directives[0];
 
 /** A log that keeps its lines as "level message". */
-export function logOf(lines: string[]): SetupContext["log"] {
+export function recordingLog(lines: string[]): SetupContext["log"] {
   const at =
     (level: string) =>
     (_: object, message: string): void => {
@@ -21,12 +21,12 @@ export function logOf(lines: string[]): SetupContext["log"] {
 }
 
 /** A plugin setup context with a frozen clock. */
-export function contextOf(more: Partial<SetupContext> = {}): Omit<SetupContext, "block"> {
+export function setupContext(overrides: Partial<SetupContext> = {}): Omit<SetupContext, "block"> {
   return {
     clusterZone: new ClusterZone(() => 0),
     clock: { now: () => 0, setTimeout: () => undefined, clearTimeout: () => undefined },
     random: () => 0,
-    log: logOf([]),
+    log: recordingLog([]),
     print: () => {},
     metrics: createMetrics(),
     serverLabel: "dns://:53",
@@ -34,37 +34,40 @@ export function contextOf(more: Partial<SetupContext> = {}): Omit<SetupContext, 
     watchPods: () => {},
     podsMode: undefined,
     folder: "/",
-    ...more,
+    ...overrides,
   };
 }
 
 /** The plugins of the first block of a Corefile. */
-export const pluginsOf = async (text: string, more: Partial<SetupContext> = {}): Promise<readonly DnsPlugin[]> =>
-  (await buildBlocks(parseCorefile(text, { env: {} }), contextOf(more)))[0].plugins;
+export const buildPlugins = async (
+  text: string,
+  overrides: Partial<SetupContext> = {},
+): Promise<readonly DnsPlugin[]> =>
+  (await buildBlocks(parseCorefile(text, { env: {} }), setupContext(overrides)))[0].plugins;
 
 /** Builds the only plugin of a root zone block from its lines. */
-export const pluginOf = async (lines: string, more: Partial<SetupContext> = {}): Promise<DnsPlugin> =>
-  (await pluginsOf(`. {\n${lines}\n}`, more))[0];
+export const buildPlugin = async (lines: string, overrides: Partial<SetupContext> = {}): Promise<DnsPlugin> =>
+  (await buildPlugins(`. {\n${lines}\n}`, overrides))[0];
 
 /** The error for these lines in a root zone block, without the `Corefile:` prefix. Lines count from 1. */
-export const faultOf = (lines: string): Promise<string> =>
-  pluginsOf(`. {\n${lines}\n}`).then(
+export const setupError = (lines: string): Promise<string> =>
+  buildPlugins(`. {\n${lines}\n}`).then(
     () => "no error",
     (error: Error) => error.message.replace(/^Corefile:(\d+)/, (_, line: string) => `${Number(line) - 1}`),
   );
 
-export const answerOf = (more: Partial<DnsAnswer> = {}): DnsAnswer => ({
+export const dnsAnswer = (overrides: Partial<DnsAnswer> = {}): DnsAnswer => ({
   rcode: RCODE.NOERROR,
   aa: false,
   answers: [],
   authorities: [],
   additionals: [],
-  ...more,
+  ...overrides,
 });
 
-const failed = answerOf({ rcode: RCODE.SERVFAIL });
+const failed = dnsAnswer({ rcode: RCODE.SERVFAIL });
 
-export function request(text: string, more: Partial<DnsRequest> = {}): DnsRequest {
+export function request(text: string, overrides: Partial<DnsRequest> = {}): DnsRequest {
   const asked = question(text);
   return {
     question: asked,
@@ -76,12 +79,12 @@ export function request(text: string, more: Partial<DnsRequest> = {}): DnsReques
     peer: { address: "127.0.0.1", port: 40000 },
     size: 40,
     depth: 0,
-    ...more,
+    ...overrides,
   };
 }
 
 /** A stub for the next plugin, which records queries and returns `answer`. */
-export function nextOf(answer: DnsAnswer = failed): DnsHandler & { readonly asked: string[] } {
+export function stubNext(answer: DnsAnswer = failed): DnsHandler & { readonly asked: string[] } {
   const asked: string[] = [];
   const next = (r: DnsRequest): DnsAnswer => {
     asked.push(r.name);
@@ -97,8 +100,8 @@ export const addressRecord = (name: string, bytes: readonly number[]): ResourceR
 });
 
 /** The answer's records in zone file format, or its rcode if it has none. */
-export function shown({ rcode, answers }: DnsAnswer): string[] {
-  if (answers.length > 0) return answers.map(line);
+export function formatAnswer({ rcode, answers }: DnsAnswer): string[] {
+  if (answers.length > 0) return answers.map(zoneFileLine);
   return [
     rcode === RCODE.NOERROR
       ? "NODATA"

@@ -3,10 +3,10 @@ import { explainAnswer } from "../../../dns/explain/rule.js";
 import { answer } from "../../../dns/plugins/kubernetes/answer.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { type DnsAnswer, RCODE } from "../../../dns/wire/records.js";
-import { answerOf } from "../corefile/support.js";
-import { namespace, put, question, service, slice } from "../support.js";
+import { dnsAnswer } from "../corefile/support.js";
+import { addToZone, namespace, question, service, slice } from "../support.js";
 
-const zone = put(
+const zone = addToZone(
   new ClusterZone(() => 0),
   namespace("default"),
   service("nginx", { clusterIP: "None", clusterIPs: ["None"], ports: [{ name: "web", port: 80, protocol: "TCP" }] }),
@@ -79,9 +79,9 @@ describe("DNS answer explanations", () => {
 
   it("explains answers from other plugins and unanswered queries", () => {
     const asked = (found: DnsAnswer): string => explainAnswer("example.org", 1, found, zone, "cluster.local").rule;
-    expect(asked(answerOf({ rcode: RCODE.REFUSED }))).toBe("nothing in the Corefile answers or forwards it");
-    expect(asked(answerOf({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");
-    expect(asked(answerOf({ rcode: RCODE.SERVFAIL, answeredBy: "forward", error: "i/o timeout" }))).toBe(
+    expect(asked(dnsAnswer({ rcode: RCODE.REFUSED }))).toBe("nothing in the Corefile answers or forwards it");
+    expect(asked(dnsAnswer({ rcode: RCODE.SERVFAIL, error: "no next plugin found" }))).toBe("no next plugin found");
+    expect(asked(dnsAnswer({ rcode: RCODE.SERVFAIL, answeredBy: "forward", error: "i/o timeout" }))).toBe(
       "the plugin forward answered: i/o timeout",
     );
   });

@@ -61,7 +61,7 @@ const send = async (client: Client, msg: Uint8Array): Promise<Buffer> =>
 const queryFor = (name: string, type: other.RecordType): Buffer =>
   other.encode({ type: "query", id: 7, flags: other.RECURSION_DESIRED, questions: [{ name, type }] });
 
-async function ask(client: Client, name: string, type: other.RecordType): Promise<other.DecodedPacket> {
+async function resolve(client: Client, name: string, type: other.RecordType): Promise<other.DecodedPacket> {
   return other.decode(await send(client, queryFor(name, type)));
 }
 
@@ -74,17 +74,17 @@ describe("DNS over gRPC", () => {
     ["in plain text", true],
   ])("answers as over UDP and TCP, %s", async (_, plaintext) => {
     const { cluster, client } = await start(plaintext);
-    expect(await ask(client, KUBERNETES, "A")).toMatchObject({
+    expect(await resolve(client, KUBERNETES, "A")).toMatchObject({
       id: 7,
       flag_aa: true,
       answers: [{ name: KUBERNETES, ttl: 5, data: "10.96.0.1" }],
     });
-    expect(await ask(client, `_https._tcp.${KUBERNETES}`, "SRV")).toMatchObject({
+    expect(await resolve(client, `_https._tcp.${KUBERNETES}`, "SRV")).toMatchObject({
       answers: [{ data: { priority: 0, weight: 100, port: 443, target: KUBERNETES } }],
       additionals: [{ data: "10.96.0.1" }],
     });
-    expect(await ask(client, "gone.default.svc.cluster.local", "A")).toMatchObject({ rcode: "NXDOMAIN" });
-    expect(await ask(client, "example.org", "A")).toMatchObject({ rcode: "REFUSED" });
+    expect(await resolve(client, "gone.default.svc.cluster.local", "A")).toMatchObject({ rcode: "NXDOMAIN" });
+    expect(await resolve(client, "example.org", "A")).toMatchObject({ rcode: "REFUSED" });
     const response = await fetchJson(cluster, "/mockube/dns");
     expect(response).toMatchObject({ grpcPort: cluster.grpcPort });
   });
@@ -102,7 +102,7 @@ describe("DNS over gRPC", () => {
     await expect(send(client, Buffer.alloc(65_536))).rejects.toMatchObject({
       details: "dns message exceeds size limit: 65536",
     });
-    expect(await ask(client, KUBERNETES, "A")).toMatchObject({ rcode: "NOERROR" });
+    expect(await resolve(client, KUBERNETES, "A")).toMatchObject({ rcode: "NOERROR" });
   });
 
   it("serves the health Check and Watch methods", async () => {

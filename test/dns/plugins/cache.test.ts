@@ -3,7 +3,7 @@ import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsHandler, DnsRequest } from "../../../dns/plugin.js";
 import { classifyResponse } from "../../../dns/plugins/cache/kind.js";
 import { type DnsAnswer, OPAQUE_TYPE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
-import { addressRecord, answerOf, faultOf, pluginOf, request, shown } from "../corefile/support.js";
+import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 import { question } from "../support.js";
 
 const soa = (ttl: number): ResourceRecord => ({
@@ -21,44 +21,44 @@ const soa = (ttl: number): ResourceRecord => ({
   },
 });
 const found = (ttl: number, more: Partial<DnsAnswer> = {}): DnsAnswer =>
-  answerOf({
+  dnsAnswer({
     aa: true,
     answers: [{ ...addressRecord("a.example.org", [10, 0, 0, 1]), ttl }],
     answeredBy: "file",
     ...more,
   });
-const denied = (ttl: number): DnsAnswer => answerOf({ rcode: RCODE.NXDOMAIN, authorities: [soa(ttl)] });
-const failed = answerOf({ rcode: RCODE.SERVFAIL, error: "no route to host" });
+const denied = (ttl: number): DnsAnswer => dnsAnswer({ rcode: RCODE.NXDOMAIN, authorities: [soa(ttl)] });
+const failed = dnsAnswer({ rcode: RCODE.SERVFAIL, error: "no route to host" });
 
 /** A cache plugin with a manual clock and a stub as the next plugin. */
 async function cacheOf(lines: string, first: DnsAnswer) {
-  const world = { now: 0, next: first, asked: [] as DnsRequest[], metrics: createMetrics() };
-  const plugin = await pluginOf(lines, {
-    clock: { now: () => world.now, setTimeout: () => undefined, clearTimeout: () => undefined },
-    metrics: world.metrics,
+  const state = { now: 0, next: first, asked: [] as DnsRequest[], metrics: createMetrics() };
+  const plugin = await buildPlugin(lines, {
+    clock: { now: () => state.now, setTimeout: () => undefined, clearTimeout: () => undefined },
+    metrics: state.metrics,
   });
   const next: DnsHandler = (r) => {
-    world.asked.push(r);
-    return world.next;
+    state.asked.push(r);
+    return state.next;
   };
-  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
+  const query = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
     plugin.serve(request(text, more), next);
-  return { world, ask };
+  return { state, query };
 }
 
 const edns = { udpPayloadSize: 1232, ttl: 0x8000 };
 
 describe("DNS cache plugin", () => {
   it("serves a cached answer with its remaining TTL until it expires", async () => {
-    const { world, ask } = await cacheOf("cache", found(30));
-    expect(shown(await ask())).toEqual(["a.example.org. 30 A 10.0.0.1"]);
-    world.now = 29_999;
-    const kept = await ask("A.EXAMPLE.org A");
-    expect(shown(kept)).toEqual(["a.example.org. 1 A 10.0.0.1"]);
+    const { state, query } = await cacheOf("cache", found(30));
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 30 A 10.0.0.1"]);
+    state.now = 29_999;
+    const kept = await query("A.EXAMPLE.org A");
+    expect(formatAnswer(kept)).toEqual(["a.example.org. 1 A 10.0.0.1"]);
     expect(kept).toMatchObject({ aa: true, answeredBy: "cache" });
-    world.now = 30_000;
-    await ask();
-    expect(world.asked).toHaveLength(2);
+    state.now = 30_000;
+    await query();
+    expect(state.asked).toHaveLength(2);
   });
 
   it.each([
@@ -71,137 +71,137 @@ describe("DNS cache plugin", () => {
     [
       "caches SERVFAIL with a SOA for the servfail duration",
       "cache {\nservfail 7s\n}",
-      answerOf({ rcode: RCODE.SERVFAIL, isFromUpstream: true, authorities: [soa(90)] }),
+      dnsAnswer({ rcode: RCODE.SERVFAIL, isFromUpstream: true, authorities: [soa(90)] }),
       7,
     ],
     [
       "caches SERVFAIL without a SOA for the servfail duration",
       "cache {\nservfail 7s\n}",
-      answerOf({ rcode: RCODE.SERVFAIL, isFromUpstream: true }),
+      dnsAnswer({ rcode: RCODE.SERVFAIL, isFromUpstream: true }),
       7,
     ],
   ])("%s", async (_title, lines, answer, seconds) => {
-    const { world, ask } = await cacheOf(lines, answer);
-    const { answers, authorities } = await ask();
+    const { state, query } = await cacheOf(lines, answer);
+    const { answers, authorities } = await query();
     for (const { ttl } of [...answers, ...authorities]) expect(ttl).toBe(seconds);
-    world.now = seconds * 1000 - 1;
-    await ask();
-    expect(world.asked).toHaveLength(1);
-    world.now = seconds * 1000;
-    await ask();
-    expect(world.asked).toHaveLength(2);
+    state.now = seconds * 1000 - 1;
+    await query();
+    expect(state.asked).toHaveLength(1);
+    state.now = seconds * 1000;
+    await query();
+    expect(state.asked).toHaveLength(2);
   });
 
   it("caches SERVFAIL briefly, without hiding a later successful answer", async () => {
-    const { world, ask } = await cacheOf("cache", failed);
-    expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, error: "no route to host" });
-    expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, answeredBy: "cache" });
-    expect(world.asked).toHaveLength(1);
-    world.now = 5000;
-    world.next = found(60);
-    await ask();
-    world.now = 6000;
-    expect(shown(await ask())).toEqual(["a.example.org. 59 A 10.0.0.1"]);
+    const { state, query } = await cacheOf("cache", failed);
+    expect(await query()).toMatchObject({ rcode: RCODE.SERVFAIL, error: "no route to host" });
+    expect(await query()).toMatchObject({ rcode: RCODE.SERVFAIL, answeredBy: "cache" });
+    expect(state.asked).toHaveLength(1);
+    state.now = 5000;
+    state.next = found(60);
+    await query();
+    state.now = 6000;
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 59 A 10.0.0.1"]);
   });
 
   it.each([
     ["a truncated response", found(60, { tc: true })],
-    ["REFUSED", answerOf({ rcode: RCODE.REFUSED, isFromUpstream: true })],
-    ["NXDOMAIN without a SOA", answerOf({ rcode: RCODE.NXDOMAIN })],
+    ["REFUSED", dnsAnswer({ rcode: RCODE.REFUSED, isFromUpstream: true })],
+    ["NXDOMAIN without a SOA", dnsAnswer({ rcode: RCODE.NXDOMAIN })],
     [
       "a dangling CNAME without a SOA",
-      answerOf({ answers: [{ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target: "b.example.org" } }] }),
+      dnsAnswer({ answers: [{ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target: "b.example.org" } }] }),
     ],
     [
       "two CNAMEs for one name",
-      answerOf({
+      dnsAnswer({
         answers: ["b", "c"].map((target) => ({ name: "a.example.org", ttl: 60, data: { type: TYPE.CNAME, target } })),
       }),
     ],
   ])("does not cache %s", async (_, answer) => {
-    const { world, ask } = await cacheOf("cache", answer);
-    await ask();
-    await ask();
-    expect(world.asked).toHaveLength(2);
+    const { state, query } = await cacheOf("cache", answer);
+    await query();
+    await query();
+    expect(state.asked).toHaveLength(2);
   });
 
   it("keys entries by DO bit, CD bit and type, ignoring letter case", async () => {
-    const { world, ask } = await cacheOf("cache", found(60));
-    await ask();
-    await ask("a.example.org A", { edns });
-    await ask("a.example.org A", { flags: 0x0110 });
-    await ask("a.example.org TXT");
-    expect(world.asked).toHaveLength(4);
-    await ask("A.example.ORG A", { edns: { udpPayloadSize: 4096, ttl: 0x8000 } });
-    expect(world.asked).toHaveLength(4);
+    const { state, query } = await cacheOf("cache", found(60));
+    await query();
+    await query("a.example.org A", { edns });
+    await query("a.example.org A", { flags: 0x0110 });
+    await query("a.example.org TXT");
+    expect(state.asked).toHaveLength(4);
+    await query("A.example.ORG A", { edns: { udpPayloadSize: 4096, ttl: 0x8000 } });
+    expect(state.asked).toHaveLength(4);
   });
 
   it("sets AD only for queries that request it", async () => {
-    const { world, ask } = await cacheOf("cache", found(60, { ad: true }));
-    expect((await ask()).ad).toBe(false);
-    expect(world.asked[0].flags & 0x20).toBe(0x20);
-    expect((await ask("a.example.org A", { flags: 0x0120 })).ad).toBe(true);
-    expect((await ask()).ad).toBe(false);
+    const { state, query } = await cacheOf("cache", found(60, { ad: true }));
+    expect((await query()).ad).toBe(false);
+    expect(state.asked[0].flags & 0x20).toBe(0x20);
+    expect((await query("a.example.org A", { flags: 0x0120 })).ad).toBe(true);
+    expect((await query()).ad).toBe(false);
   });
 
   it("skips other zones and disabled response types", async () => {
-    const { world, ask } = await cacheOf("cache 30 example.org {\ndisable denial\n}", denied(60));
-    await ask();
-    await ask();
-    world.next = found(60);
-    await ask("b.example.net A");
-    await ask("b.example.net A");
-    expect(world.asked).toHaveLength(4);
+    const { state, query } = await cacheOf("cache 30 example.org {\ndisable denial\n}", denied(60));
+    await query();
+    await query();
+    state.next = found(60);
+    await query("b.example.net A");
+    await query("b.example.net A");
+    expect(state.asked).toHaveLength(4);
   });
 
   it("prefetches a popular answer before it expires", async () => {
-    const { world, ask } = await cacheOf("cache {\nprefetch 2 1m 20%\n}", found(100));
-    await ask();
-    world.now = 70_000;
-    await ask();
-    world.now = 79_000;
-    await ask();
-    expect(world.asked).toHaveLength(1);
-    world.now = 81_000;
-    expect(shown(await ask())).toEqual(["a.example.org. 19 A 10.0.0.1"]);
+    const { state, query } = await cacheOf("cache {\nprefetch 2 1m 20%\n}", found(100));
+    await query();
+    state.now = 70_000;
+    await query();
+    state.now = 79_000;
+    await query();
+    expect(state.asked).toHaveLength(1);
+    state.now = 81_000;
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 19 A 10.0.0.1"]);
     await new Promise(setImmediate);
-    expect(world.asked).toHaveLength(2);
-    expect(shown(await ask())).toEqual(["a.example.org. 100 A 10.0.0.1"]);
+    expect(state.asked).toHaveLength(2);
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 100 A 10.0.0.1"]);
   });
 
   it("serves stale answers during a refresh or upstream failure with serve_stale", async () => {
-    const { world, ask } = await cacheOf("cache {\nserve_stale 1h\n}", found(60));
-    await ask();
-    world.now = 100_000;
-    world.next = failed;
-    expect(shown(await ask())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
+    const { state, query } = await cacheOf("cache {\nserve_stale 1h\n}", found(60));
+    await query();
+    state.now = 100_000;
+    state.next = failed;
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
     await new Promise(setImmediate);
-    expect(shown(await ask())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
-    world.now = 60_000 + 3_600_000;
-    expect(shown(await ask())).toEqual(["SERVFAIL"]);
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
+    state.now = 60_000 + 3_600_000;
+    expect(formatAnswer(await query())).toEqual(["SERVFAIL"]);
 
     const verifying = await cacheOf("cache {\nserve_stale 1h verify\n}", found(60));
-    await verifying.ask();
-    verifying.world.now = 100_000;
-    expect(shown(await verifying.ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
-    verifying.world.now = 200_000;
-    verifying.world.next = failed;
-    expect(shown(await verifying.ask())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
+    await verifying.query();
+    verifying.state.now = 100_000;
+    expect(formatAnswer(await verifying.query())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
+    verifying.state.now = 200_000;
+    verifying.state.next = failed;
+    expect(formatAnswer(await verifying.query())).toEqual(["a.example.org. 0 A 10.0.0.1"]);
   });
 
   it("evicts the oldest of at least 1024 entries, and exports CoreDNS's metrics", async () => {
-    const { world, ask } = await cacheOf("cache example.org {\nsuccess 1\n}", found(60));
-    await ask();
+    const { state, query } = await cacheOf("cache example.org {\nsuccess 1\n}", found(60));
+    await query();
     for (let i = 0; i < 1024; i++) {
       const name = `b-${i}.example.org`;
-      world.next = answerOf({ answers: [addressRecord(name, [10, 0, 0, 2])] });
-      await ask(`${name} A`);
+      state.next = dnsAnswer({ answers: [addressRecord(name, [10, 0, 0, 2])] });
+      await query(`${name} A`);
     }
-    world.next = found(60);
-    await ask();
-    expect(world.asked).toHaveLength(1026);
-    await ask();
-    const text = world.metrics.text();
+    state.next = found(60);
+    await query();
+    expect(state.asked).toHaveLength(1026);
+    await query();
+    const text = state.metrics.text();
     const labels = 'server="dns://:53",view="",zones="example.org."';
     expect(text).toContain(`coredns_cache_requests_total{${labels}} 1027`);
     expect(text).toContain(
@@ -249,6 +249,6 @@ describe("DNS cache plugin", () => {
     ["2: plugin/cache: Wrong argument count or unexpected line ending after 'keep'", "cache {\nkeep\n}"],
     ["2: plugin/cache: this plugin can only be used once per Server Block", "cache\ncache"],
   ])("reports the error at line %s", async (message, lines) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { errors } from "../../../dns/plugins/errors/serve.js";
 import { RCODE } from "../../../dns/wire/records.js";
-import { answerOf, faultOf, pluginOf, request } from "../corefile/support.js";
+import { buildPlugin, dnsAnswer, request, setupError } from "../corefile/support.js";
 
-const failed = (error: string) => answerOf({ rcode: RCODE.SERVFAIL, error, isCacheable: true });
+const failed = (error: string) => dnsAnswer({ rcode: RCODE.SERVFAIL, error, isCacheable: true });
 
 describe("DNS errors plugin", () => {
   it("logs each failed query with its error, and passes other answers through", async () => {
     const printed: string[] = [];
-    const plugin = await pluginOf("errors", { print: (level, line) => printed.push(`${level} ${line}`) });
+    const plugin = await buildPlugin("errors", { print: (level, line) => printed.push(`${level} ${line}`) });
     expect(await plugin.serve(request("A.example.org SRV"), () => failed("i/o timeout"))).toMatchObject({
       isCacheable: false,
     });
-    const fine = answerOf({ isCacheable: true });
+    const fine = dnsAnswer({ isCacheable: true });
     expect(await plugin.serve(request("a.example.org"), () => fine)).toBe(fine);
     expect(printed).toEqual(["error plugin/errors: 2 a.example.org. SRV: i/o timeout"]);
   });
@@ -103,6 +103,6 @@ describe("DNS errors plugin", () => {
       "no error",
     ],
   ])("%s", async (_title, lines, message) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

@@ -14,8 +14,8 @@ import { readHeader, readMessage } from "../../../dns/wire/read.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
 import { formatRecord } from "../../../dns/wire/text.js";
 import { encodeMessage } from "../../../dns/wire/write.js";
-import { faultOf, nextOf, pluginOf, request, shown } from "../corefile/support.js";
-import { exchangeOf, PEER } from "../support.js";
+import { buildPlugin, formatAnswer, request, setupError, stubNext } from "../corefile/support.js";
+import { PEER, rootZoneExchange } from "../support.js";
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -50,12 +50,12 @@ async function server(reply: (asked: Asked) => Partial<other.Packet> | Buffer | 
 
 async function forwardOf(lines: string, random?: () => number) {
   const metrics = createMetrics();
-  const plugin: DnsPlugin = await pluginOf(lines, { metrics, random: random ?? (() => 0) });
+  const plugin: DnsPlugin = await buildPlugin(lines, { metrics, random: random ?? (() => 0) });
   ends.push(() => plugin.stop?.());
-  const next = nextOf();
-  const ask = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
+  const next = stubNext();
+  const query = async (text = "a.example.org A", more: Partial<DnsRequest> = {}): Promise<DnsAnswer> =>
     plugin.serve(request(text, more), next);
-  return { ask, metrics, next };
+  return { query, metrics, next };
 }
 
 const address = (data: string): Partial<other.Packet> => ({
@@ -87,8 +87,8 @@ describe("DNS forward plugin", () => {
         },
       ] as other.Answer[],
     }));
-    const { ask } = await forwardOf(`forward . ${at}`);
-    const answer = await ask("a.example.org MX", {
+    const { query: resolve } = await forwardOf(`forward . ${at}`);
+    const answer = await resolve("a.example.org MX", {
       flags: 0x0130,
       edns: { udpPayloadSize: 1232, ttl: 0x8000, options: Buffer.from([0, 10, 0, 2, 1, 2]) },
     });
@@ -102,9 +102,9 @@ describe("DNS forward plugin", () => {
       answeredBy: "forward",
       ednsOptions: Buffer.from([0, 15, 0, 2, 0, 3]),
     });
-    expect(shown(answer).slice(0, 1)).toEqual(["a.example.org. 60 MX 10 mail.example.org."]);
+    expect(formatAnswer(answer).slice(0, 1)).toEqual(["a.example.org. 60 MX 10 mail.example.org."]);
     expect(answer.answers.map(({ ttl }) => ttl)).toEqual([60, 61, 62]);
-    expect(shown({ ...answer, answers: [...answer.authorities, ...answer.additionals] })).toEqual([
+    expect(formatAnswer({ ...answer, answers: [...answer.authorities, ...answer.additionals] })).toEqual([
       "example.org. 63 NS ns.example.org.",
       "mail.example.org. 64 AAAA 2001:db8::1",
     ]);
@@ -120,12 +120,14 @@ describe("DNS forward plugin", () => {
       transport === "tcp" ? address("10.0.0.2") : { ...address("10.0.0.1"), flags: other.TRUNCATED_RESPONSE },
     );
     const plain = await forwardOf(`forward . ${at}`);
-    expect(await plain.ask()).toMatchObject({ tc: true });
-    expect(shown(await plain.ask("a.example.org A", { transport: "tcp" }))).toEqual(["a.example.org. 60 A 10.0.0.2"]);
+    expect(await plain.query()).toMatchObject({ tc: true });
+    expect(formatAnswer(await plain.query("a.example.org A", { transport: "tcp" }))).toEqual([
+      "a.example.org. 60 A 10.0.0.2",
+    ]);
     const forced = await forwardOf(`forward . ${at} {\nforce_tcp\n}`);
-    expect(shown(await forced.ask())).toEqual(["a.example.org. 60 A 10.0.0.2"]);
+    expect(formatAnswer(await forced.query())).toEqual(["a.example.org. 60 A 10.0.0.2"]);
     const preferring = await forwardOf(`forward . ${at} {\nprefer_udp\n}`);
-    expect(shown(await preferring.ask("a.example.org A", { transport: "tcp" }))).toEqual([
+    expect(formatAnswer(await preferring.query("a.example.org A", { transport: "tcp" }))).toEqual([
       "a.example.org. 60 A 10.0.0.2",
     ]);
     expect(asked.map(({ transport }) => transport)).toEqual(["udp4", "tcp", "tcp", "udp4", "tcp"]);
@@ -133,10 +135,10 @@ describe("DNS forward plugin", () => {
 
   it("reuses an idle socket, and opens another for a concurrent query", async () => {
     const { at, asked } = await server(() => address("10.0.0.1"));
-    const { ask, metrics } = await forwardOf(`forward . ${at}`);
-    await ask();
-    await ask();
-    await Promise.all([ask(), ask()]);
+    const { query, metrics } = await forwardOf(`forward . ${at}`);
+    await query();
+    await query();
+    await Promise.all([query(), query()]);
     const ports = asked.map(({ peer }) => peer.port);
     expect(ports[1]).toBe(ports[0]);
     expect(new Set(ports.slice(2)).size).toBe(2);
@@ -147,9 +149,9 @@ describe("DNS forward plugin", () => {
 
   it("reconnects when the upstream has closed a pooled connection", async () => {
     const first = await server(() => address("10.0.0.1"));
-    const { ask } = await forwardOf(`forward . ${first.at} {\nforce_tcp\nmax_fails 0\n}`);
-    await ask();
-    await ask();
+    const { query } = await forwardOf(`forward . ${first.at} {\nforce_tcp\nmax_fails 0\n}`);
+    await query();
+    await query();
     expect(first.asked[1].peer.port).toBe(first.asked[0].peer.port);
     await first.stop();
     const again = await listen("127.0.0.1", Number(first.at.split(":")[1]), (bytes) => {
@@ -157,13 +159,13 @@ describe("DNS forward plugin", () => {
       return other.encode({ type: "response", id: query.id, questions: query.questions, ...address("10.0.0.9") });
     });
     ends.push(() => again.stop());
-    expect(shown(await ask())).toEqual(["a.example.org. 60 A 10.0.0.9"]);
+    expect(formatAnswer(await query())).toEqual(["a.example.org. 60 A 10.0.0.9"]);
   });
 
   it("returns SERVFAIL after two timeouts", async () => {
     const { at, asked } = await server(() => undefined);
-    const { ask } = await forwardOf(`forward . ${at} {\nread_timeout 10ms\nmax_fails 0\n}`);
-    expect(await ask()).toMatchObject({ rcode: RCODE.SERVFAIL, error: `read udp ${at}: i/o timeout` });
+    const { query } = await forwardOf(`forward . ${at} {\nread_timeout 10ms\nmax_fails 0\n}`);
+    expect(await query()).toMatchObject({ rcode: RCODE.SERVFAIL, error: `read udp ${at}: i/o timeout` });
     expect(asked).toHaveLength(2);
   });
 
@@ -171,17 +173,19 @@ describe("DNS forward plugin", () => {
     const gone = await server(() => undefined);
     await gone.stop();
     const { at, asked } = await server(() => address("10.0.0.1"));
-    const { ask, metrics } = await forwardOf(
+    const { query, metrics } = await forwardOf(
       `forward . ${gone.at} ${at} {\npolicy sequential\nmax_fails 1\nhealth_check 1ms\n}`,
     );
-    for (let i = 0; i < 3; i++) expect(shown(await ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
+    for (let i = 0; i < 3; i++) expect(formatAnswer(await query())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
     expect(asked).toHaveLength(3);
     const back = await listen("127.0.0.1", Number(gone.at.split(":")[1]), (bytes) => {
       const query = other.decode(bytes);
       return other.encode({ type: "response", id: query.id, questions: query.questions, ...address("10.0.0.2") });
     });
     ends.push(() => back.stop());
-    await expect.poll(async () => shown(await ask()), { interval: 2 }).toEqual(["a.example.org. 60 A 10.0.0.2"]);
+    await expect
+      .poll(async () => formatAnswer(await query()), { interval: 2 })
+      .toEqual(["a.example.org. 60 A 10.0.0.2"]);
     expect(metrics.text()).toMatch(
       new RegExp(`coredns_proxy_healthcheck_failures_total\\{proxy_name="forward",to="${gone.at}"\\} [1-9]`),
     );
@@ -189,7 +193,7 @@ describe("DNS forward plugin", () => {
 
   it("rejects mismatched and malformed responses, but relays a short UDP response as truncated", async () => {
     const wrong = await server(() => ({ questions: [{ type: "A", name: "b.example.org" }] }));
-    expect((await (await forwardOf(`forward . ${wrong.at}`)).ask()).rcode).toBe(RCODE.FORMERR);
+    expect((await (await forwardOf(`forward . ${wrong.at}`)).query()).rcode).toBe(RCODE.FORMERR);
     const half = await server(({ query }) => {
       const whole = other.encode({
         type: "response",
@@ -199,12 +203,12 @@ describe("DNS forward plugin", () => {
       });
       return Buffer.from(whole.subarray(0, -2));
     });
-    expect(await (await forwardOf(`forward . ${half.at}`)).ask()).toMatchObject({ rcode: 0, tc: true, answers: [] });
+    expect(await (await forwardOf(`forward . ${half.at}`)).query()).toMatchObject({ rcode: 0, tc: true, answers: [] });
     const error = { rcode: RCODE.SERVFAIL, error: "dns: bad answer" };
-    expect(await (await forwardOf(`forward . ${half.at} {\nforce_tcp\n}`)).ask()).toMatchObject(error);
+    expect(await (await forwardOf(`forward . ${half.at} {\nforce_tcp\n}`)).query()).toMatchObject(error);
     const preferring = await forwardOf(`forward . ${half.at} {\nprefer_udp\n}`);
     half.asked.length = 0;
-    expect(await preferring.ask()).toMatchObject(error);
+    expect(await preferring.query()).toMatchObject(error);
     // ignore health checks
     const questions = half.asked.filter(({ query }) => query.questions?.[0]?.name === "a.example.org");
     expect(questions.slice(0, 2).map(({ transport }) => transport)).toEqual(["udp4", "tcp"]);
@@ -219,7 +223,7 @@ describe("DNS forward plugin", () => {
       whole[whole.length - 5] = 3;
       return Buffer.from(whole);
     });
-    expect(await (await forwardOf(`forward . ${odd.at}`)).ask()).toMatchObject(error);
+    expect(await (await forwardOf(`forward . ${odd.at}`)).query()).toMatchObject(error);
   });
 
   it("forwards queries of classes other than IN", async () => {
@@ -230,15 +234,15 @@ describe("DNS forward plugin", () => {
       const labels = ["version", "bind"];
       return encodeMessage({ id, flags: 0x0100, question: { labels, type: TYPE.TXT, class: 3 } }, 512);
     };
-    const plugin = await pluginOf(`forward . ${at}`);
+    const plugin = await buildPlugin(`forward . ${at}`);
     ends.push(() => plugin.stop?.());
     const zone = new ClusterZone(() => 0);
-    const reply = (await exchangeOf(zone, [plugin])(query(1), "udp4", PEER)) as Buffer;
+    const reply = (await rootZoneExchange(zone, [plugin])(query(1), "udp4", PEER)) as Buffer;
     expect(readMessage(reply)?.answers.map(formatRecord)).toEqual(['version.bind. 0 CH TXT "other"']);
     expect(asked.map(({ query: sent }) => sent.questions?.[0])).toEqual([
       { name: "version.bind", type: "TXT", class: "CH" },
     ]);
-    const refusing = exchangeOf(zone, [{ ...plugin, name: "file" }]);
+    const refusing = rootZoneExchange(zone, [{ ...plugin, name: "file" }]);
     expect(readHeader((await refusing(query(2), "udp4", PEER)) as Buffer)?.flags).toBe(0x8105);
   });
 
@@ -246,25 +250,25 @@ describe("DNS forward plugin", () => {
     const refusing = await server(() => rcode(5));
     const knowing = await server(() => address("10.0.0.1"));
     const over = await forwardOf(`forward . ${refusing.at} ${knowing.at} {\npolicy sequential\nfailover REFUSED\n}`);
-    expect(shown(await over.ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
+    expect(formatAnswer(await over.query())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
     const chained = await forwardOf(`forward . ${refusing.at} {\nnext refused\n}\nforward example.org ${knowing.at}`);
-    expect(shown(await chained.ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
+    expect(formatAnswer(await chained.query())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
     const alone = await forwardOf(`forward . ${refusing.at} {\nnext REFUSED\n}`);
-    expect((await alone.ask()).rcode).toBe(RCODE.REFUSED);
+    expect((await alone.query()).rcode).toBe(RCODE.REFUSED);
     const empty = await server(() => ({}));
     const nodata = await forwardOf(`forward . ${empty.at} {\nnext_on_nodata\n}\nforward . ${knowing.at}`);
-    expect(shown(await nodata.ask())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
+    expect(formatAnswer(await nodata.query())).toEqual(["a.example.org. 60 A 10.0.0.1"]);
   });
 
   it("passes on excluded names, and enforces max_concurrent", async () => {
     const { at, asked } = await server(() => address("10.0.0.1"));
-    const { ask, next, metrics } = await forwardOf(
+    const { query, next, metrics } = await forwardOf(
       `forward example.org ${at} {\nexcept in.example.org\nmax_concurrent 1\n}`,
     );
-    await ask("a.in.example.org A");
-    await ask("a.example.net A");
+    await query("a.in.example.org A");
+    await query("a.example.net A");
     expect(next.asked).toEqual(["a.in.example.org", "a.example.net"]);
-    const [first, second] = await Promise.all([ask(), ask()]);
+    const [first, second] = await Promise.all([query(), query()]);
     expect(first.rcode).toBe(RCODE.NOERROR);
     expect(second).toMatchObject({ rcode: RCODE.REFUSED, error: "concurrent queries exceeded maximum 1" });
     expect(asked).toHaveLength(1);
@@ -290,9 +294,9 @@ describe("DNS forward plugin", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-forward-"));
     const file = path.join(folder, "resolv.conf");
     writeFileSync(file, "# nobody\nsearch example.org\nnameserver 127.0.0.1\nnameserver ::1\n");
-    expect(await faultOf(`forward . ${file} ${at}`)).toBe("no error");
+    expect(await setupError(`forward . ${file} ${at}`)).toBe("no error");
     writeFileSync(file, "search example.org\n");
-    expect(await faultOf(`forward . ${file}`)).toBe("1: plugin/forward: no valid upstream addresses found");
+    expect(await setupError(`forward . ${file}`)).toBe("1: plugin/forward: no valid upstream addresses found");
     rmSync(folder, { recursive: true });
   });
 
@@ -335,6 +339,6 @@ describe("DNS forward plugin", () => {
     ],
     ["2: plugin/forward: unknown property 'fast'", "forward . 127.0.0.1 {\nfast\n}"],
   ])("reports the error at line %s", async (message, lines) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

@@ -3,8 +3,8 @@ import type { DnsHandler } from "../../../dns/plugin.js";
 import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
-import { addressRecord, answerOf, request, shown } from "../corefile/support.js";
-import { namespace, put, service, slice } from "../support.js";
+import { addressRecord, dnsAnswer, formatAnswer, request } from "../corefile/support.js";
+import { addToZone, namespace, service, slice } from "../support.js";
 
 const D = "default.svc.cluster.local";
 const ADDRESSES: Readonly<Record<string, readonly [number, number, number, number]>> = {
@@ -12,7 +12,7 @@ const ADDRESSES: Readonly<Record<string, readonly [number, number, number, numbe
   "b.example.com": [192, 0, 2, 2],
 };
 
-const zone = put(
+const zone = addToZone(
   new ClusterZone(() => 0),
   namespace("default"),
   service("named", { clusterIP: "None", clusterIPs: ["None"] }),
@@ -22,7 +22,7 @@ zone.synced = true;
 
 const elsewhere: DnsHandler = ({ name }) => {
   const address = ADDRESSES[name];
-  return answerOf({ answers: address ? [addressRecord(name, address)] : [], isCacheable: name !== "b.example.com" });
+  return dnsAnswer({ answers: address ? [addressRecord(name, address)] : [], isCacheable: name !== "b.example.com" });
 };
 
 describe("DNS kubernetes plugin with external CNAME targets", () => {
@@ -45,7 +45,7 @@ describe("DNS kubernetes plugin with external CNAME targets", () => {
       request(`named.${D} A`),
       elsewhere,
     );
-    expect(shown(answer)).toEqual(expected);
+    expect(formatAnswer(answer)).toEqual(expected);
     // one uncacheable part makes the whole answer uncacheable
     expect(answer.isCacheable).toBe(false);
   });

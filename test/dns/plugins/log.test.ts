@@ -3,16 +3,24 @@ import { COMMON_LOG_FORMAT, formatLogLine } from "../../../dns/plugins/log/forma
 import { classifyAnswer, log } from "../../../dns/plugins/log/serve.js";
 import { setup } from "../../../dns/plugins/log/setup.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
-import { addressRecord, answerOf, contextOf, directiveOf, faultOf, pluginOf, request } from "../corefile/support.js";
+import {
+  addressRecord,
+  buildPlugin,
+  dnsAnswer,
+  firstDirective,
+  request,
+  setupContext,
+  setupError,
+} from "../corefile/support.js";
 
-const found = answerOf({ aa: true, isCacheable: true, answers: [addressRecord("a.example.org", [10, 0, 0, 1])] });
-const denied = answerOf({ rcode: RCODE.NXDOMAIN, aa: true });
-const refused = answerOf({ rcode: RCODE.REFUSED });
+const found = dnsAnswer({ aa: true, isCacheable: true, answers: [addressRecord("a.example.org", [10, 0, 0, 1])] });
+const denied = dnsAnswer({ rcode: RCODE.NXDOMAIN, aa: true });
+const refused = dnsAnswer({ rcode: RCODE.REFUSED });
 
 /** The lines that the plugin logs for a query with this answer. */
 async function linesOf(lines: string, answer: DnsAnswer, text = "a.example.org A"): Promise<string[]> {
   const printed: string[] = [];
-  const plugin = await pluginOf(lines, { print: (level, line) => printed.push(`${level} ${line}`) });
+  const plugin = await buildPlugin(lines, { print: (level, line) => printed.push(`${level} ${line}`) });
   await plugin.serve(request(text), () => answer);
   return printed;
 }
@@ -44,7 +52,7 @@ describe("DNS log plugin", () => {
     const cookie = { ...asked, size: 54, edns: { udpPayloadSize: 1232, ttl: 0, options: Buffer.alloc(12) } };
     expect(formatLogLine("{size}", { ...exchanged, request: cookie })).toBe("42");
     expect(
-      formatLogLine("{size}", { ...exchanged, request: cookie, answer: answerOf({ rcode: RCODE.SERVFAIL }) }),
+      formatLogLine("{size}", { ...exchanged, request: cookie, answer: dnsAnswer({ rcode: RCODE.SERVFAIL }) }),
     ).toBe("54");
     const other = request("a.example.org 4711", {
       peer: { address: "::1", port: 1 },
@@ -53,7 +61,7 @@ describe("DNS log plugin", () => {
     expect(
       formatLogLine("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
         request: other,
-        answer: answerOf({ rcode: 16 }),
+        answer: dnsAnswer({ rcode: 16 }),
         durationMs: 1500,
       }),
     ).toBe("[::1]:1 TYPE4711 true 4096 BADSIG 1.5s");
@@ -66,7 +74,7 @@ describe("DNS log plugin", () => {
     ["AXFR as error", found, TYPE.AXFR, "error"],
     [
       "NODATA as denial",
-      answerOf({
+      dnsAnswer({
         authorities: [
           {
             name: "x",
@@ -93,9 +101,9 @@ describe("DNS log plugin", () => {
 
   it("bypasses the response cache, so that repeated queries are logged", async () => {
     const plugin = setup(
-      directiveOf(". {\nlog\n}"),
-      { ...contextOf(), block: { zones: [""], line: 1, directives: [] } },
-      [directiveOf(". {\nlog\n}")],
+      firstDirective(". {\nlog\n}"),
+      { ...setupContext(), block: { zones: [""], line: 1, directives: [] } },
+      [firstDirective(". {\nlog\n}")],
     );
     expect(await plugin?.serve(request("a.example.org"), () => found)).toMatchObject({ isCacheable: false });
   });
@@ -105,6 +113,6 @@ describe("DNS log plugin", () => {
     ["2: plugin/log: Wrong argument count or unexpected line ending after 'class'", "log {\nclass\n}"],
     ["2: plugin/log: unknown property 'format'", "log {\nformat x\n}"],
   ])("reports the error at line %s", async (message, lines) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

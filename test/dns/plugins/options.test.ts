@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseForwardOptions } from "../../../dns/plugins/forward/options.js";
-import { directiveOf, faultOf } from "../corefile/support.js";
+import { firstDirective, setupError } from "../corefile/support.js";
 
 const forward = (options: string): string => `forward . 127.0.0.1 {\n${options}\n}`;
 
@@ -8,7 +8,7 @@ describe("DNS plugin options", () => {
   it("parses the connection and health check options of forward", () => {
     const options =
       "max_connect_attempts 3\nexpire 5s\nmax_age 1m\nmax_idle_conns 2\nfailfast_all_unhealthy_upstreams\nhealth_check 2s no_rec domain example.org";
-    expect(parseForwardOptions(directiveOf(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
+    expect(parseForwardOptions(firstDirective(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
       maxAttempts: 3,
       expire: 5000,
       maxAge: 60_000,
@@ -40,6 +40,6 @@ describe("DNS plugin options", () => {
       "rewrite ttl fuzzy example.org 5",
     ],
   ])("rejects an invalid option with: %s", async (message, lines) => {
-    expect(await faultOf(lines)).toContain(message);
+    expect(await setupError(lines)).toContain(message);
   });
 });

@@ -1,27 +1,27 @@
 import { describe, expect, it } from "vitest";
 import type { DnsHandler } from "../../../dns/plugin.js";
 import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
-import { addressRecord, answerOf, faultOf, pluginOf, request, shown } from "../corefile/support.js";
+import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 
 /**
  * Queries a rewrite plugin whose next plugin returns an A record and the records of `more`. Returns the rewritten
  * query and the answer.
  */
-async function ask(
+async function query(
   lines: string,
   text: string,
   more: (name: string) => readonly ResourceRecord[] = () => [],
   rcode: number = RCODE.NOERROR,
 ) {
-  const plugin = await pluginOf(lines);
+  const plugin = await buildPlugin(lines);
   const asked: string[] = [];
   const next: DnsHandler = ({ question, name }) => {
     asked.push(`${question.labels.join(".")} ${question.type}`);
     const answers = rcode === RCODE.NOERROR ? [addressRecord(name, [10, 0, 0, 1]), ...more(name)] : [];
-    return answerOf({ answers, rcode });
+    return dnsAnswer({ answers, rcode });
   };
   const answer: DnsAnswer = await plugin.serve(request(text), next);
-  return { asked, lines: shown(answer), rcode: answer.rcode };
+  return { asked, lines: formatAnswer(answer), rcode: answer.rcode };
 }
 
 const alias = (target: string) => (name: string) => [{ name, ttl: 5, data: { type: TYPE.CNAME, target } } as const];
@@ -116,15 +116,15 @@ describe("DNS rewrite plugin", () => {
       "a.example.org.",
     ],
   ])("%s", async (_title, lines, text, asked, name) => {
-    expect(await ask(lines, text)).toMatchObject({ asked: [asked], lines: [`${name} 5 A 10.0.0.1`] });
+    expect(await query(lines, text)).toMatchObject({ asked: [asked], lines: [`${name} 5 A 10.0.0.1`] });
   });
 
   it("rewrites CNAME targets only for exact rules and 'answer value' rules", async () => {
-    const auto = await ask("rewrite name a.example.org b.example.org", "a.example.org", alias("x.b.example.org"));
+    const auto = await query("rewrite name a.example.org b.example.org", "a.example.org", alias("x.b.example.org"));
     expect(auto.lines).toEqual(["a.example.org. 5 A 10.0.0.1", "a.example.org. 5 CNAME x.a.example.org."]);
-    const value = await ask("rewrite name suffix .o .p answer value (.*)\\.svc {1}.corp", "a.o", alias("x.svc"));
+    const value = await query("rewrite name suffix .o .p answer value (.*)\\.svc {1}.corp", "a.o", alias("x.svc"));
     expect(value.lines).toEqual(["a.p. 5 A 10.0.0.1", "a.p. 5 CNAME x.corp."]);
-    const none = await ask("rewrite name suffix .o .p", "a.o", alias("x.svc"));
+    const none = await query("rewrite name suffix .o .p", "a.o", alias("x.svc"));
     expect(none.lines).toEqual(["a.p. 5 A 10.0.0.1", "a.p. 5 CNAME x.svc."]);
   });
 
@@ -135,20 +135,20 @@ describe("DNS rewrite plugin", () => {
     ["rewrite ttl prefix b. 10", 5],
     ["rewrite ttl substring example 1-60", 5],
   ])("applies '%s' to a TTL of 5, giving %i", async (lines, ttl) => {
-    expect((await ask(lines, "a.example.org")).lines).toEqual([`a.example.org. ${ttl} A 10.0.0.1`]);
+    expect((await query(lines, "a.example.org")).lines).toEqual([`a.example.org. ${ttl} A 10.0.0.1`]);
   });
 
   it("rewrites only matching rcodes", async () => {
     const lines = "rewrite rcode regex .* SERVFAIL NXDOMAIN";
-    expect((await ask(lines, "a.example.org", undefined, RCODE.SERVFAIL)).rcode).toBe(RCODE.NXDOMAIN);
-    expect((await ask(lines, "a.example.org", undefined, RCODE.REFUSED)).rcode).toBe(RCODE.REFUSED);
-    expect((await ask("rewrite rcode a.example.org 2 0", "a.example.org", undefined, RCODE.SERVFAIL)).rcode).toBe(
+    expect((await query(lines, "a.example.org", undefined, RCODE.SERVFAIL)).rcode).toBe(RCODE.NXDOMAIN);
+    expect((await query(lines, "a.example.org", undefined, RCODE.REFUSED)).rcode).toBe(RCODE.REFUSED);
+    expect((await query("rewrite rcode a.example.org 2 0", "a.example.org", undefined, RCODE.SERVFAIL)).rcode).toBe(
       RCODE.NOERROR,
     );
   });
 
   it("returns SERVFAIL if the rewritten name is invalid", async () => {
-    const { asked, rcode } = await ask(`rewrite name regex (a).* {1}..b`, "a.example.org");
+    const { asked, rcode } = await query(`rewrite name regex (a).* {1}..b`, "a.example.org");
     expect([asked, rcode]).toEqual([[], RCODE.SERVFAIL]);
   });
 
@@ -190,6 +190,6 @@ describe("DNS rewrite plugin", () => {
     ],
     ['1: plugin/rewrite: invalid rule type "colour"', "rewrite colour a b"],
   ])("reports the error at line %s", async (message, lines) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

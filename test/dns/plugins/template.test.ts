@@ -3,12 +3,20 @@ import { createMetrics } from "../../../dns/metrics.js";
 import type { SetupContext } from "../../../dns/plugin.js";
 import { RCODE, TYPE } from "../../../dns/wire/records.js";
 import { parseRecord } from "../../../dns/wire/zone-file.js";
-import { addressRecord, answerOf, faultOf, nextOf, pluginOf, request, shown } from "../corefile/support.js";
-import { line } from "../support.js";
+import {
+  addressRecord,
+  buildPlugin,
+  dnsAnswer,
+  formatAnswer,
+  request,
+  setupError,
+  stubNext,
+} from "../corefile/support.js";
+import { zoneFileLine } from "../support.js";
 
-async function ask(lines: string, text: string, more: Partial<SetupContext> = {}) {
-  const plugin = await pluginOf(lines, more);
-  const next = nextOf(answerOf({ rcode: RCODE.REFUSED }));
+async function query(lines: string, text: string, more: Partial<SetupContext> = {}) {
+  const plugin = await buildPlugin(lines, more);
+  const next = stubNext(dnsAnswer({ rcode: RCODE.REFUSED }));
   return plugin.serve(request(text), next);
 }
 
@@ -20,39 +28,39 @@ const BY_ADDRESS = `template IN A example.org {
 
 describe("DNS template plugin", () => {
   it("builds a cacheable answer from regex captures, and passes on other queries", async () => {
-    const answer = await ask(BY_ADDRESS, "IP-10-0-0-7.example.org");
-    expect(shown(answer)).toEqual(["ip-10-0-0-7.example.org. 60 A 10.0.0.7"]);
+    const answer = await query(BY_ADDRESS, "IP-10-0-0-7.example.org");
+    expect(formatAnswer(answer)).toEqual(["ip-10-0-0-7.example.org. 60 A 10.0.0.7"]);
     expect(answer).toMatchObject({ rcode: 0, aa: true, isCacheable: true, answeredBy: "template" });
-    expect(shown(await ask(BY_ADDRESS, "a.example.org"))).toEqual(["REFUSED"]);
-    expect(shown(await ask(BY_ADDRESS, "ip-10-0-0-7.example.org AAAA"))).toEqual(["REFUSED"]);
-    expect(shown(await ask(BY_ADDRESS, "ip-10-0-0-7.example.net"))).toEqual(["REFUSED"]);
+    expect(formatAnswer(await query(BY_ADDRESS, "a.example.org"))).toEqual(["REFUSED"]);
+    expect(formatAnswer(await query(BY_ADDRESS, "ip-10-0-0-7.example.org AAAA"))).toEqual(["REFUSED"]);
+    expect(formatAnswer(await query(BY_ADDRESS, "ip-10-0-0-7.example.net"))).toEqual(["REFUSED"]);
   });
 
   it("returns SERVFAIL for no match without fallthrough, and for an invalid record", async () => {
-    expect(await ask("template IN A {\nmatch ^a\n}", "b.example.org")).toMatchObject({
+    expect(await query("template IN A {\nmatch ^a\n}", "b.example.org")).toMatchObject({
       rcode: RCODE.SERVFAIL,
       error: undefined,
     });
-    expect(await ask('template IN A {\nanswer "{{ .Name }} 60 IN A {{ .Type }}"\n}', "a.example.org")).toMatchObject({
+    expect(await query('template IN A {\nanswer "{{ .Name }} 60 IN A {{ .Type }}"\n}', "a.example.org")).toMatchObject({
       rcode: RCODE.SERVFAIL,
       error: 'bad A A: "A"',
     });
     expect(
-      await ask('template IN A {\nanswer "{{ index .Match 1 }} 60 IN A 10.0.0.1"\n}', "a.example.org"),
+      await query('template IN A {\nanswer "{{ index .Match 1 }} 60 IN A 10.0.0.1"\n}', "a.example.org"),
     ).toMatchObject({ rcode: RCODE.SERVFAIL });
   });
 
   it("sets the rcode and the authority and additional sections", async () => {
-    const answer = await ask(
+    const answer = await query(
       'template ANY ANY test {\nrcode NXDOMAIN\nauthority "{{ .Zone }} 60 IN SOA ns.{{ .Zone }} root.{{ .Zone }} 1 60 60 60 60"\nadditional "x. IN TXT \\"{{ .Class }} {{ .Type }} {{ .Remote }}\\""\n}',
       "a.test MX",
     );
     expect(answer).toMatchObject({ rcode: RCODE.NXDOMAIN, aa: true, answers: [], isCacheable: false });
-    expect([...answer.authorities, ...answer.additionals].map(line)).toEqual([
+    expect([...answer.authorities, ...answer.additionals].map(zoneFileLine)).toEqual([
       "test. 60 SOA ns.test. root.test. 1 60 60 60 60",
       'x. 3600 TXT "IN MX 127.0.0.1"',
     ]);
-    expect((await ask("template ANY ANY {\nrcode SERVFAIL\n}", "a.test")).rcode).toBe(RCODE.SERVFAIL);
+    expect((await query("template ANY ANY {\nrcode SERVFAIL\n}", "a.test")).rcode).toBe(RCODE.SERVFAIL);
   });
 
   it("resolves a CNAME target only for address queries", async () => {
@@ -61,16 +69,16 @@ describe("DNS template plugin", () => {
       metrics: createMetrics(),
       resolve: ({ name, depth, question }) => {
         asked.push(`${name} ${question.type} ${depth}`);
-        return answerOf({ answers: [addressRecord(name, [10, 0, 0, 1])] });
+        return dnsAnswer({ answers: [addressRecord(name, [10, 0, 0, 1])] });
       },
     };
     const lines =
       'template IN ANY {\nanswer "{{ .Question.Name }} 60 IN CNAME web.{{- /* at once */ -}} other.test"\n}';
-    expect(shown(await ask(lines, "a.test", more))).toEqual([
+    expect(formatAnswer(await query(lines, "a.test", more))).toEqual([
       "a.test. 60 CNAME web.other.test.",
       "web.other.test. 5 A 10.0.0.1",
     ]);
-    expect(shown(await ask(lines, "a.test TXT", more))).toEqual(["a.test. 60 CNAME web.other.test."]);
+    expect(formatAnswer(await query(lines, "a.test TXT", more))).toEqual(["a.test. 60 CNAME web.other.test."]);
     expect(asked).toEqual(["web.other.test 1 1"]);
     expect(more.metrics?.text()).toContain(
       'coredns_template_matches_total{class="IN",server="dns://:53",type="A",view="",zone="."} 1',
@@ -97,7 +105,7 @@ describe("DNS template plugin", () => {
     ["2: plugin/template: ederror is not supported", "template IN A {\nederror 3\n}"],
     ["2: plugin/template: Wrong argument count or unexpected line ending after 'x'", "template IN A {\nreply x\n}"],
   ])("reports the error at line %s", async (message, lines) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });
 
@@ -127,7 +135,7 @@ describe("zone file record parser", () => {
       'a.test. 3600 TXT "one two" "three" "four\\"A"',
     ],
   ])("parses %s", (_title, text, expected) => {
-    expect(line(parseRecord(text))).toBe(expected);
+    expect(zoneFileLine(parseRecord(text))).toBe(expected);
   });
 
   it("splits TXT data into strings of 255 bytes", () => {

@@ -4,7 +4,7 @@ import type { DnsPlugin, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { freePort } from "../../support/ports.js";
 import { waitFor } from "../../support/wait-for.js";
-import { faultOf, pluginsOf } from "../corefile/support.js";
+import { buildPlugins, setupError } from "../corefile/support.js";
 
 const running: DnsPlugin[] = [];
 afterEach(async () => {
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 async function start(lines: string, more: Partial<SetupContext> = {}): Promise<readonly DnsPlugin[]> {
-  const plugins = await pluginsOf(`. {\n${lines}\n}`, more);
+  const plugins = await buildPlugins(`. {\n${lines}\n}`, more);
   for (const plugin of plugins) {
     await plugin.start?.();
     running.push(plugin);
@@ -139,6 +139,6 @@ describe("DNS: health, ready and prometheus", () => {
       '1: plugin/bind: not a valid IP address or interface name: "nowhere"',
     ],
   ])("%s", async (_title, lines, message) => {
-    expect(await faultOf(lines)).toBe(message);
+    expect(await setupError(lines)).toBe(message);
   });
 });

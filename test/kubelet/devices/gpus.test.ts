@@ -10,8 +10,8 @@ import { containerGPUs, withClaimedDevices } from "../../../kubelet/devices/clai
 import { runGPUDriver } from "../../../kubelet/devices/driver.js";
 import { gpuSlice, nodeGPUs } from "../../../kubelet/devices/gpus.js";
 import type { Fixture } from "../../support/fixture.js";
+import { FakeControlPlane } from "../fake-control-plane.js";
 import { onePod, statusOf } from "../one-pod.js";
-import { World } from "../world.js";
 
 const nodeWith = (gpus: string): Node => ({
   metadata: { name: "n", uid: "u", annotations: { "simulate.mockube.dev/gpus": gpus } },
@@ -34,35 +34,35 @@ describe("simulated GPUs", () => {
   });
 
   it("publishes a ResourceSlice that follows the annotation, and recreates it when deleted", async () => {
-    const world = new World();
-    const driver = runGPUDriver(world.ctx);
-    await world.add(NODES, nodeWith("2"));
-    await world.settle();
-    const slice = () => world.store(RESOURCE_SLICES).get("", "n-gpu.mockube.dev");
+    const cluster = new FakeControlPlane();
+    const driver = runGPUDriver(cluster.ctx);
+    await cluster.add(NODES, nodeWith("2"));
+    await cluster.settle();
+    const slice = () => cluster.store(RESOURCE_SLICES).get("", "n-gpu.mockube.dev");
     expect(slice()?.spec).toMatchObject({
       driver: "gpu.mockube.dev",
       nodeName: "n",
       devices: [{ name: "gpu-0" }, { name: "gpu-1" }],
     });
-    expect(world.store(DEVICE_CLASSES).get("", "gpu.mockube.dev")).toBeDefined();
-    const nodes = world.ctx.client.resource<Node>(NODES);
+    expect(cluster.store(DEVICE_CLASSES).get("", "gpu.mockube.dev")).toBeDefined();
+    const nodes = cluster.ctx.client.resource<Node>(NODES);
     const annotate = async (gpus: string) => {
       await nodes.modify("", "n", (now) => ({
         ...now,
         metadata: { ...now.metadata, ...nodeWith(gpus).metadata, uid: now.metadata.uid },
       }));
-      await world.settle();
+      await cluster.settle();
     };
     const taints = [{ key: "broken", effect: "NoExecute" }];
-    const slices = world.ctx.client.resource<Fixture>(RESOURCE_SLICES);
+    const slices = cluster.ctx.client.resource<Fixture>(RESOURCE_SLICES);
     await slices.modify("", "n-gpu.mockube.dev", (now) => ({
       ...now,
       spec: { ...now.spec, devices: [{ ...now.spec.devices[0], taints }] },
     }));
     await annotate("1");
     expect(slice()?.spec.devices).toMatchObject([{ name: "gpu-0", taints }]);
-    await world.ctx.client.resource<Fixture>(RESOURCE_SLICES).delete("", "n-gpu.mockube.dev");
-    await world.settle();
+    await cluster.ctx.client.resource<Fixture>(RESOURCE_SLICES).delete("", "n-gpu.mockube.dev");
+    await cluster.settle();
     expect(slice()?.spec.devices).toHaveLength(1);
     await annotate("0");
     expect(slice()).toBeUndefined();
@@ -72,11 +72,15 @@ describe("simulated GPUs", () => {
 
 describe("a pod whose claim is not reserved for it", () => {
   it("stays Pending with an Event until the claim is reserved", async () => {
-    const w = await onePod("instant", { resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] }, { uid: "u" });
-    const claims = w.ctx.client.resource<ResourceClaim>(RESOURCE_CLAIMS);
-    expect(statusOf(w).phase).toBe("Pending");
+    const cluster = await onePod(
+      "instant",
+      { resourceClaims: [{ name: "gpu", resourceClaimName: "c" }] },
+      { uid: "u" },
+    );
+    const claims = cluster.ctx.client.resource<ResourceClaim>(RESOURCE_CLAIMS);
+    expect(statusOf(cluster).phase).toBe("Pending");
     expect(
-      w.events.filter(({ reason }) => reason === "FailedPrepareDynamicResources").map(({ message }) => message),
+      cluster.events.filter(({ reason }) => reason === "FailedPrepareDynamicResources").map(({ message }) => message),
     ).toEqual([
       'Failed to prepare dynamic resources: prepare dynamic resources: fetch ResourceClaim c: resourceclaims.resource.k8s.io "c" not found',
     ]);
@@ -87,8 +91,8 @@ describe("a pod whose claim is not reserved for it", () => {
       (now) => ({ ...now, status: { reservedFor: [{ resource: "pods", name: "p", uid: "u" }] } }),
       { subresource: "status" },
     );
-    await w.settle();
-    expect(statusOf(w).phase).toBe("Running");
+    await cluster.settle();
+    expect(statusOf(cluster).phase).toBe("Running");
   });
 });
 
@@ -121,7 +125,7 @@ describe("a container with GPUs", () => {
       { name: "claim:gpus/a", ids: ["gpu-3"] },
     ],
     ["gets no devices without a claim", {}, [], undefined],
-  ])("%s", (_, resources, indexes, told) => {
+  ])("%s", (_, resources, indexes, expected) => {
     const pod = podWith(resources);
     const claimOf = (name: string) => (name === "c" ? claim : undefined);
     expect(containerGPUs(pod, pod.spec.containers[0], node, claimOf).map(({ uuid }) => uuid)).toEqual(
@@ -131,10 +135,10 @@ describe("a container with GPUs", () => {
     const allocated = withClaimedDevices({ containerStatuses }, pod, claimOf).containerStatuses?.[0]
       .allocatedResourcesStatus;
     expect(allocated).toEqual(
-      told && [
+      expected && [
         {
-          name: told.name,
-          resources: told.ids.map((id) => ({ resourceID: `gpu.mockube.dev/n/${id}`, health: "Unknown" })),
+          name: expected.name,
+          resources: expected.ids.map((id) => ({ resourceID: `gpu.mockube.dev/n/${id}`, health: "Unknown" })),
         },
       ],
     );

@@ -3,8 +3,8 @@ import type { ConfigObject } from "../../../kubelet/config.js";
 import type { Pace } from "../../../kubelet/index.js";
 import { ConfigHistory } from "../../../kubelet/programs/config-history.js";
 import { PODS } from "../one-pod.js";
+import { type KubeletHarness, startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";
-import { type Inhabited, inhabited } from "./world.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
 const map = (color: string): ConfigObject & { apiVersion: string; kind: string } => ({
@@ -15,22 +15,22 @@ const map = (color: string): ConfigObject & { apiVersion: string; kind: string }
 });
 
 /** A pod that has the ConfigMap as a volume. */
-async function mounting(pace: Pace, optional = false): Promise<Inhabited> {
-  const all = await inhabited({ programs: PROGRAMS, pace });
-  if (!optional) await all.w.add(MAPS, map("red"));
+async function mounting(pace: Pace, optional = false): Promise<KubeletHarness> {
+  const all = await startKubeletHarness({ programs: PROGRAMS, pace });
+  if (!optional) await all.cluster.add(MAPS, map("red"));
   const containers = [
     { name: "c", image: "i:1", command: ["forever"], volumeMounts: [{ name: "v", mountPath: "/v" }] },
   ];
   await all.addPod("p", { containers, volumes: [{ name: "v", configMap: { name: "settings", optional } }] });
-  await all.w.pass(10_000);
+  await all.cluster.advance(10_000);
   return all;
 }
-const shown = ({ containers }: Inhabited): unknown => {
+const shown = ({ containers }: KubeletHarness): unknown => {
   const source = containers.started.at(-1)?.mounts.find(({ path }) => path === "/v")?.source;
   return source?.kind === "files" ? source.files().map(({ content }) => content) : undefined;
 };
-const paint = (all: Inhabited, color: string) =>
-  all.w.ctx.client.resource(MAPS).modify("default", "settings", (current) => ({ ...current, data: { color } }));
+const paint = (all: KubeletHarness, color: string) =>
+  all.cluster.ctx.client.resource(MAPS).modify("default", "settings", (current) => ({ ...current, data: { color } }));
 
 describe("an update of a mounted ConfigMap", () => {
   it.each<Pace>(["instant", "brisk"])("is seen at once at pace %s", async (pace) => {
@@ -43,12 +43,12 @@ describe("an update of a mounted ConfigMap", () => {
   it("reaches the container only at the pod's next periodic sync when the pace option is 'real'", async () => {
     const all = await mounting("real");
     await paint(all, "blue");
-    await all.w.pass(20_000);
+    await all.cluster.advance(20_000);
     await paint(all, "green");
     expect(shown(all)).toEqual(["red"]);
     let seconds = 20;
     while (String(shown(all)) === "red") {
-      await all.w.pass(1_000);
+      await all.cluster.advance(1_000);
       seconds++;
     }
     expect(shown(all)).toEqual(["green"]);
@@ -59,12 +59,16 @@ describe("an update of a mounted ConfigMap", () => {
   it("is seen immediately when the pod is also updated", async () => {
     const all = await mounting("real");
     await paint(all, "blue");
-    await all.w.pass(5_000);
+    await all.cluster.advance(5_000);
     expect(shown(all)).toEqual(["red"]);
     const managedFields = [
-      { manager: "kubectl-annotate", operation: "Update" as const, time: new Date(all.w.clock.now()).toISOString() },
+      {
+        manager: "kubectl-annotate",
+        operation: "Update" as const,
+        time: new Date(all.cluster.clock.now()).toISOString(),
+      },
     ];
-    await all.w.ctx.client
+    await all.cluster.ctx.client
       .resource(PODS)
       .modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }));
     expect(shown(all)).toEqual(["blue"]);
@@ -72,13 +76,13 @@ describe("an update of a mounted ConfigMap", () => {
 
   it("is seen by a new pod before an existing pod with an optional volume", async () => {
     const all = await mounting("real", true);
-    await all.w.add(MAPS, map("red"));
+    await all.cluster.add(MAPS, map("red"));
     expect(shown(all)).toEqual([]);
     await all.addPod("q", {
       containers: [{ name: "c", image: "i:1", command: ["forever"], volumeMounts: [{ name: "v", mountPath: "/v" }] }],
       volumes: [{ name: "v", configMap: { name: "settings" } }],
     });
-    await all.w.pass(10_000);
+    await all.cluster.advance(10_000);
     expect([all.containers.started.length, shown(all)]).toEqual([2, ["red"]]);
   });
 });

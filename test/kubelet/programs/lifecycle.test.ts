@@ -3,8 +3,8 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import type { Program } from "../../../containers/program.js";
 import type { Fixture } from "../../support/fixture.js";
 import { PODS, statusOf } from "../one-pod.js";
+import { type KubeletHarness, type KubeletHarnessOptions, startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";
-import { type Inhabited, type InhabitedOptions, inhabited } from "./world.js";
 
 const NEVER = { restartPolicy: "Never" };
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };
@@ -13,30 +13,30 @@ const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: 
 async function run(
   container: object,
   spec: object = {},
-  options: Partial<InhabitedOptions> = {},
+  options: Partial<KubeletHarnessOptions> = {},
   metadata: object = {},
-): Promise<Inhabited> {
-  const all = await inhabited({ programs: PROGRAMS, ...options });
+): Promise<KubeletHarness> {
+  const all = await startKubeletHarness({ programs: PROGRAMS, ...options });
   await all.addPod("p", { containers: [{ name: "c", image: "i:1", ...container }], ...spec }, metadata);
   return all;
 }
 
 /** The phase, and the container's state, exit code and restarts. */
-const now = ({ w }: Inhabited): string => {
-  const { phase, containerStatuses } = statusOf(w);
+const now = ({ cluster }: KubeletHarness): string => {
+  const { phase, containerStatuses } = statusOf(cluster);
   const { state, lastState, restartCount } = containerStatuses[0];
   const { reason, exitCode } = state.terminated ?? state.waiting ?? { reason: "running" };
   return [phase, reason, exitCode ?? lastState.terminated?.exitCode, restartCount]
     .filter((part) => part !== undefined)
     .join(" ");
 };
-const statuses = ({ w }: Inhabited) =>
-  w.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status);
-const events = ({ w }: Inhabited, ...reasons: string[]): string[] =>
-  w.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
-const remove = async ({ w }: Inhabited, gracePeriodSeconds = 30): Promise<void> => {
-  await w.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds });
-  await w.settle();
+const statuses = ({ cluster }: KubeletHarness) =>
+  cluster.writes.filter((x) => x.resource === "pods" && x.subresource === "status").map((x) => x.object?.status);
+const events = ({ cluster }: KubeletHarness, ...reasons: string[]): string[] =>
+  cluster.events.filter((e) => reasons.includes(e.reason)).map((e) => `${e.reason}: ${e.message}`);
+const remove = async ({ cluster }: KubeletHarness, gracePeriodSeconds = 30): Promise<void> => {
+  await cluster.ctx.client.resource<Fixture>(PODS).delete("default", "p", { gracePeriodSeconds });
+  await cluster.settle();
 };
 
 describe("a container that runs a simulated program", () => {
@@ -57,19 +57,19 @@ describe("a container that runs a simulated program", () => {
     "is never reported as Running if it exits immediately (pace %s)",
     async (pace) => {
       const all = await run({ command: ["say", "hello"] }, NEVER, { pace });
-      await all.w.pass(60_000);
+      await all.cluster.advance(60_000);
       expect(statuses(all).map(({ phase }) => phase)).not.toContain("Running");
       expect(now(all)).toBe("Succeeded Completed 0 0");
     },
   );
 
   it("is never reported as Running if it has stdin and exits after brief I/O", async () => {
-    const ask: Program = async (process) => {
+    const client: Program = async (process) => {
       for (let turn = 0; turn < 20; turn++) await process.until(new Promise(setImmediate));
       return 0;
     };
-    const all = await run({ command: ["ask"], stdin: true }, NEVER, { programs: { ask }, pace: "brisk" });
-    await all.w.pass(60_000);
+    const all = await run({ command: ["ask"], stdin: true }, NEVER, { programs: { ask: client }, pace: "brisk" });
+    await all.cluster.advance(60_000);
     expect([
       statuses(all)
         .map(({ phase }) => phase)
@@ -80,11 +80,11 @@ describe("a container that runs a simulated program", () => {
 
   it("is restarted when the program exits, with its start and finish times in lastState", async () => {
     const all = await run({ command: ["nap", "5", "2"] });
-    await all.w.pass(4_000);
+    await all.cluster.advance(4_000);
     expect(now(all)).toBe("Running running 0");
-    await all.w.pass(1_000);
+    await all.cluster.advance(1_000);
     expect(now(all)).toBe("Running running 2 1");
-    expect(statusOf(all.w).containerStatuses[0].lastState.terminated).toMatchObject({
+    expect(statusOf(all.cluster).containerStatuses[0].lastState.terminated).toMatchObject({
       startedAt: "2025-01-01T00:00:00Z",
       finishedAt: "2025-01-01T00:00:05Z",
     });
@@ -96,16 +96,16 @@ describe("a container that runs a simulated program", () => {
       { name: "b", image: "i:1", command: ["say", "b"] },
     ];
     const all = await run({ command: ["forever"] }, { initContainers });
-    expect([statusOf(all.w).phase, all.logs]).toEqual(["Pending", {}]);
-    await all.w.pass(3_000);
-    expect([statusOf(all.w).phase, all.logs]).toEqual(["Running", { "b/0": "b\n" }]);
+    expect([statusOf(all.cluster).phase, all.logs]).toEqual(["Pending", {}]);
+    await all.cluster.advance(3_000);
+    expect([statusOf(all.cluster).phase, all.logs]).toEqual(["Running", { "b/0": "b\n" }]);
   });
 
   it("completes and logs the fallback output for an unsimulated image in a Job", async () => {
     const all = await run(
       { image: "other", command: ["say", "simulated"] },
       NEVER,
-      { natures: { other: "none" } },
+      { startTimes: { other: "none" } },
       OF_JOB,
     );
     expect([now(all), all.logs]).toEqual(["Succeeded Completed 0 0", { "c/0": "simulated\n" }]);
@@ -118,8 +118,8 @@ describe("a container that runs a simulated program", () => {
       const [container] = pod.spec.containers;
       return { ...pod, spec: { ...pod.spec, containers: [{ ...container, resources: { requests: { cpu: "2" } } }] } };
     };
-    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
-    await all.w.pass(5_000);
+    await all.cluster.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
+    await all.cluster.advance(5_000);
     expect([now(all), all.containers.started.length]).toEqual(["Running running 0 1", 2]);
   });
 
@@ -129,10 +129,10 @@ describe("a container that runs a simulated program", () => {
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
     });
-    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
-    await all.w.pass(1_000);
+    await all.cluster.ctx.client.resource<Fixture>(PODS).modify("default", "p", change);
+    await all.cluster.advance(1_000);
     expect(now(all)).toBe("Running running 0");
-    await all.w.pass(2_000);
+    await all.cluster.advance(2_000);
     expect([now(all), all.logs, events(all, "Killing").length]).toEqual([
       "Running running 4 1",
       { "c/0": "asked to go\n" },
@@ -151,14 +151,14 @@ describe("a container that runs a simulated program", () => {
         return PROGRAMS.polite(process);
       },
     };
-    const all = await run({ command: ["greet"] }, {}, { programs, natures: { greet: nature } });
+    const all = await run({ command: ["greet"] }, {}, { programs, startTimes: { greet: nature } });
     if (isRead)
-      await all.kubelet.containerAccess.container(all.w.store(PODS).get("default", "p")?.metadata.uid ?? "", "c");
-    await all.w.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({
+      await all.kubelet.containerAccess.container(all.cluster.store(PODS).get("default", "p")?.metadata.uid ?? "", "c");
+    await all.cluster.ctx.client.resource<Fixture>(PODS).modify("default", "p", (pod) => ({
       ...pod,
       spec: { ...pod.spec, containers: [{ ...pod.spec.containers[0], image: "i:2" }] },
     }));
-    await all.w.pass(1);
+    await all.cluster.advance(1);
     const log = nature === "waits" ? "started\nasked to go\n" : "started\n";
     expect([now(all), all.logs]).toEqual(["Running running 0 1", { "c/0": log }]);
   });
@@ -171,22 +171,22 @@ describe("a container that runs a simulated program", () => {
       { annotations: { "simulate.mockube.dev/exit": "4 after 10s" } },
     );
     expect(now(all)).toBe("Running running 0");
-    await all.w.pass(10_000);
+    await all.cluster.advance(10_000);
     expect([now(all), all.logs]).toEqual(["Failed Error 4 0", { "c/0": "hello\n" }]);
   });
 
   it("fails with StartError if the image lacks the executable", async () => {
     const all = await run({ command: ["missing"] }, NEVER);
     expect(now(all)).toBe("Failed StartError 128 0");
-    expect(statusOf(all.w).containerStatuses[0].state.terminated.message).toMatch(
+    expect(statusOf(all.cluster).containerStatuses[0].state.terminated.message).toMatch(
       /: exec: "missing": executable file not found in \$PATH$/,
     );
   });
 
   it("reruns its program after a mockube restart without incrementing restartCount", async () => {
     const all = await run({ command: ["nap", "60", "1"] }, NEVER);
-    await all.w.pass(20_000);
-    await all.startOver();
+    await all.cluster.advance(20_000);
+    await all.restartKubelet();
     expect([now(all), all.containers.started.length]).toEqual(["Running running 0", 2]);
     expect(all.containers.started.map((config) => config.startedAt)).toEqual([
       Date.parse("2025-01-01T00:00:00Z"),
@@ -200,39 +200,39 @@ describe("lazy program start", () => {
     ["an unsimulated image", { image: "other", command: ["say"] }],
     ["an unused server", { image: "server" }],
   ])("runs no program for %s", async (_what, container) => {
-    const all = await run(container, {}, { natures: { other: "none", server: "waits" } });
-    await all.w.pass(600_000);
+    const all = await run(container, {}, { startTimes: { other: "none", server: "waits" } });
+    await all.cluster.advance(600_000);
     expect([now(all), all.containers.started, statuses(all).length]).toEqual(["Running running 0", [], 1]);
   });
 
   it("starts the program on first access, backdated to the container's start", async () => {
-    const all = await run({ image: "server", command: ["polite", "3"] }, NEVER, { natures: { server: "waits" } });
-    await all.w.pass(60_000);
-    const uid = all.w.store(PODS).get("default", "p")?.metadata.uid ?? "";
+    const all = await run({ image: "server", command: ["polite", "3"] }, NEVER, { startTimes: { server: "waits" } });
+    await all.cluster.advance(60_000);
+    const uid = all.cluster.store(PODS).get("default", "p")?.metadata.uid ?? "";
     const container = await all.kubelet.containerAccess.container(uid, "c");
     expect(all.containers.started[0].startedAt).toBe(Date.parse("2025-01-01T00:00:00Z"));
     expect(await all.kubelet.containerAccess.container(uid, "c")).toBe(container);
     container?.signal("TERM");
-    await all.w.settle();
+    await all.cluster.settle();
     expect([now(all), await all.kubelet.containerAccess.container(uid, "c")]).toEqual(["Failed Error 3 0", undefined]);
   });
 
   it("starts a server on the first connection to its IP", async () => {
-    const all = await run({ image: "server", command: ["serve"] }, {}, { natures: { server: "waits" } });
+    const all = await run({ image: "server", command: ["serve"] }, {}, { startTimes: { server: "waits" } });
     await expect(all.containers.connect("10.244.0.2", 81)).rejects.toThrow("Connection refused");
     await expect(all.containers.connect("10.244.9.9", 80)).rejects.toThrow("Host is unreachable");
     expect((await all.containers.connect("10.244.0.2", 80)).writable).toBe(true);
   });
 
   it("accepts concurrent connections while the server starts", async () => {
-    const all = await run({ image: "server", command: ["serve"] }, {}, { natures: { server: "waits" } });
+    const all = await run({ image: "server", command: ["serve"] }, {}, { startTimes: { server: "waits" } });
     const connections = await Promise.all([1, 2, 3].map(() => all.containers.connect("10.244.0.2", 80)));
     expect(connections.map(({ writable }) => writable)).toEqual([true, true, true]);
   });
 });
 
 describe("graceful termination", () => {
-  const last = (all: Inhabited) => {
+  const last = (all: KubeletHarness) => {
     const { phase, containerStatuses } = statuses(all).at(-1) ?? {};
     return [phase, containerStatuses[0].state.terminated?.exitCode];
   };
@@ -243,20 +243,20 @@ describe("graceful termination", () => {
   ])("%s", async (_title, command, phase, code) => {
     const all = await run({ command });
     await remove(all);
-    expect([all.w.store(PODS).get("default", "p"), ...last(all)]).toEqual([undefined, phase, code]);
+    expect([all.cluster.store(PODS).get("default", "p"), ...last(all)]).toEqual([undefined, phase, code]);
   });
 
   it("waits for a slow shutdown, up to the grace period", async () => {
     const all = await run({ command: ["polite", "0", "20"] });
     await remove(all);
-    await all.w.pass(19_000);
-    expect(all.w.store(PODS).get("default", "p")).toBeDefined();
-    await all.w.pass(1_000);
-    expect([all.w.store(PODS).get("default", "p"), ...last(all)]).toEqual([undefined, "Succeeded", 0]);
+    await all.cluster.advance(19_000);
+    expect(all.cluster.store(PODS).get("default", "p")).toBeDefined();
+    await all.cluster.advance(1_000);
+    expect([all.cluster.store(PODS).get("default", "p"), ...last(all)]).toEqual([undefined, "Succeeded", 0]);
     const short = await run({ command: ["polite", "0", "20"] });
     await remove(short, 5);
-    await short.w.pass(5_000);
-    expect([short.w.store(PODS).get("default", "p"), ...last(short)]).toEqual([undefined, "Failed", 137]);
+    await short.cluster.advance(5_000);
+    expect([short.cluster.store(PODS).get("default", "p"), ...last(short)]).toEqual([undefined, "Failed", 137]);
   });
 
   it("signals sidecars after the main containers have exited", async () => {
@@ -264,8 +264,8 @@ describe("graceful termination", () => {
     const all = await run({ command: ["polite", "0", "3"] }, { initContainers });
     await remove(all);
     expect(all.logs).toEqual({ "c/0": "asked to go\n" });
-    await all.w.pass(3_000);
-    expect([all.logs["side/0"], all.w.store(PODS).get("default", "p")]).toEqual(["asked to go\n", undefined]);
+    await all.cluster.advance(3_000);
+    expect([all.logs["side/0"], all.cluster.store(PODS).get("default", "p")]).toEqual(["asked to go\n", undefined]);
   });
 });
 
@@ -273,12 +273,12 @@ it("signals sidecars at the end of the grace period even if main containers stil
   const initContainers = [{ name: "side", image: "i:1", restartPolicy: "Always", command: ["polite", "0", "1"] }];
   const all = await run({ command: ["polite", "0", "60"] }, { initContainers });
   await remove(all, 5);
-  await all.w.pass(4_900);
+  await all.cluster.advance(4_900);
   expect(all.logs).toEqual({ "c/0": "asked to go\n" });
-  await all.w.pass(2_100);
+  await all.cluster.advance(2_100);
   const { initContainerStatuses, containerStatuses } = statuses(all).at(-1) ?? {};
   const codes = [initContainerStatuses, containerStatuses].map(([{ state }]) => state.terminated.exitCode);
-  expect([all.logs["side/0"], all.w.store(PODS).get("default", "p"), codes]).toEqual([
+  expect([all.logs["side/0"], all.cluster.store(PODS).get("default", "p"), codes]).toEqual([
     "asked to go\n",
     undefined,
     [0, 137],
@@ -315,7 +315,7 @@ describe("the termination message", () => {
     ],
   ])("%s", async (_what, container, message) => {
     const all = await run(container, NEVER);
-    expect(statusOf(all.w).containerStatuses[0].state.terminated.message).toBe(message);
+    expect(statusOf(all.cluster).containerStatuses[0].state.terminated.message).toBe(message);
   });
 });
 
@@ -334,26 +334,30 @@ describe("lifecycle hooks", () => {
 
   it("keeps the container waiting until postStart returns", async () => {
     const all = await run({ command: ["forever"], lifecycle: { postStart: { exec: { command: ["nap", "5"] } } } });
-    expect(statusOf(all.w).containerStatuses[0]).toMatchObject({
+    expect(statusOf(all.cluster).containerStatuses[0]).toMatchObject({
       started: false,
       ready: false,
       state: { waiting: { reason: "ContainerCreating" } },
     });
-    await all.w.pass(5_000);
-    expect(statusOf(all.w).containerStatuses[0]).toMatchObject({ started: true, ready: true, state: { running: {} } });
+    await all.cluster.advance(5_000);
+    expect(statusOf(all.cluster).containerStatuses[0]).toMatchObject({
+      started: true,
+      ready: true,
+      state: { running: {} },
+    });
   });
 
   it("runs preStop before SIGTERM, and continues if it fails", async () => {
     const all = await run({ command: ["polite"], lifecycle: { preStop: { exec: { command: ["nap", "4", "1"] } } } });
     await remove(all);
-    await all.w.pass(3_000);
+    await all.cluster.advance(3_000);
     expect(all.logs).toEqual({});
-    await all.w.pass(1_000);
+    await all.cluster.advance(1_000);
     expect([all.logs, events(all, "FailedPreStopHook")]).toEqual([
       { "c/0": "asked to go\n" },
       ["FailedPreStopHook: PreStopHook failed"],
     ]);
-    expect(all.w.store(PODS).get("default", "p")).toBeUndefined();
+    expect(all.cluster.store(PODS).get("default", "p")).toBeUndefined();
   });
 
   it.each<[string, string[], number, [string | undefined, string, number]]>([
@@ -366,14 +370,14 @@ describe("lifecycle hooks", () => {
     async (_what, command, ms, expected) => {
       const all = await run({ command, lifecycle: { preStop: { exec: { command: ["nap", "60"] } } } });
       await remove(all, 3);
-      await all.w.pass(2_900);
+      await all.cluster.advance(2_900);
       expect(all.logs).toEqual({});
-      await all.w.pass(100 + ms - 1);
-      if (ms > 0) expect(all.w.store(PODS).get("default", "p")).toBeDefined();
-      await all.w.pass(1);
+      await all.cluster.advance(100 + ms - 1);
+      if (ms > 0) expect(all.cluster.store(PODS).get("default", "p")).toBeDefined();
+      await all.cluster.advance(1);
       const { phase, containerStatuses } = statuses(all).at(-1) ?? {};
       expect([
-        all.w.store(PODS).get("default", "p"),
+        all.cluster.store(PODS).get("default", "p"),
         all.logs["c/0"],
         phase,
         containerStatuses[0].state.terminated.exitCode,
@@ -383,7 +387,7 @@ describe("lifecycle hooks", () => {
 
   it("sends httpGet hooks to another pod", async () => {
     const natures = { server: "waits" } as const;
-    const all = await inhabited({ programs: PROGRAMS, natures });
+    const all = await startKubeletHarness({ programs: PROGRAMS, startTimes: natures });
     const hook = (path: string) => ({ httpGet: { host: "10.244.0.2", port: 80, path } });
     await all.addPod("other", { containers: [{ name: "s", image: "server", command: ["serve"] }] });
     await all.addPod("p", {
@@ -404,8 +408,8 @@ describe("lifecycle hooks", () => {
     ["localhost, which is the node", "localhost"],
   ])("kills the container when a postStart httpGet targets %s", async (_what, host) => {
     const lifecycle = { postStart: { httpGet: { host, port: 80 } } };
-    const all = await run({ image: "server", lifecycle }, NEVER, { natures: { server: "waits" } });
-    await all.w.pass(1);
+    const all = await run({ image: "server", lifecycle }, NEVER, { startTimes: { server: "waits" } });
+    await all.cluster.advance(1);
     expect([now(all), events(all, "FailedPostStartHook")]).toEqual([
       "Succeeded Completed 0 0",
       ["FailedPostStartHook: PostStartHook failed"],
@@ -440,13 +444,13 @@ describe("setHostnameAsFQDN", () => {
   it("prevents the sandbox if the name has more than 64 characters", async () => {
     const all = await run({ command: ["forever"] }, spec(65));
     const message = `failed to construct FQDN from pod hostname and cluster domain, FQDN ${spec(65).hostname}${DOMAIN} is too long (64 characters is the max, 65 characters requested)`;
-    expect([now(all), statusOf(all.w).podIP, events(all, "FailedCreatePodSandBox")]).toEqual([
+    expect([now(all), statusOf(all.cluster).podIP, events(all, "FailedCreatePodSandBox")]).toEqual([
       "Pending ContainerCreating 0",
       undefined,
       [`FailedCreatePodSandBox: Failed to create pod sandbox: ${message}`],
     ]);
     expect(
-      JSON.stringify(all.w.ctx.journal.decisionsAbout({ kind: "Pod", namespace: "default", name: "p" })),
+      JSON.stringify(all.cluster.ctx.journal.decisionsAbout({ kind: "Pod", namespace: "default", name: "p" })),
     ).toContain(message);
   });
 

@@ -2,33 +2,36 @@ import { expect, it } from "vitest";
 // The kubelet imports this at the first gRPC probe. From source, that can take longer than it waits for a probe.
 import "../../../kubelet/programs/grpc.js";
 import { statusOf } from "../one-pod.js";
+import { type KubeletHarness, startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";
-import { type Inhabited, inhabited } from "./world.js";
 
-async function run(container: object, natures = {}): Promise<Inhabited> {
-  const all = await inhabited({ programs: PROGRAMS, natures });
+async function run(container: object, natures = {}): Promise<KubeletHarness> {
+  const all = await startKubeletHarness({ programs: PROGRAMS, startTimes: natures });
   await all.addPod("p", { containers: [{ name: "c", image: "i:1", ...container }] });
   return all;
 }
-const seen = ({ w }: Inhabited) => {
-  const { ready, restartCount } = statusOf(w).containerStatuses[0];
+const seen = ({ cluster }: KubeletHarness) => {
+  const { ready, restartCount } = statusOf(cluster).containerStatuses[0];
   return [ready, restartCount];
 };
-const said = ({ w }: Inhabited): string[] =>
-  w.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => e.message);
+const probeEvents = ({ cluster }: KubeletHarness): string[] =>
+  cluster.events.filter((e) => ["Unhealthy", "Killing"].includes(e.reason)).map((e) => e.message);
 
 it("restarts a container when the file of its exec liveness probe is removed", async () => {
   const all = await run({
     command: ["health"],
     livenessProbe: { exec: { command: ["cat", "/tmp/health"] }, initialDelaySeconds: 5, periodSeconds: 5 },
   });
-  await all.w.pass(34_000);
-  expect([seen(all), said(all)]).toEqual([
+  await all.cluster.advance(34_000);
+  expect([seen(all), probeEvents(all)]).toEqual([
     [true, 0],
     ["Liveness probe failed: cat: can't open '/tmp/health': No such file or directory\n"],
   ]);
-  await all.w.pass(10_000);
-  expect([seen(all), said(all).at(-1)]).toEqual([[true, 1], "Container c failed liveness probe, will be restarted"]);
+  await all.cluster.advance(10_000);
+  expect([seen(all), probeEvents(all).at(-1)]).toEqual([
+    [true, 1],
+    "Container c failed liveness probe, will be restarted",
+  ]);
 });
 
 it("honours an initialDelaySeconds above five minutes", async () => {
@@ -36,9 +39,9 @@ it("honours an initialDelaySeconds above five minutes", async () => {
     command: ["serve"],
     readinessProbe: { httpGet: { port: 80, path: "/a" }, initialDelaySeconds: 330 },
   });
-  await all.w.pass(329_000);
+  await all.cluster.advance(329_000);
   expect(seen(all)).toEqual([false, 0]);
-  await all.w.pass(5_000);
+  await all.cluster.advance(5_000);
   expect(seen(all)).toEqual([true, 0]);
 });
 
@@ -47,15 +50,15 @@ it("marks a container ready once the file of its exec readiness probe exists", a
   const all = await run({ command: ["forever"], readinessProbe });
   expect(seen(all)).toEqual([false, 0]);
   const container = await all.kubelet.containerAccess.container(
-    all.w.store({ group: "", version: "v1", resource: "pods" }).list()[0].metadata.uid ?? "",
+    all.cluster.store({ group: "", version: "v1", resource: "pods" }).list()[0].metadata.uid ?? "",
     "c",
   );
   container?.exec(["write", "/tmp/ready", "yes"], {});
-  await all.w.pass(5_000);
+  await all.cluster.advance(5_000);
   expect(seen(all)).toEqual([true, 0]);
   container?.exec(["nap", "0"], {});
-  await all.w.pass(60_000);
-  expect([seen(all), said(all).length]).toEqual([[true, 0], 1]);
+  await all.cluster.advance(60_000);
+  expect([seen(all), probeEvents(all).length]).toEqual([[true, 0], 1]);
 });
 
 it.each<[string, object, object, string]>([
@@ -115,10 +118,10 @@ it.each<[string, object, object, string]>([
   ],
 ])("fails a liveness probe and restarts the container for %s", async (_what, container, probe, output) => {
   const all = await run({ ...container, livenessProbe: { ...probe, initialDelaySeconds: 15, failureThreshold: 1 } });
-  await all.w.pass(14_000);
+  await all.cluster.advance(14_000);
   expect(seen(all)).toEqual([true, 0]);
-  await all.w.pass(3_000);
-  expect([seen(all)[1], said(all)]).toEqual([
+  await all.cluster.advance(3_000);
+  expect([seen(all)[1], probeEvents(all)]).toEqual([
     1,
     [`Liveness probe failed: ${output}`, "Container c failed liveness probe, will be restarted"],
   ]);
@@ -129,8 +132,8 @@ it.each<[string, object, object]>([
   ["a lazily started server that has not run yet", { image: "server" }, { httpGet: { port: 80 } }],
 ])("passes an HTTP liveness probe for %s", async (_what, container, probe) => {
   const all = await run({ ...container, livenessProbe: { ...probe, failureThreshold: 1 } }, { server: "waits" });
-  await all.w.pass(120_000);
-  expect([seen(all), said(all)]).toEqual([[true, 0], []]);
+  await all.cluster.advance(120_000);
+  expect([seen(all), probeEvents(all)]).toEqual([[true, 0], []]);
 });
 
 it("runs the readiness probe as soon as the postStart hook returns", async () => {
@@ -140,6 +143,6 @@ it("runs the readiness probe as soon as the postStart hook returns", async () =>
     readinessProbe,
     lifecycle: { postStart: { exec: { command: ["nap", "3"] } } },
   });
-  await all.w.pass(3_000);
+  await all.cluster.advance(3_000);
   expect(seen(all)).toEqual([true, 0]);
 });

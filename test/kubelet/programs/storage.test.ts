@@ -5,8 +5,8 @@ import { findStorageExcess, hasStorageLimit } from "../../../kubelet/programs/st
 import type { KubeletEnvironment, ProgramOptions } from "../../../kubelet/programs/types.js";
 import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 import { statusOf } from "../one-pod.js";
+import { startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";
-import { inhabited } from "./world.js";
 
 const MiB = 2 ** 20;
 const cache = (emptyDir: object) => ({ volumes: [{ name: "cache", emptyDir }] });
@@ -75,14 +75,14 @@ describe("ephemeral storage eviction", () => {
       process.files.write("/tmp/x", "x".repeat(2000));
       return PROGRAMS.forever(process);
     };
-    const all = await inhabited({ programs: { fill }, pace });
+    const all = await startKubeletHarness({ programs: { fill }, pace });
     await all.addPod("p", { containers: [{ name: "c", image: "i:1", command: ["fill"], ...limit("1k") }] });
-    await all.w.pass(pace === "real" ? 9_000 : ms - 1);
-    expect(statusOf(all.w).phase).toBe("Running");
-    await all.w.pass(ms);
+    await all.cluster.advance(pace === "real" ? 9_000 : ms - 1);
+    expect(statusOf(all.cluster).phase).toBe("Running");
+    await all.cluster.advance(ms);
     const message = "Pod ephemeral local storage usage exceeds the total limit of containers 1k. ";
-    expect(statusOf(all.w)).toMatchObject({ phase: "Failed", reason: "Evicted", message });
-    expect(all.w.events.slice(-2).map((e) => [e.type, e.reason, e.message])).toEqual([
+    expect(statusOf(all.cluster)).toMatchObject({ phase: "Failed", reason: "Evicted", message });
+    expect(all.cluster.events.slice(-2).map((e) => [e.type, e.reason, e.message])).toEqual([
       ["Warning", "Evicted", message],
       ["Normal", "Killing", "Stopping container c"],
     ]);

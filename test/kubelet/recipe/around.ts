@@ -87,13 +87,13 @@ export const podWith = (container: object, spec: object = {}, metadata: object =
 /** Starts a pod's container, by default the first. Returns a function that builds its recipe lazily. */
 export function start(
   pod: Pod,
-  world: PodEnvironment = podEnv(pod),
+  environment: PodEnvironment = podEnv(pod),
   more: Partial<ContainerRuntime> = {},
 ): () => LaunchConfig {
   const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
   const container = c.spec as Container;
-  const kept = takeStartSnapshot(pod, container, world);
-  return () => buildLaunchConfig(c, container, kept, world);
+  const kept = takeStartSnapshot(pod, container, environment);
+  return () => buildLaunchConfig(c, container, kept, environment);
 }
 
 /** The only container's mount at a path. */

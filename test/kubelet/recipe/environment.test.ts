@@ -9,10 +9,11 @@ const service = (name: string, clusterIP: string, ports: ServicePort[], namespac
   spec: { clusterIP, ports },
 });
 const MASTER = service("kubernetes", "10.96.0.1", [{ name: "https", port: 443, protocol: "TCP" }], "default");
-const envOf = (pod: Pod, world = podEnv(pod)): Record<string, string> => Object.fromEntries(start(pod, world)().env);
+const envOf = (pod: Pod, environment = podEnv(pod)): Record<string, string> =>
+  Object.fromEntries(start(pod, environment)().env);
 
 describe("Service environment variables", () => {
-  const told = (services: readonly StoredService[], spec: object = {}): Record<string, string> => {
+  const variablesFor = (services: readonly StoredService[], spec: object = {}): Record<string, string> => {
     const pod = podWith({}, spec);
     return envOf(pod, Object.assign(podEnv(pod), { list: services }));
   };
@@ -29,7 +30,7 @@ describe("Service environment variables", () => {
   it("defines host, port and link variables for each Service", () => {
     const quux = service("q-u-u-x", "9.8.7.6", [{ port: 8082 }, { name: "8083", port: 8083, protocol: "SCTP" }]);
     const ipv6 = service("super-ipv6", "2001:db8::1", [{ name: "u-d-p", port: 8084, protocol: "UDP" }]);
-    expect(told([quux, ipv6])).toEqual({
+    expect(variablesFor([quux, ipv6])).toEqual({
       Q_U_U_X_SERVICE_HOST: "9.8.7.6",
       Q_U_U_X_SERVICE_PORT: "8082",
       Q_U_U_X_SERVICE_PORT_8083: "8083",
@@ -67,7 +68,7 @@ describe("Service environment variables", () => {
       { enableServiceLinks: false },
       ["KUBERNETES_SERVICE_HOST"],
     ],
-  ])("%s", (_, services, spec, expected) => expect(hosts(told(services, spec))).toEqual(expected));
+  ])("%s", (_, services, spec, expected) => expect(hosts(variablesFor(services, spec))).toEqual(expected));
 
   it("prefers a Service named kubernetes in the pod's namespace", () => {
     const own = service("kubernetes", "10.96.0.9", [{ port: 80 }]);
@@ -75,15 +76,18 @@ describe("Service environment variables", () => {
       [own, MASTER],
       [MASTER, own],
     ])
-      expect(told(services)).toMatchObject({ KUBERNETES_SERVICE_HOST: "10.96.0.9" });
+      expect(variablesFor(services)).toMatchObject({ KUBERNETES_SERVICE_HOST: "10.96.0.9" });
   });
 
   it("excludes a Service created after the container started", () => {
     const pod = podWith({});
-    const world = podEnv(pod);
-    const early = start(pod, world);
-    world.list = [beside];
-    expect([[...early().env.keys()].length, start(pod, world)().env.get("DB_SERVICE_HOST")]).toEqual([0, "10.96.0.5"]);
+    const environment = podEnv(pod);
+    const early = start(pod, environment);
+    environment.list = [beside];
+    expect([[...early().env.keys()].length, start(pod, environment)().env.get("DB_SERVICE_HOST")]).toEqual([
+      0,
+      "10.96.0.5",
+    ]);
   });
 });
 
@@ -160,14 +164,20 @@ describe("container environment", () => {
         { name: "size", valueFrom: { secretKeyRef: { name: "none", key: "size", optional: true } } },
       ],
     });
-    const world = podEnv(pod);
-    world.objects.set("ConfigMap/settings", {
+    const environment = podEnv(pod);
+    environment.objects.set("ConfigMap/settings", {
       metadata: {},
       data: { color: "red", size: "9" },
       binaryData: { raw: "AA==" },
     });
-    world.objects.set("Secret/keys", { metadata: {}, data: { password: base64("pä$$") } });
-    expect(envOf(pod, world)).toEqual({ color: "redish", size: "9", S_password: "pä$$", PASSWORD: "pä$$", SIZE: "9" });
+    environment.objects.set("Secret/keys", { metadata: {}, data: { password: base64("pä$$") } });
+    expect(envOf(pod, environment)).toEqual({
+      color: "redish",
+      size: "9",
+      S_password: "pä$$",
+      PASSWORD: "pä$$",
+      SIZE: "9",
+    });
   });
 
   it("uses the values from when the container started", () => {
@@ -175,11 +185,11 @@ describe("container environment", () => {
       envFrom: [{ configMapRef: { name: "settings" } }],
       env: [{ name: "APP", valueFrom: { fieldRef: { fieldPath: "metadata.labels['app']" } } }],
     });
-    const world = podEnv(pod);
-    world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "red" } });
-    const launchConfig = start(pod, world);
-    world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
-    world.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
+    const environment = podEnv(pod);
+    environment.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "red" } });
+    const launchConfig = start(pod, environment);
+    environment.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
+    environment.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
     expect(Object.fromEntries(launchConfig().env)).toEqual({ color: "red", APP: "web" });
   });
 
@@ -189,11 +199,11 @@ describe("container environment", () => {
       valueFrom: { fileKeyRef: { volumeName: "out", path: "env/all", key, optional } },
     });
     const pod = podWith({ env: [ref("A"), ref("B", true)] }, { volumes: [{ name: "out", emptyDir: {} }] });
-    const world = podEnv(pod);
+    const environment = podEnv(pod);
     const read = (folder: string, path: string): string | undefined =>
       `${folder}/${path}` === "/state/pods/uid-0/volumes/out/env/all" ? "A='1'\n" : undefined;
-    Object.assign(world, { folders: { ...world.folders, read } });
-    expect(envOf(pod, world)).toEqual({ A: "1" });
+    Object.assign(environment, { folders: { ...environment.folders, read } });
+    expect(envOf(pod, environment)).toEqual({ A: "1" });
   });
 });
 

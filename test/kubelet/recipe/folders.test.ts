@@ -6,13 +6,13 @@ import { createFolders } from "../../../kubelet/programs/folders.js";
 import { waitFor } from "../../support/wait-for.js";
 
 describe("folders of pods and nodes", () => {
-  const made: string[] = [];
+  const created: string[] = [];
   afterEach(() => {
-    for (const folder of made.splice(0)) rmSync(folder, { recursive: true });
+    for (const folder of created.splice(0)) rmSync(folder, { recursive: true });
   });
   function state(): string {
     const folder = mkdtempSync(join(tmpdir(), "mockube-folders-"));
-    made.push(folder);
+    created.push(folder);
     mkdirSync(join(folder, "pods", "uid-0", "volumes", "out"), { recursive: true });
     writeFileSync(join(folder, "pods", "uid-0", "volumes", "out", "all"), "A='1'");
     writeFileSync(join(folder, "pods", ".uid-0.owners"), "");

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { validateContainerStart } from "../../../kubelet/programs/launch-config/validate.js";
 import { PODS } from "../one-pod.js";
+import { startKubeletHarness } from "../programs/harness.js";
 import { PROGRAMS } from "../programs/programs.js";
-import { inhabited } from "../programs/world.js";
 import { podEnv, podWith } from "./around.js";
 
 const ref = (resource: string) => ({ group: "", version: "v1", resource });
@@ -12,14 +12,17 @@ const run = (command: string[], more: object = {}): object => ({ name: "c", imag
 
 describe("a starting container", () => {
   it("gets the pod's IPs, its claims' folders and the Services that exist at that time", async () => {
-    const { w, containers, addPod } = await inhabited({ programs: { say: () => 0 } });
+    const { cluster, containers, addPod } = await startKubeletHarness({ programs: { say: () => 0 } });
     const service = (name: string): object => ({
       metadata: { name, namespace: "default" },
       spec: { clusterIP: "10.96.0.5", ports: [{ port: 80 }] },
     });
-    await w.add(ref("services"), service("early") as KubeObject);
-    await w.add(ref("persistentvolumes"), { metadata: { name: "pv" }, spec: { csi: {}, claimRef: { uid: "claim" } } });
-    await w.add(ref("persistentvolumeclaims"), {
+    await cluster.add(ref("services"), service("early") as KubeObject);
+    await cluster.add(ref("persistentvolumes"), {
+      metadata: { name: "pv" },
+      spec: { csi: {}, claimRef: { uid: "claim" } },
+    });
+    await cluster.add(ref("persistentvolumeclaims"), {
       metadata: { name: "data", namespace: "default", uid: "claim" },
       spec: { volumeName: "pv" },
       status: { phase: "Bound" },
@@ -29,25 +32,25 @@ describe("a starting container", () => {
       containers: [run(["say"], { env, volumeMounts: [{ name: "d", mountPath: "/data" }] })],
       volumes: [{ name: "d", persistentVolumeClaim: { claimName: "data" } }],
     });
-    await w.add(ref("services"), service("late") as KubeObject);
+    await cluster.add(ref("services"), service("late") as KubeObject);
     const [{ address, env: variables, mounts }] = containers.started;
-    const { podIP, hostIP } = w.store(PODS).get("default", "p")?.status ?? {};
+    const { podIP, hostIP } = cluster.store(PODS).get("default", "p")?.status ?? {};
     expect([address, variables.get("POD_IP"), variables.get("HOST_IP")]).toEqual([podIP, podIP, hostIP]);
     expect([variables.has("EARLY_SERVICE_HOST"), variables.has("LATE_SERVICE_HOST")]).toEqual([true, false]);
     expect(mounts[0]).toMatchObject({ path: "/data", source: { folder: "/state/volumes/pv" } });
   });
 
   it("waits in CreateContainerConfigError until its subPathExpr can be expanded", async () => {
-    const { w, containers, addPod } = await inhabited({ programs: PROGRAMS });
+    const { cluster, containers, addPod } = await startKubeletHarness({ programs: PROGRAMS });
     const env = [field("PART", "metadata.annotations['part']")];
     const volumeMounts = [{ name: "d", mountPath: "/data", subPathExpr: "$(PART)" }];
     await addPod("p", { containers: [run(["serve"], { env, volumeMounts })], volumes: [{ name: "d", emptyDir: {} }] });
-    const waiting = (): unknown => w.store(PODS).get("default", "p")?.status.containerStatuses[0].state.waiting;
+    const waiting = (): unknown => cluster.store(PODS).get("default", "p")?.status.containerStatuses[0].state.waiting;
     expect(waiting()).toEqual({ reason: "CreateContainerConfigError", message: "missing value for PART" });
-    await w.ctx.client
+    await cluster.ctx.client
       .resource(PODS)
       .modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: { part: "one" } } }));
-    await w.pass(10_000);
+    await cluster.advance(10_000);
     expect([waiting(), containers.started[0]?.mounts[0].subPath]).toEqual([undefined, "one"]);
   });
 });
@@ -67,11 +70,11 @@ describe("validateContainerStart", () => {
     ["accepts an env file that was never written", from("A"), undefined, undefined],
   ])("%s", (_, variable, text, expected) => {
     const pod = podWith({ env: [variable] }, { volumes: [{ name: "out", emptyDir: {} }] });
-    const world = podEnv(pod);
+    const environment = podEnv(pod);
     expect(
       validateContainerStart(pod, pod.spec.containers[0], {
-        ...world,
-        folders: { ...world.folders, read: () => text },
+        ...environment,
+        folders: { ...environment.folders, read: () => text },
       }),
     ).toBe(expected);
   });
@@ -90,11 +93,11 @@ describe("validateContainerStart", () => {
       { volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] },
       { volumes: [{ name: "v", ...volume }] },
     );
-    const world = podEnv(pod);
+    const environment = podEnv(pod);
     expect(
       validateContainerStart(pod, pod.spec.containers[0], {
-        ...world,
-        folders: { ...world.folders, contains: () => holds },
+        ...environment,
+        folders: { ...environment.folders, contains: () => holds },
       }),
     ).toBe(expected);
   });

@@ -11,7 +11,7 @@ const images = createContainers({
 });
 const POD = "/var/lib/kubelet/pods/uid-0";
 const [CONF, SITES] = ["/etc/nginx/nginx.conf", "/etc/nginx/conf.d"];
-const said = (source: string, path: string): string =>
+const mountError = (source: string, path: string): string =>
   `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`;
 
 describe("mount point validation", () => {
@@ -20,9 +20,9 @@ describe("mount point validation", () => {
       { volumeMounts: [{ name: "v", mountPath: "/a/b/" }] },
       { volumes: [{ name: "v", emptyDir: {} }] },
     );
-    const told = mountPointErrorMessage(pod, pod.spec.containers[0], podEnv(pod), "/a/b", "Read-only file system");
+    const message = mountPointErrorMessage(pod, pod.spec.containers[0], podEnv(pod), "/a/b", "Read-only file system");
     const place = 'create mountpoint for /a/b mount: make mountpoint "/a/b": read-only file system';
-    expect(told).toMatch(
+    expect(message).toMatch(
       new RegExp(`error mounting "${POD}/volumes/kubernetes.io~empty-dir/v" to rootfs at "/a/b": ${place}$`),
     );
   });
@@ -33,26 +33,26 @@ describe("mount point validation", () => {
       "rejects a directory mounted on a file",
       config,
       { mountPath: CONF },
-      said(`${POD}/volumes/kubernetes.io~configmap/v`, CONF),
+      mountError(`${POD}/volumes/kubernetes.io~configmap/v`, CONF),
     ],
     [
       "rejects a PVC mounted on a file",
       { persistentVolumeClaim: { claimName: "data" } },
       { mountPath: CONF },
-      said(`${POD}/volumes/kubernetes.io~csi/v/mount`, CONF),
+      mountError(`${POD}/volumes/kubernetes.io~csi/v/mount`, CONF),
     ],
     ["accepts a ConfigMap key mounted on a file", config, { mountPath: CONF, subPath: "nginx.conf" }, undefined],
     [
       "rejects a missing ConfigMap key mounted on a file",
       config,
       { mountPath: CONF, subPath: "nginx.cnf" },
-      said(`${POD}/volume-subpaths/v/c/0`, CONF),
+      mountError(`${POD}/volume-subpaths/v/c/0`, CONF),
     ],
     [
       "rejects a ConfigMap key mounted on a directory",
       config,
       { mountPath: `${SITES}/`, subPath: "nginx.conf" },
-      said(`${POD}/volume-subpaths/v/c/0`, SITES),
+      mountError(`${POD}/volume-subpaths/v/c/0`, SITES),
     ],
     ["accepts a directory mounted on a directory", config, { mountPath: SITES }, undefined],
     [
@@ -65,15 +65,15 @@ describe("mount point validation", () => {
       "rejects a hostPath file mounted on a directory",
       { hostPath: { path: "/x", type: "File" } },
       { mountPath: SITES },
-      said("/x", SITES),
+      mountError("/x", SITES),
     ],
     ["accepts an untyped hostPath mounted on a file", { hostPath: { path: "/x" } }, { mountPath: CONF }, undefined],
     ["accepts an emptyDir subPath mounted on a file", { emptyDir: {} }, { mountPath: CONF, subPath: "a" }, undefined],
   ])("%s", (_, volume, mount, expected) => {
     const pod = podWith({ volumeMounts: [{ name: "v", ...mount }] }, { volumes: [{ name: "v", ...volume }] });
-    const world = podEnv(pod);
-    world.objects.set("ConfigMap/config", { metadata: {}, data: { "nginx.conf": "" } });
-    const fault = validateMountpoints(pod, pod.spec.containers[0], world, images);
+    const environment = podEnv(pod);
+    environment.objects.set("ConfigMap/config", { metadata: {}, data: { "nginx.conf": "" } });
+    const fault = validateMountpoints(pod, pod.spec.containers[0], environment, images);
     expect(fault?.replace(/^.*during container init: /, "")).toBe(expected);
   });
 });

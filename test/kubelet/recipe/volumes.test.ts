@@ -12,13 +12,13 @@ const mounting = (volume: object, mount: object = {}, spec: object = {}): Pod =>
 
 const SETTINGS: ConfigObject = { metadata: {}, data: { color: "red", size: "9" }, binaryData: { raw: "3sr+" } };
 const KEYS: ConfigObject = { metadata: {}, data: { password: base64("secret") } };
-function worldOf(pod: Pod, more = {}) {
-  const world = podEnv(pod, more);
-  world.objects.set("ConfigMap/settings", SETTINGS).set("Secret/keys", KEYS);
-  return world;
+function environmentOf(pod: Pod, more = {}) {
+  const environment = podEnv(pod, more);
+  environment.objects.set("ConfigMap/settings", SETTINGS).set("Secret/keys", KEYS);
+  return environment;
 }
 const contentOf = (pod: Pod, more = {}): unknown =>
-  filesAt(start(pod, worldOf(pod, more))(), "/v").map(({ path, content, mode, uid }) => [
+  filesAt(start(pod, environmentOf(pod, more))(), "/v").map(({ path, content, mode, uid }) => [
     path,
     Buffer.from(content as string).toString("latin1"),
     mode.toString(8),
@@ -142,12 +142,12 @@ describe("volume updates", () => {
 
   it("reuses the file list until the content changes", () => {
     const pod = mounting({ configMap: { name: "settings" } });
-    const world = worldOf(pod);
-    const launchConfig = start(pod, world)();
+    const environment = environmentOf(pod);
+    const launchConfig = start(pod, environment)();
     const first = filesAt(launchConfig, "/v");
-    world.objects.set("ConfigMap/settings", { ...SETTINGS, metadata: { labels: { a: "b" } } });
+    environment.objects.set("ConfigMap/settings", { ...SETTINGS, metadata: { labels: { a: "b" } } });
     expect(filesAt(launchConfig, "/v")).toBe(first);
-    world.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
+    environment.objects.set("ConfigMap/settings", { metadata: {}, data: { color: "blue" } });
     expect(filesAt(launchConfig, "/v")).toEqual([{ path: "color", content: "blue", mode: 0o644 }]);
   });
 
@@ -158,17 +158,17 @@ describe("volume updates", () => {
     ];
     const mounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
     const pod = podWith({ volumeMounts: mounts }, { volumes });
-    const world = worldOf(pod);
-    const [looked, idle] = [start(pod, world)(), start(pod, world)];
+    const environment = environmentOf(pod);
+    const [looked, idle] = [start(pod, environment)(), start(pod, environment)];
     const all = (): string[][] =>
       [looked, idle()].flatMap((launchConfig) => [
         paths(filesAt(launchConfig, "/v")),
         paths(filesAt(launchConfig, "/w")),
       ]);
     expect(all()).toEqual([["password"], ["password"], ["password"], ["password"]]);
-    world.objects.delete("Secret/keys");
+    environment.objects.delete("Secret/keys");
     expect(all()).toEqual([[], ["password"], [], ["password"]]);
-    world.objects.set("Secret/keys", { metadata: {}, data: { other: "" } });
+    environment.objects.set("Secret/keys", { metadata: {}, data: { other: "" } });
     expect(all()).toEqual([["other"], ["other"], ["other"], ["other"]]);
   });
 
@@ -179,9 +179,9 @@ describe("volume updates", () => {
       { name: "v", mountPath: "/app", subPath: "app" },
     ];
     const pod = podWith({ volumeMounts: mounts }, { volumes: [{ name: "v", ...volume }] });
-    const world = worldOf(pod);
-    const launchConfig = start(pod, world);
-    world.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
+    const environment = environmentOf(pod);
+    const launchConfig = start(pod, environment);
+    environment.now = { ...pod, metadata: { ...pod.metadata, labels: { app: "other" } } };
     expect(["/v", "/app"].map((path) => filesAt(launchConfig(), path)[0].content)).toEqual(["other", "web"]);
   });
 });
@@ -237,12 +237,12 @@ describe("directory-backed volumes", () => {
   ])("chooses the backing path for %s", (_, volume, persistent, expected) => {
     const pod = mounting(volume, {}, { securityContext: { fsGroup: 9 } });
     const claimed = "ephemeral" in volume ? "web-0-v" : "data";
-    const world = worldOf(pod, { volumeOf: (name: string) => (name === claimed ? persistent : undefined) });
-    expect(mountAt(start(pod, world)(), "/v")).toEqual({ path: "/v", source: expected });
+    const environment = environmentOf(pod, { volumeOf: (name: string) => (name === claimed ? persistent : undefined) });
+    expect(mountAt(start(pod, environment)(), "/v")).toEqual({ path: "/v", source: expected });
   });
 
   const sizeOf = (pod: Pod, more = {}): unknown => {
-    const { source } = mountAt(start(pod, worldOf(pod, more))(), "/v");
+    const { source } = mountAt(start(pod, environmentOf(pod, more))(), "/v");
     return source.kind === "folder" ? [source.type, source.size?.(), source.mode] : undefined;
   };
   const [MiB, GiB] = [2 ** 20, 2 ** 30];
@@ -261,7 +261,7 @@ describe("directory-backed volumes", () => {
     const volumeOf = (): object => ({ ...PV, spec: { csi: { fsType: "ext4" }, capacity: { storage } } });
     const pod = mounting(claim);
     expect(sizeOf(pod, { volumeOf })).toEqual(["ext4", 2 * GiB, 0o755]);
-    const { source } = mountAt(start(pod, worldOf(pod, { volumeOf }))(), "/v");
+    const { source } = mountAt(start(pod, environmentOf(pod, { volumeOf }))(), "/v");
     storage = "3Gi";
     expect(source.kind === "folder" && source.size?.()).toBe(3 * GiB);
   });

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import { createOwnNodes } from "../../../kubelet/sharing/own-nodes.js";
-import { World } from "../world.js";
+import { FakeControlPlane } from "../fake-control-plane.js";
 
 it("a kubelet's informers show only the nodes that its process owns, and their pods", async () => {
-  const { ctx, add } = ((world) => ({ ctx: world.ctx, add: world.add.bind(world) }))(new World());
+  const { ctx, add } = ((cluster) => ({ ctx: cluster.ctx, add: cluster.add.bind(cluster) }))(new FakeControlPlane());
   const own = createOwnNodes(ctx.informers);
   const heard: string[] = [];
   const listen = (what: string) => ({
@@ -12,24 +12,24 @@ it("a kubelet's informers show only the nodes that its process owns, and their p
     update: ({ metadata }: Node | Pod) => void heard.push(`~${what} ${metadata.name}`),
     delete: ({ metadata }: Node | Pod) => void heard.push(`-${what} ${metadata.name}`),
   });
-  const said = (): string[] => heard.splice(0);
+  const takeNotifications = (): string[] => heard.splice(0);
   const [nodes, pods] = [own.informers.informer<Node>(NODES), own.informers.informer<Pod>(PODS)];
   nodes.handle(listen("node"));
   pods.handle(listen("pod"));
   for (const name of ["a", "b"]) await add(NODES, { metadata: { name } });
   await add(PODS, { metadata: { name: "on-a", namespace: "default" }, spec: { nodeName: "a" } });
-  expect(said()).toEqual([]);
+  expect(takeNotifications()).toEqual([]);
 
   own.add("a");
-  expect(said()).toEqual(["+node a", "+pod on-a"]);
+  expect(takeNotifications()).toEqual(["+node a", "+pod on-a"]);
   await add(PODS, { metadata: { name: "on-b", namespace: "default" }, spec: { nodeName: "b" } });
   await add(PODS, { metadata: { name: "new", namespace: "default" }, spec: {} });
-  expect(said()).toEqual([]);
+  expect(takeNotifications()).toEqual([]);
   // the scheduler binds it
   const client = ctx.client.resource<Pod>(PODS);
   await client.modify("default", "new", (pod) => ({ ...pod, spec: { ...pod.spec, nodeName: "a" } }));
   await client.modify("default", "new", (pod) => ({ ...pod, status: { phase: "Running" } }), { subresource: "status" });
-  expect(said()).toEqual(["+pod new", "~pod new"]);
+  expect(takeNotifications()).toEqual(["+pod new", "~pod new"]);
   expect([nodes.list(), pods.list()].map((all) => all.map(({ metadata }) => metadata.name))).toEqual([
     ["a"],
     ["new", "on-a"],
@@ -37,6 +37,6 @@ it("a kubelet's informers show only the nodes that its process owns, and their p
   expect(nodes.get("", "b")).toBeUndefined();
 
   own.delete("a");
-  expect(said().sort()).toEqual(["-node a", "-pod new", "-pod on-a"]);
+  expect(takeNotifications().sort()).toEqual(["-node a", "-pod new", "-pod on-a"]);
   expect(pods.list()).toEqual([]);
 });

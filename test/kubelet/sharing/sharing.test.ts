@@ -6,7 +6,7 @@ import { createClient, createInformers, type Informers } from "../../../client/i
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
 import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { type Sharing, shareByLeases } from "../../../kubelet/sharing/index.js";
-import { type World, world } from "../../server/pipeline/world.js";
+import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 
 interface Member {
   readonly runs: Set<string>;
@@ -15,7 +15,7 @@ interface Member {
   kill(): void;
 }
 
-let made: World;
+let pipeline: TestPipeline;
 let informers: Informers;
 const members: Member[] = [];
 afterEach(() => {
@@ -24,10 +24,10 @@ afterEach(() => {
 });
 
 async function clusterWith(count: number): Promise<void> {
-  made = await world();
-  informers = createInformers(made.services);
-  await made.create("namespaces/kube-node-lease", { metadata: { name: "kube-node-lease" } });
-  for (let i = 0; i < count; i++) await made.create(`nodes/n${i}`, { metadata: { name: `n${i}` } });
+  pipeline = await createPipeline();
+  informers = createInformers(pipeline.services);
+  await pipeline.create("namespaces/kube-node-lease", { metadata: { name: "kube-node-lease" } });
+  for (let i = 0; i < count; i++) await pipeline.create(`nodes/n${i}`, { metadata: { name: `n${i}` } });
 }
 
 interface Conditions {
@@ -40,8 +40,8 @@ interface Conditions {
 function join(identity: string, { network, skewMs = 0 }: Conditions = {}): Member {
   const runs = new Set<string>();
   let isAlive = true;
-  const { clock } = made;
-  const leases = createClient(made.services).resource<NodeLease>(LEASES);
+  const { clock } = pipeline;
+  const leases = createClient(pipeline.services).resource<NodeLease>(LEASES);
   const update: typeof leases.update = async (namespace, lease) => {
     await network?.(lease.metadata.name ?? "");
     return leases.update(namespace, lease);
@@ -73,7 +73,7 @@ function join(identity: string, { network, skewMs = 0 }: Conditions = {}): Membe
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second++) {
-    made.clock.advance(1000);
+    pipeline.clock.advance(1000);
     for (let i = 0; i < 20; i++) await turn();
   }
 }
@@ -94,7 +94,7 @@ it("kubelet processes rebalance nodes when one joins, crashes or stops", async (
   await pass(60);
   expect([...x.runs]).toEqual(before);
   for (let i = 0; i < 10; i++)
-    expect(made.clock.now() - Date.parse(renewed(`n${i}`) ?? "")).toBeLessThanOrEqual(11_000);
+    expect(pipeline.clock.now() - Date.parse(renewed(`n${i}`) ?? "")).toBeLessThanOrEqual(11_000);
 
   // after kill -9, the others take over before the node controller's 50 s grace period ends
   y.kill();
@@ -118,7 +118,7 @@ it("a kubelet process stops a node whose Lease another holder has taken", async 
   const x = join("x");
   await x.sharing.firstRun;
   const lease = informers.informer<NodeLease>(LEASES).get("kube-node-lease", "n0") as NodeLease;
-  await createClient(made.services)
+  await createClient(pipeline.services)
     .resource<NodeLease>(LEASES)
     .update("kube-node-lease", { ...lease, spec: { ...lease.spec, holderIdentity: "kubelet" } });
   expect([...x.runs]).toEqual(["n1"]);
@@ -129,7 +129,7 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
   const [x, y] = [join("x"), join("y")];
   await pass(5);
   const [node = ""] = x.runs;
-  const nodes = createClient(made.services).resource<Node>(NODES);
+  const nodes = createClient(pipeline.services).resource<Node>(NODES);
   const say = (isStopped: boolean): Promise<Node> =>
     nodes.modify("", node, (now) => ({
       ...now,
@@ -138,10 +138,10 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
   await say(true);
   await pass(60);
   expect([[...x.runs], y.runs.size]).toEqual([[node], 1]);
-  expect(made.clock.now() - Date.parse(renewed(node) ?? "")).toBeGreaterThan(50_000);
+  expect(pipeline.clock.now() - Date.parse(renewed(node) ?? "")).toBeGreaterThan(50_000);
   await say(false);
   await pass(3);
-  expect(made.clock.now() - Date.parse(renewed(node) ?? "")).toBeLessThan(4000);
+  expect(pipeline.clock.now() - Date.parse(renewed(node) ?? "")).toBeLessThan(4000);
   expect([[...x.runs], y.runs.size]).toEqual([[node], 1]);
 });
 
@@ -149,15 +149,15 @@ it("a kubelet process stops a deleted node, and starts a recreated one", async (
   await clusterWith(1);
   const x = join("x");
   await x.sharing.firstRun;
-  await made.remove("nodes/n0");
+  await pipeline.remove("nodes/n0");
   await pass(12);
   expect(x.runs.size).toBe(0);
-  await made.create("nodes/n0", { metadata: { name: "n0" } });
+  await pipeline.create("nodes/n0", { metadata: { name: "n0" } });
   await pass(3);
   expect([...x.runs]).toEqual(["n0"]);
 });
 
-const age = (node: string): number => made.clock.now() - Date.parse(renewed(node) ?? "");
+const age = (node: string): number => pipeline.clock.now() - Date.parse(renewed(node) ?? "");
 
 it.each(["n0", "mockube-process-x"])(
   "an unanswered renewal of %s delays no other Lease, and is retried after its timeout",
@@ -231,7 +231,7 @@ it("a process stops its nodes also if it cannot release their Leases", async () 
 it("a process takes back its membership Lease after the holder was changed", async () => {
   await clusterWith(1);
   await join("x").sharing.firstRun;
-  const leases = createClient(made.services).resource<NodeLease>(LEASES);
+  const leases = createClient(pipeline.services).resource<NodeLease>(LEASES);
   await leases.modify("kube-node-lease", "mockube-process-x", (lease) => ({
     ...lease,
     spec: { ...lease.spec, holderIdentity: "other" },

@@ -9,7 +9,7 @@ import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, ResultsFile } from "../../../ui/class/state.js";
 import type { LabCourse } from "../../../ui/lab/state.js";
 import { buildOnce } from "../../cli/mockube.js";
-import { barriersOn, useChromium } from "../../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../../support/chromium.js";
 import { SANDBOX } from "./terminal/sandbox.js";
 
 /** The lab does not start for a learner while there is a file `learners/ID.blocked`. */
@@ -261,7 +261,7 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
     }
     const oldFile = path.join(state, "homes/김민수/map.yaml");
     if (SANDBOX) await expect.poll(() => existsSync(oldFile)).toBe(true);
-    expect(await barriersOn(teacher)).toEqual([]);
+    expect(await accessibilityViolations(teacher)).toEqual([]);
 
     if (SANDBOX) {
       await learner.locator(".xterm-helper-textarea").pressSequentially("nano\n");

@@ -11,7 +11,7 @@ import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, Kit } from "../../../ui/class/state.js";
 import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 const LAB = `level: beginner
 minutes: 10
@@ -139,7 +139,7 @@ describe("access control in a class", () => {
   });
   it("rejects a learner's token in another learner's cluster", async () => {
     const [ana, other] = [await connect(kubeconfigOf(folder, "ana")), await connect(kubeconfigOf(folder, "김민수"))];
-    const api = new Api(other.access.url, { ca: String(other.access.ca), token: ana.access.token ?? "" });
+    const api = new HttpClient(other.access.url, { ca: String(other.access.ca), token: ana.access.token ?? "" });
     expect((await api.get("/api/v1/nodes")).code).toBe(401);
     api.close();
   });

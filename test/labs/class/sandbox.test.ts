@@ -25,7 +25,7 @@ import { createEndFinder } from "../../../labs/class/sandbox/end-mark.js";
 import { createSandboxFactory } from "../../../labs/class/sandbox/index.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../labs/class/sandbox/types.js";
 import { bundle } from "../../crash/child.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { KUBECTL } from "../../support/kubectl.js";
 import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
 
@@ -157,7 +157,7 @@ describeSandboxed("a learner's kubectl", () => {
       terminal: { columns: 80, rows: 24 },
     });
     // more than its buffer holds
-    await until(
+    await pollUntil(
       () => child.stdout.readableLength,
       (length) => length >= child.stdout.readableHighWaterMark,
     );
@@ -310,7 +310,7 @@ describeSandboxed("a learner's kubectl", () => {
     await new Promise((resolve) => child.stdout.once("data", resolve));
     expect(left().length).toBeGreaterThan(2);
     child.kill("SIGKILL");
-    expect(await until(left, (pids) => pids.length === 0, 5000)).toEqual([]);
+    expect(await pollUntil(left, (pids) => pids.length === 0, 5000)).toEqual([]);
   });
 });
 

@@ -5,14 +5,14 @@ import { describe, expect, it, vi } from "vitest";
 import { type Logger, manualClock, startCluster } from "../../../cluster/index.js";
 import { ContainerConnections } from "../../../containers/kernel/connections.js";
 import { Task } from "../../../containers/kernel/task.js";
-import { longRun } from "../../support/long.js";
+import { longRunCount } from "../../support/long.js";
 import { waitFor } from "../../support/wait-for.js";
 import { TrafficScenario } from "./scenario.js";
 
 const STEPS = 20;
 /** MOCKUBE_SEED=7 replays that seed. MOCKUBE_MINUTES=30 runs seeds for that long, and MOCKUBE_LONG=500 that many. */
 const FIRST_SEED = Number(process.env.MOCKUBE_SEED ?? 1);
-const SEED_COUNT = longRun(300) || (process.env.MOCKUBE_SEED ? 1 : 2);
+const SEED_COUNT = longRunCount(300) || (process.env.MOCKUBE_SEED ? 1 : 2);
 const DURATION_MS = Number(process.env.MOCKUBE_MINUTES ?? 0) * 60_000;
 const SEED_TIMEOUT_MS = 300_000;
 

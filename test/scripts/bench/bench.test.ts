@@ -6,22 +6,22 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MEASUREMENTS } from "../../../scripts/bench/run.js";
 import type { BenchReport } from "../../../scripts/bench/types.js";
-import { type Built, buildPackage, Server } from "../../support/built.js";
+import { type BuiltPackage, buildPackage, ServerProcess } from "../../support/built.js";
 
 const exec = promisify(execFile);
 
 describe("bench", () => {
-  let built: Built;
+  let built: BuiltPackage;
   let main: string;
   /** Shared by the measurements that work on any API server, because starting one takes longer than they do. */
-  let server: Server;
+  let server: ServerProcess;
   let target: string;
   beforeAll(async () => {
     built = buildPackage();
     main = path.join(path.dirname(built.cli), "../bench/main.js");
     const state = await mkdtemp(path.join(os.tmpdir(), "mockube-bench-test-"));
     target = path.join(state, "kubeconfig");
-    server = new Server(built, state);
+    server = new ServerProcess(built, state);
     (await server.ready()).close();
   });
   afterAll(async () => {

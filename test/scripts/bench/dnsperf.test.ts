@@ -19,11 +19,11 @@ const STATISTICS = [
 describe("the DNS load benchmark", () => {
   it("parses dnsperf's statistics and per-query latencies", () => {
     expect(readDnsperf(STATISTICS)).toEqual({ perSecond: 1980.5, sent: 200, lost: 2 });
-    const told = Array.from(
+    const lines = Array.from(
       { length: 100 },
       (_, i) => `> NOERROR web-${i}.nginx A 0.${String(i + 1).padStart(6, "0")}`,
     );
-    expect(readDnsperf([...told, STATISTICS].join("\n")).latency).toEqual({
+    expect(readDnsperf([...lines, STATISTICS].join("\n")).latency).toEqual({
       p50: expect.closeTo(0.051),
       p99: expect.closeTo(0.1),
     });

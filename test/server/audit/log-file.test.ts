@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type LogFileOptions, openLogFile } from "../../../server/audit/log-file.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 
 let home: string;
 beforeAll(() => {
@@ -48,7 +48,7 @@ describe("audit log file", () => {
     for (const name of [old, notes]) writeFileSync(path.join(folder, name), "");
     const line = `${"x".repeat(1024 * 1024)}\n`;
     log.write(line);
-    const names = await until(
+    const names = await pollUntil(
       () => readdirSync(folder),
       (all) => !all.includes(old),
     );

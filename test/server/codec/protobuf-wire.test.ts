@@ -4,7 +4,7 @@ import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { unwrapEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
 import { negotiate } from "../../../server/http/negotiate.js";
-import { type Wired, wire } from "../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
@@ -43,11 +43,11 @@ describe("protobuf: negotiation", () => {
 });
 
 describe("protobuf over HTTP", () => {
-  let wired: Wired;
+  let server: TestServer;
   beforeAll(async () => {
-    wired = await wire();
+    server = await startTestServer();
   });
-  afterAll(() => wired.stop());
+  afterAll(() => server.stop());
 
   interface Reply {
     readonly code: number;
@@ -55,7 +55,7 @@ describe("protobuf over HTTP", () => {
     readonly bytes: Buffer;
   }
   /** Sends a request and returns the raw response. `stop` ends a stream, given the bytes so far. */
-  const ask = (
+  const request = (
     method: string,
     path: string,
     body?: Buffer,
@@ -63,7 +63,7 @@ describe("protobuf over HTTP", () => {
     stop?: (bytes: Buffer) => boolean,
   ): Promise<Reply> =>
     new Promise((resolve, reject) => {
-      const { cluster } = wired;
+      const { cluster } = server;
       const headers = {
         authorization: `Bearer ${cluster.token}`,
         accept,
@@ -89,7 +89,7 @@ describe("protobuf over HTTP", () => {
   };
 
   it("creates, gets, updates, lists and deletes", async () => {
-    const created = await ask("POST", CONFIG_MAPS, configMap("a", { k: "1" }));
+    const created = await request("POST", CONFIG_MAPS, configMap("a", { k: "1" }));
     expect([created.code, created.type]).toEqual([201, PROTOBUF]);
     expect(opened(created.bytes, CONFIG_MAP)).toMatchObject({
       kind: "ConfigMap",
@@ -97,12 +97,12 @@ describe("protobuf over HTTP", () => {
       metadata: { name: "a", namespace: "default" },
       data: { k: "1" },
     });
-    expect((await ask("PUT", `${CONFIG_MAPS}/a`, configMap("a", { k: "2" }))).code).toBe(200);
-    expect(opened((await ask("GET", `${CONFIG_MAPS}/a`)).bytes, CONFIG_MAP)).toMatchObject({ data: { k: "2" } });
+    expect((await request("PUT", `${CONFIG_MAPS}/a`, configMap("a", { k: "2" }))).code).toBe(200);
+    expect(opened((await request("GET", `${CONFIG_MAPS}/a`)).bytes, CONFIG_MAP)).toMatchObject({ data: { k: "2" } });
     // JSON returns the same object
-    expect((await wired.api.ask("GET", `${CONFIG_MAPS}/a`)).body).toMatchObject({ data: { k: "2" } });
+    expect((await server.api.request("GET", `${CONFIG_MAPS}/a`)).body).toMatchObject({ data: { k: "2" } });
     const list = opened(
-      (await ask("GET", `${CONFIG_MAPS}?fieldSelector=metadata.name=a`)).bytes,
+      (await request("GET", `${CONFIG_MAPS}?fieldSelector=metadata.name=a`)).bytes,
       "io.k8s.api.core.v1.ConfigMapList",
     );
     expect(list).toMatchObject({
@@ -113,8 +113,8 @@ describe("protobuf over HTTP", () => {
     const options = encodeProtobuf({ kind: "DeleteOptions", apiVersion: "v1", preconditions: { uid: "other" } } as {
       kind: string;
     }) as Buffer;
-    expect((await ask("DELETE", `${CONFIG_MAPS}/a`, options)).code).toBe(409);
-    const deleted = await ask("DELETE", `${CONFIG_MAPS}/a`);
+    expect((await request("DELETE", `${CONFIG_MAPS}/a`, options)).code).toBe(409);
+    const deleted = await request("DELETE", `${CONFIG_MAPS}/a`);
     expect(opened(deleted.bytes, `${META}.Status`)).toMatchObject({
       kind: "Status",
       apiVersion: "v1",
@@ -124,7 +124,7 @@ describe("protobuf over HTTP", () => {
   });
 
   it("encodes error responses in the requested media type", async () => {
-    const missing = await ask("GET", `${CONFIG_MAPS}/missing`);
+    const missing = await request("GET", `${CONFIG_MAPS}/missing`);
     expect([missing.code, missing.type]).toEqual([404, PROTOBUF]);
     expect(opened(missing.bytes, `${META}.Status`)).toMatchObject({
       kind: "Status",
@@ -132,7 +132,7 @@ describe("protobuf over HTTP", () => {
       message: 'configmaps "missing" not found',
       code: 404,
     });
-    const json = await ask("POST", CONFIG_MAPS, Buffer.from("{}"), "application/json");
+    const json = await request("POST", CONFIG_MAPS, Buffer.from("{}"), "application/json");
     expect(json.code).toBe(400);
     expect(JSON.parse(json.bytes.toString()).message).toBe(
       "the object provided is unrecognized (must be of type ConfigMap): provided data does not appear to be a protobuf message, expected prefix [107 56 115 0] ({})",
@@ -140,7 +140,7 @@ describe("protobuf over HTTP", () => {
   });
 
   it("streams events, bookmarks and errors as frames", async () => {
-    await ask("POST", CONFIG_MAPS, configMap("w", {}));
+    await request("POST", CONFIG_MAPS, configMap("w", {}));
     const frames = (bytes: Buffer): Buffer[] => {
       const out: Buffer[] = [];
       for (let at = 0; at + 4 <= bytes.length; ) {
@@ -156,7 +156,7 @@ describe("protobuf over HTTP", () => {
       const type = frame.subarray(2, 2 + (frame[1] as number)).toString();
       return { type, object: frame.subarray(frame.indexOf("k8s\0")) };
     };
-    const watched = await ask(
+    const watched = await request(
       "GET",
       `${CONFIG_MAPS}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true&fieldSelector=metadata.name=w`,
       undefined,
@@ -174,14 +174,14 @@ describe("protobuf over HTTP", () => {
       metadata: { annotations: { "k8s.io/initial-events-end": "true" } },
     });
 
-    const old = await ask("GET", `${CONFIG_MAPS}?watch=1&resourceVersion=notanumber`);
+    const old = await request("GET", `${CONFIG_MAPS}?watch=1&resourceVersion=notanumber`);
     expect([old.type, opened(old.bytes, `${META}.Status`).kind]).toEqual([PROTOBUF, "Status"]);
   });
 
   it("serves PartialObjectMetadata and discovery documents", async () => {
     const accept = `${PROTOBUF};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
     const list = opened(
-      (await ask("GET", "/api/v1/namespaces", undefined, accept)).bytes,
+      (await request("GET", "/api/v1/namespaces", undefined, accept)).bytes,
       `${META}.PartialObjectMetadataList`,
     );
     expect(list).toMatchObject({ kind: "PartialObjectMetadataList", apiVersion: "meta.k8s.io/v1" });
@@ -193,12 +193,12 @@ describe("protobuf over HTTP", () => {
       ["/apis/apps", "APIGroup", "v1"],
       ["/apis/apps/v1", "APIResourceList", "v1"],
     ] as const) {
-      const document = await ask("GET", path);
+      const document = await request("GET", path);
       expect(document.type).toBe(PROTOBUF);
       expect(opened(document.bytes, `${META}.${kind}`), path).toMatchObject({ kind, apiVersion });
     }
     const parameters = ";g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    const aggregated = await ask("GET", "/apis", undefined, `${PROTOBUF}${parameters}`);
+    const aggregated = await request("GET", "/apis", undefined, `${PROTOBUF}${parameters}`);
     expect(aggregated.type).toBe(`${PROTOBUF}${parameters}`);
     const groups = opened(aggregated.bytes, "io.k8s.api.apidiscovery.v2.APIGroupDiscoveryList");
     expect((groups.items as { metadata: { name: string } }[]).map((item) => item.metadata.name)).toContain("apps");

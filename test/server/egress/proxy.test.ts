@@ -26,7 +26,7 @@ const open = ({ host, port }: { host: string; port: number }): Promise<Duplex> =
   new Promise((resolve, reject) => {
     const socket = connect(port, host, () => resolve(socket)).on("error", reject);
   });
-async function said(proxy: string, target: Target = TARGET): Promise<string> {
+async function connectionResult(proxy: string, target: Target = TARGET): Promise<string> {
   const parts: Buffer[] = [];
   for await (const part of await connectThrough(new URL(proxy), target, open)) parts.push(part);
   return Buffer.concat(parts).toString();
@@ -34,39 +34,43 @@ async function said(proxy: string, target: Target = TARGET): Promise<string> {
 
 describe("connectThrough", () => {
   it("tunnels through an HTTP proxy, with and without credentials", async () => {
-    const { port, asked } = await kept(httpProxy(farPort));
-    expect(await said(`http://127.0.0.1:${port}`)).toBe("hello");
-    expect(await said(`http://jane:p%40ss@127.0.0.1:${port}`, { ...TARGET, host: "2001:db8::1" })).toBe("hello");
-    expect(asked).toEqual([
+    const { port, requests } = await kept(httpProxy(farPort));
+    expect(await connectionResult(`http://127.0.0.1:${port}`)).toBe("hello");
+    expect(await connectionResult(`http://jane:p%40ss@127.0.0.1:${port}`, { ...TARGET, host: "2001:db8::1" })).toBe(
+      "hello",
+    );
+    expect(requests).toEqual([
       "CONNECT far.example:6443",
       `CONNECT [2001:db8::1]:6443 Basic ${Buffer.from("jane:p@ss").toString("base64")}`,
     ]);
   });
   it("tunnels through a SOCKS5 proxy and leaves name resolution to it", async () => {
-    const { port, asked } = await kept(socksProxy(farPort));
-    expect(await said(`socks5://127.0.0.1:${port}`)).toBe("hello");
-    expect(await said(`socks5://127.0.0.1:${port}`, { ...TARGET, protocol: "http:", host: "192.0.2.1" })).toBe("hello");
-    expect(asked).toEqual(["far.example:6443", "192.0.2.1:6443"]);
+    const { port, requests } = await kept(socksProxy(farPort));
+    expect(await connectionResult(`socks5://127.0.0.1:${port}`)).toBe("hello");
+    expect(
+      await connectionResult(`socks5://127.0.0.1:${port}`, { ...TARGET, protocol: "http:", host: "192.0.2.1" }),
+    ).toBe("hello");
+    expect(requests).toEqual(["far.example:6443", "192.0.2.1:6443"]);
   });
   it("authenticates to a SOCKS5 proxy with a password", async () => {
-    const { port, asked } = await kept(socksProxy(farPort, { login: "jane:secret" }));
-    expect(await said(`socks5://jane:secret@127.0.0.1:${port}`)).toBe("hello");
-    expect(asked).toEqual(["jane:secret", "far.example:6443"]);
-    await expect(said(`socks5://jane:wrong@127.0.0.1:${port}`)).rejects.toThrow(
+    const { port, requests } = await kept(socksProxy(farPort, { login: "jane:secret" }));
+    expect(await connectionResult(`socks5://jane:secret@127.0.0.1:${port}`)).toBe("hello");
+    expect(requests).toEqual(["jane:secret", "far.example:6443"]);
+    await expect(connectionResult(`socks5://jane:wrong@127.0.0.1:${port}`)).rejects.toThrow(
       "username/password authentication failed",
     );
-    await expect(said(`socks5://127.0.0.1:${port}`)).rejects.toThrow("unsupported authentication method 2");
+    await expect(connectionResult(`socks5://127.0.0.1:${port}`)).rejects.toThrow("unsupported authentication method 2");
   });
   it("reports a proxy that refuses, is unreachable or has an unsupported scheme", async () => {
     const { port } = await kept(httpProxy(farPort, { refusal: "HTTP/1.1 403 Not here" }));
-    await expect(said(`http://127.0.0.1:${port}`)).rejects.toThrow(/^Not here$/);
+    await expect(connectionResult(`http://127.0.0.1:${port}`)).rejects.toThrow(/^Not here$/);
     const socks = await kept(socksProxy(farPort, { answer: 4 }));
-    await expect(said(`socks5://127.0.0.1:${socks.port}`)).rejects.toThrow(
+    await expect(connectionResult(`socks5://127.0.0.1:${socks.port}`)).rejects.toThrow(
       `socks connect tcp 127.0.0.1:${socks.port}->far.example:6443: unknown error host unreachable`,
     );
-    await expect(said(`http://127.0.0.1:${farPort()}`)).rejects.toThrow("EOF");
-    await expect(said("http://127.0.0.1:1")).rejects.toThrow(/^proxyconnect tcp: .*ECONNREFUSED/);
-    await expect(said("ftp://127.0.0.1:1")).rejects.toThrow(
+    await expect(connectionResult(`http://127.0.0.1:${farPort()}`)).rejects.toThrow("EOF");
+    await expect(connectionResult("http://127.0.0.1:1")).rejects.toThrow(/^proxyconnect tcp: .*ECONNREFUSED/);
+    await expect(connectionResult("ftp://127.0.0.1:1")).rejects.toThrow(
       "the proxy ftp://127.0.0.1:1 is not supported: it must have http, https or socks5",
     );
   });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { config, failure, HOME, MERGE, type More, refusals, wired } from "./support.js";
+import { CORE_DEFAULT, configMap, failure, itRejects, MERGE, type RequestOptions, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask, make } = server;
+const server = useTestServer();
+const { request, create } = server;
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const ROLES = `${RBAC}/namespaces/default/roles`;
 const BINDINGS = `${RBAC}/namespaces/default/rolebindings`;
@@ -11,7 +11,7 @@ const WHO = "/apis/authentication.k8s.io/v1";
 const GROUP = "rbac.authorization.k8s.io";
 
 /** Impersonation headers for `eve` or `eve: devs, ops`. */
-function as(text: string): More {
+function as(text: string): RequestOptions {
   const [user = "", groups] = text.split(": ");
   return {
     headers: {
@@ -45,10 +45,16 @@ describe("authorization", () => {
         kind: "secrets",
       },
     );
-  refusals(server, [
-    ["an unauthorized list", "get", `${HOME}/secrets`, denied("list", ""), bob],
-    ["an unauthorized watch", "get", `${HOME}/secrets?watch=1`, denied("watch", ""), bob],
-    ["an unauthorized watch=false request as a list", "get", `${HOME}/secrets?watch=false`, denied("list", ""), bob],
+  itRejects(server, [
+    ["an unauthorized list", "get", `${CORE_DEFAULT}/secrets`, denied("list", ""), bob],
+    ["an unauthorized watch", "get", `${CORE_DEFAULT}/secrets?watch=1`, denied("watch", ""), bob],
+    [
+      "an unauthorized watch=false request as a list",
+      "get",
+      `${CORE_DEFAULT}/secrets?watch=false`,
+      denied("list", ""),
+      bob,
+    ],
     [
       "an unauthorized watch on the legacy path",
       "get",
@@ -59,16 +65,22 @@ describe("authorization", () => {
     [
       "an unauthorized list by name",
       "get",
-      `${HOME}/secrets?fieldSelector=metadata.name%3Dx`,
+      `${CORE_DEFAULT}/secrets?fieldSelector=metadata.name%3Dx`,
       denied("list", "x"),
       bob,
     ],
-    ["an unauthorized get", "get", `${HOME}/secrets/x`, denied("get", "x"), bob],
-    ["an unauthorized create", "post", `${HOME}/secrets`, denied("create", ""), { ...bob, body: {} }],
-    ["an unauthorized update", "put", `${HOME}/secrets/x`, denied("update", "x"), { ...bob, body: {} }],
-    ["an unauthorized patch", "patch", `${HOME}/secrets/x`, denied("patch", "x"), { ...bob, body: {}, type: MERGE }],
-    ["an unauthorized delete", "delete", `${HOME}/secrets/x`, denied("delete", "x"), bob],
-    ["an unauthorized deletecollection", "delete", `${HOME}/secrets`, denied("deletecollection", ""), bob],
+    ["an unauthorized get", "get", `${CORE_DEFAULT}/secrets/x`, denied("get", "x"), bob],
+    ["an unauthorized create", "post", `${CORE_DEFAULT}/secrets`, denied("create", ""), { ...bob, body: {} }],
+    ["an unauthorized update", "put", `${CORE_DEFAULT}/secrets/x`, denied("update", "x"), { ...bob, body: {} }],
+    [
+      "an unauthorized patch",
+      "patch",
+      `${CORE_DEFAULT}/secrets/x`,
+      denied("patch", "x"),
+      { ...bob, body: {}, type: MERGE },
+    ],
+    ["an unauthorized delete", "delete", `${CORE_DEFAULT}/secrets/x`, denied("delete", "x"), bob],
+    ["an unauthorized deletecollection", "delete", `${CORE_DEFAULT}/secrets`, denied("deletecollection", ""), bob],
     [
       "an unauthorized list across namespaces",
       "get",
@@ -106,7 +118,7 @@ describe("authorization", () => {
     [
       "an unauthorized request for an unknown resource with 403",
       "get",
-      `${HOME}/gadgets/x`,
+      `${CORE_DEFAULT}/gadgets/x`,
       forbidden(
         `gadgets "x" is forbidden: ${cannot("bob", 'get resource "gadgets" in API group "" in the namespace "default"')}`,
         {
@@ -177,63 +189,73 @@ describe("authorization", () => {
     ["/metrics", "eve", 403],
     ["/apis/apps", "system:anonymous", 403],
   ])("answers GET %s by user '%s' with %i", async (path, who, code) => {
-    expect((await ask("get", path, who ? as(who) : { headers: { authorization: "" } })).code).toBe(code);
+    expect((await request("get", path, who ? as(who) : { headers: { authorization: "" } })).code).toBe(code);
   });
 });
 
 describe("RBAC roles and bindings", () => {
   it("applies changes from the next request on", async () => {
-    const may = async (who: string, path: string) => (await ask("get", path, as(who))).code;
-    expect(await may("ann", `${HOME}/configmaps`)).toBe(403);
-    await make(ROLES, role("reader", rule(["configmaps"], ["get", "list"])));
-    expect(await may("ann", `${HOME}/configmaps`)).toBe(403);
+    const may = async (who: string, path: string) => (await request("get", path, as(who))).code;
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps`)).toBe(403);
+    await create(ROLES, role("reader", rule(["configmaps"], ["get", "list"])));
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps`)).toBe(403);
     const subjects = [
       { kind: "User", name: "ann" },
       { kind: "Group", name: "readers" },
       { kind: "ServiceAccount", name: "robot" },
     ];
-    await make(BINDINGS, { metadata: { name: "reader" }, roleRef: { kind: "Role", name: "reader" }, subjects });
+    await create(BINDINGS, { metadata: { name: "reader" }, roleRef: { kind: "Role", name: "reader" }, subjects });
     for (const who of ["ann", "zoe: readers", "system:serviceaccount:default:robot"])
-      expect([who, await may(who, `${HOME}/configmaps`)]).toEqual([who, 200]);
-    expect(await may("system:serviceaccount:kube-system:robot", `${HOME}/configmaps`)).toBe(403);
+      expect([who, await may(who, `${CORE_DEFAULT}/configmaps`)]).toEqual([who, 200]);
+    expect(await may("system:serviceaccount:kube-system:robot", `${CORE_DEFAULT}/configmaps`)).toBe(403);
     expect(await may("ann", "/api/v1/configmaps")).toBe(403);
-    expect(await may("ann", `${HOME}/configmaps/none`)).toBe(404);
-    await ask("patch", `${ROLES}/reader`, { type: MERGE, body: { rules: [rule(["configmaps"], ["get"])] } });
-    expect(await may("ann", `${HOME}/configmaps`)).toBe(403);
-    expect(await may("ann", `${HOME}/configmaps/none`)).toBe(404);
-    await ask("delete", `${BINDINGS}/reader`);
-    expect(await may("ann", `${HOME}/configmaps/none`)).toBe(403);
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps/none`)).toBe(404);
+    await request("patch", `${ROLES}/reader`, { type: MERGE, body: { rules: [rule(["configmaps"], ["get"])] } });
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps`)).toBe(403);
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps/none`)).toBe(404);
+    await request("delete", `${BINDINGS}/reader`);
+    expect(await may("ann", `${CORE_DEFAULT}/configmaps/none`)).toBe(403);
   });
   it("names each missing role once in the Forbidden message", async () => {
-    await make(BINDINGS, binding("lost", "Role", "nowhere", "lou"));
-    await make(BINDINGS, binding("lost-2", "ClusterRole", "nowhere", "lou"));
-    await make(BINDINGS, binding("lost-3", "Role", "nowhere", "lou"));
-    const { body } = await ask("get", `${HOME}/secrets`, as("lou"));
+    await create(BINDINGS, binding("lost", "Role", "nowhere", "lou"));
+    await create(BINDINGS, binding("lost-2", "ClusterRole", "nowhere", "lou"));
+    await create(BINDINGS, binding("lost-3", "Role", "nowhere", "lou"));
+    const { body } = await request("get", `${CORE_DEFAULT}/secrets`, as("lou"));
     expect(body.message).toBe(
       `secrets is forbidden: ${cannot("lou", 'list resource "secrets" in API group "" in the namespace "default"')}: RBAC: [role.${GROUP} "nowhere" not found, clusterrole.${GROUP} "nowhere" not found]`,
     );
-    await ask("delete", `${BINDINGS}/lost-2`);
-    const { body: denied } = await ask("get", `${HOME}/secrets`, as("lou"));
+    await request("delete", `${BINDINGS}/lost-2`);
+    const { body: denied } = await request("get", `${CORE_DEFAULT}/secrets`, as("lou"));
     expect(denied.message.endsWith(`"default": RBAC: role.${GROUP} "nowhere" not found`)).toBe(true);
   });
   it("requires the create verb for a PUT or apply that creates the object", async () => {
     const leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
-    await make(ROLES, role("toucher", rule(["leases"], ["update", "patch"], ["coordination.k8s.io"])));
-    await make(BINDINGS, binding("toucher", "Role", "toucher", "tom"));
+    await create(ROLES, role("toucher", rule(["leases"], ["update", "patch"], ["coordination.k8s.io"])));
+    await create(BINDINGS, binding("toucher", "Role", "toucher", "tom"));
     const body = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name: "x" }, spec: {} };
     const expected = forbidden(
       `leases.coordination.k8s.io "x" is forbidden: ${cannot("tom", 'create resource "leases" in API group "coordination.k8s.io" in the namespace "default"')}`,
       { name: "x", group: "coordination.k8s.io", kind: "leases" },
     );
-    expect((await ask("put", `${leases}/x`, { ...as("tom"), body })).body).toEqual(expected);
+    expect((await request("put", `${leases}/x`, { ...as("tom"), body })).body).toEqual(expected);
     expect(
-      (await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" }))
-        .body,
+      (
+        await request("patch", `${leases}/x?fieldManager=m`, {
+          ...as("tom"),
+          body,
+          type: "application/apply-patch+yaml",
+        })
+      ).body,
     ).toEqual(expected);
-    await ask("put", `${leases}/x`, { body });
+    await request("put", `${leases}/x`, { body });
     expect(
-      (await ask("patch", `${leases}/x?fieldManager=m`, { ...as("tom"), body, type: "application/apply-patch+yaml" }))
-        .code,
+      (
+        await request("patch", `${leases}/x?fieldManager=m`, {
+          ...as("tom"),
+          body,
+          type: "application/apply-patch+yaml",
+        })
+      ).code,
     ).toBe(200);
   });
 });
@@ -246,7 +268,7 @@ describe("RBAC escalation prevention", () => {
     );
   const max = as("max");
   it("forbids granting permissions that the user lacks, except with escalate or bind", async () => {
-    await make(
+    await create(
       ROLES,
       role(
         "manager",
@@ -254,10 +276,12 @@ describe("RBAC escalation prevention", () => {
         rule(["configmaps"], ["get"]),
       ),
     );
-    await make(BINDINGS, binding("manager", "Role", "manager", "max"));
-    expect((await ask("post", ROLES, { ...max, body: role("fine", rule(["configmaps"], ["get"])) })).code).toBe(201);
+    await create(BINDINGS, binding("manager", "Role", "manager", "max"));
+    expect((await request("post", ROLES, { ...max, body: role("fine", rule(["configmaps"], ["get"])) })).code).toBe(
+      201,
+    );
     expect(
-      (await ask("post", ROLES, { ...max, body: role("more", rule(["configmaps", "secrets"], ["get", "delete"])) }))
+      (await request("post", ROLES, { ...max, body: role("more", rule(["configmaps", "secrets"], ["get", "delete"])) }))
         .body,
     ).toEqual(
       refused(
@@ -268,19 +292,19 @@ describe("RBAC escalation prevention", () => {
     );
     // checked before validation and name generation
     const unnamed = (
-      await ask("post", ROLES, {
+      await request("post", ROLES, {
         ...max,
         body: { metadata: { generateName: "r-" }, rules: [rule(["secrets"], ["get"]), {}] },
       })
     ).body;
     expect(unnamed.message).toMatch(/^roles\.rbac\.authorization\.k8s\.io is forbidden: user "max"/);
     expect(
-      (await ask("patch", `${ROLES}/fine`, { ...max, type: MERGE, body: { rules: [rule(["secrets"], ["get"])] } }))
+      (await request("patch", `${ROLES}/fine`, { ...max, type: MERGE, body: { rules: [rule(["secrets"], ["get"])] } }))
         .body,
     ).toEqual(refused("roles", "fine", '{APIGroups:[""], Resources:["secrets"], Verbs:["get"]}'));
-    expect((await ask("post", BINDINGS, { ...max, body: binding("ok", "Role", "fine", "x") })).code).toBe(201);
+    expect((await request("post", BINDINGS, { ...max, body: binding("ok", "Role", "fine", "x") })).code).toBe(201);
     expect(
-      (await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
+      (await request("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
         .body,
     ).toEqual(
       refused(
@@ -289,29 +313,31 @@ describe("RBAC escalation prevention", () => {
         '{APIGroups:["certificates.k8s.io"], Resources:["certificatesigningrequests"], Verbs:["create" "get" "list" "watch"]}',
       ),
     );
-    expect((await ask("post", BINDINGS, { ...max, body: binding("no", "Role", "not-there", "x") })).body).toEqual(
+    expect((await request("post", BINDINGS, { ...max, body: binding("no", "Role", "not-there", "x") })).body).toEqual(
       failure(404, "NotFound", `rolebindings.${GROUP} "not-there" not found`, {
         name: "not-there",
         group: GROUP,
         kind: "rolebindings",
       }),
     );
-    expect((await ask("post", BINDINGS, { ...max, body: binding("no", "Thing", "x", "x") })).body).toEqual(
+    expect((await request("post", BINDINGS, { ...max, body: binding("no", "Thing", "x", "x") })).body).toEqual(
       failure(500, undefined, 'unsupported role reference kind: "Thing"'),
     );
     // removing finalizers is exempt from the escalation check
-    await make(ROLES, {
+    await create(ROLES, {
       ...role("theirs", rule(["secrets"], ["get"])),
       metadata: { name: "theirs", finalizers: ["x.org/f"] },
     });
     expect(
-      (await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { finalizers: null } } })).code,
+      (await request("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { finalizers: null } } }))
+        .code,
     ).toBe(200);
     expect(
-      (await ask("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { labels: { a: "b" } } } })).code,
+      (await request("patch", `${ROLES}/theirs`, { ...max, type: MERGE, body: { metadata: { labels: { a: "b" } } } }))
+        .code,
     ).toBe(403);
 
-    await make(
+    await create(
       ROLES,
       role(
         "escalator",
@@ -319,19 +345,21 @@ describe("RBAC escalation prevention", () => {
         rule(["clusterroles"], ["bind"], [GROUP], { resourceNames: ["view"] }),
       ),
     );
-    await make(BINDINGS, binding("escalator", "Role", "escalator", "max"));
-    expect((await ask("post", ROLES, { ...max, body: role("more", rule(["secrets"], ["get"])) })).code).toBe(201);
-    expect((await ask("post", BINDINGS, { ...max, body: binding("view", "ClusterRole", "view", "x") })).code).toBe(201);
+    await create(BINDINGS, binding("escalator", "Role", "escalator", "max"));
+    expect((await request("post", ROLES, { ...max, body: role("more", rule(["secrets"], ["get"])) })).code).toBe(201);
+    expect((await request("post", BINDINGS, { ...max, body: binding("view", "ClusterRole", "view", "x") })).code).toBe(
+      201,
+    );
     expect(
-      (await ask("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
+      (await request("post", BINDINGS, { ...max, body: binding("no", "ClusterRole", "system:node-bootstrapper", "x") }))
         .code,
     ).toBe(403);
   });
   it("requires cluster-admin privileges to set an aggregationRule", async () => {
-    await make(`${RBAC}/clusterroles`, role("collector", rule(["clusterroles"], ["create"], [GROUP])));
-    await make(`${RBAC}/clusterrolebindings`, binding("collector", "ClusterRole", "collector", "max"));
+    await create(`${RBAC}/clusterroles`, role("collector", rule(["clusterroles"], ["create"], [GROUP])));
+    await create(`${RBAC}/clusterrolebindings`, binding("collector", "ClusterRole", "collector", "max"));
     const body = { metadata: { name: "all" }, aggregationRule: { clusterRoleSelectors: [{}] } };
-    expect((await ask("post", `${RBAC}/clusterroles`, { ...max, body })).body).toEqual(
+    expect((await request("post", `${RBAC}/clusterroles`, { ...max, body })).body).toEqual(
       forbidden(
         `clusterroles.${GROUP} "all" is forbidden: must have cluster-admin privileges to use the aggregationRule`,
         {
@@ -341,13 +369,13 @@ describe("RBAC escalation prevention", () => {
         },
       ),
     );
-    expect((await ask("post", `${RBAC}/clusterroles`, { body })).code).toBe(201);
+    expect((await request("post", `${RBAC}/clusterroles`, { body })).code).toBe(201);
   });
 });
 
 describe("impersonation", () => {
   const whoami = async (headers: Record<string, unknown>) =>
-    (await ask("post", `${WHO}/selfsubjectreviews`, { headers: headers as Record<string, string>, body: {} })).body;
+    (await request("post", `${WHO}/selfsubjectreviews`, { headers: headers as Record<string, string>, body: {} })).body;
   it.each([
     ["a user", { "impersonate-user": "eve" }, { username: "eve", groups: ["system:authenticated"] }],
     [
@@ -390,7 +418,7 @@ describe("impersonation", () => {
   });
   const without = (user: string) =>
     failure(400, "BadRequest", `requested &user.DefaultInfo{Name:"", ${user}} without impersonating a user name`);
-  refusals(server, [
+  itRejects(server, [
     [
       "a group without a user",
       "get",
@@ -408,7 +436,7 @@ describe("impersonation", () => {
     [
       "impersonation by an anonymous client",
       "get",
-      `${HOME}/pods`,
+      `${CORE_DEFAULT}/pods`,
       forbidden(
         `pods is forbidden: ${cannot("system:anonymous", 'impersonate-on:user-info:list resource "pods" in API group "" in the namespace "default"')}`,
         { kind: "pods" },
@@ -419,11 +447,11 @@ describe("impersonation", () => {
 });
 
 describe("access and token reviews", () => {
-  const review = async (resource: string, spec: object, more: More = {}, metadata: object = {}) =>
-    (await ask("post", `${REVIEWS}/${resource}`, { ...more, body: { metadata, spec } })).body;
+  const review = async (resource: string, spec: object, more: RequestOptions = {}, metadata: object = {}) =>
+    (await request("post", `${REVIEWS}/${resource}`, { ...more, body: { metadata, spec } })).body;
   it("reports the authorization decision, its reason and the user's rules", async () => {
-    await make(ROLES, role("seer", rule(["configmaps"], ["get"])));
-    await make(BINDINGS, binding("seer", "Role", "seer", "sam"));
+    await create(ROLES, role("seer", rule(["configmaps"], ["get"])));
+    await create(BINDINGS, binding("seer", "Role", "seer", "sam"));
     const get = { namespace: "default", verb: "get", resource: "configmaps" };
     const why = 'RBAC: allowed by RoleBinding "seer/default" of Role "seer" to User "sam"';
     const found = await review("subjectaccessreviews", { user: "sam", resourceAttributes: get });
@@ -507,7 +535,7 @@ describe("access and token reviews", () => {
   };
   const local = `${REVIEWS}/namespaces/default/localsubjectaccessreviews`;
   const path = { path: "/", verb: "get" };
-  refusals(server, [
+  itRejects(server, [
     [
       "a review without attributes or subject",
       "post",
@@ -591,7 +619,8 @@ describe("access and token reviews", () => {
     ).toMatch(/: must be empty except for namespace$/);
   });
   it("checks the token and audiences of a TokenReview", async () => {
-    const judge = async (spec: object) => (await ask("post", `${WHO}/tokenreviews`, { body: { spec } })).body.status;
+    const judge = async (spec: object) =>
+      (await request("post", `${WHO}/tokenreviews`, { body: { spec } })).body.status;
     const audiences = ["https://kubernetes.default.svc.cluster.local"];
     const user = { username: "admin", uid: "admin", groups: ["system:masters", "system:authenticated"] };
     expect(await judge({ token: server.cluster.token })).toEqual({ authenticated: true, user, audiences });
@@ -606,19 +635,21 @@ describe("access and token reviews", () => {
 });
 
 describe("AlwaysAllow authorization", () => {
-  const open = wired({ controllers: false, authorization: "AlwaysAllow" });
+  const open = useTestServer({ controllers: false, authorization: "AlwaysAllow" });
   it("allows every request but still rejects invalid tokens", async () => {
-    expect((await open.ask("get", `${HOME}/secrets`, as("bob"))).code).toBe(200);
-    expect((await open.ask("get", "/api", { headers: { authorization: "" } })).code).toBe(200);
-    expect((await open.ask("get", "/api", { headers: { authorization: "Bearer x" } })).code).toBe(401);
-    expect((await open.ask("post", ROLES, { ...as("bob"), body: role("all", rule(["*"], ["*"], ["*"])) })).code).toBe(
-      201,
-    );
-    const rules = await open.ask("post", `${REVIEWS}/selfsubjectrulesreviews`, {
+    expect((await open.request("get", `${CORE_DEFAULT}/secrets`, as("bob"))).code).toBe(200);
+    expect((await open.request("get", "/api", { headers: { authorization: "" } })).code).toBe(200);
+    expect((await open.request("get", "/api", { headers: { authorization: "Bearer x" } })).code).toBe(401);
+    expect(
+      (await open.request("post", ROLES, { ...as("bob"), body: role("all", rule(["*"], ["*"], ["*"])) })).code,
+    ).toBe(201);
+    const rules = await open.request("post", `${REVIEWS}/selfsubjectrulesreviews`, {
       ...as("bob"),
       body: { spec: { namespace: "x" } },
     });
     expect(rules.body.status.resourceRules).toEqual([{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }]);
-    expect((await open.ask("post", `${HOME}/configmaps`, { ...as("bob"), body: config("c") })).code).toBe(201);
+    expect(
+      (await open.request("post", `${CORE_DEFAULT}/configmaps`, { ...as("bob"), body: configMap("c") })).code,
+    ).toBe(201);
   });
 });

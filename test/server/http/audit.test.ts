@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { AuditEvent } from "../../../cluster/index.js";
-import { type Wired, wire } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { HOME, MERGE } from "./support.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import { CORE_DEFAULT, MERGE } from "./support.js";
 
 const events: AuditEvent[] = [];
-let now: Wired;
+let now: TestServer;
 beforeAll(async () => {
-  now = await wire({
+  now = await startTestServer({
     controllers: false,
     audit: {
       onEvent: (event) => events.push(event),
@@ -34,14 +34,15 @@ interface More {
 type Method = "get" | "post" | "put" | "patch" | "delete";
 
 /** Sends a request and returns the audit events emitted before its response arrived. */
-async function told(method: Method, path: string, { body, headers = {} }: More = {}): Promise<AuditEvent[]> {
+async function auditEventsFor(method: Method, path: string, { body, headers = {} }: More = {}): Promise<AuditEvent[]> {
   const request = now.request(method, path);
   for (const [name, value] of Object.entries({ "content-type": "application/json", ...headers }))
     request.set(name, value);
   await (body === undefined ? request : request.send(typeof body === "string" ? body : JSON.stringify(body)));
   return events.splice(0);
 }
-const last = async (...request: Parameters<typeof told>): Promise<Doc> => (await told(...request)).at(-1);
+const last = async (...request: Parameters<typeof auditEventsFor>): Promise<Json> =>
+  (await auditEventsFor(...request)).at(-1);
 
 const configMap = (name: string): object => ({
   kind: "ConfigMap",
@@ -52,10 +53,10 @@ const configMap = (name: string): object => ({
 
 describe("audit events for HTTP requests", () => {
   it("logs RequestReceived and ResponseComplete with the decoded objects", async () => {
-    const [received, complete, ...others] = (await told("post", `${HOME}/configmaps?pretty=0`, {
+    const [received, complete, ...others] = (await auditEventsFor("post", `${CORE_DEFAULT}/configmaps?pretty=0`, {
       body: configMap("first"),
       headers: { "audit-id": "mine" },
-    })) as [Doc, Doc];
+    })) as [Json, Json];
     expect(others).toEqual([]);
     const asked = {
       kind: "Event",
@@ -63,7 +64,7 @@ describe("audit events for HTTP requests", () => {
       level: "RequestResponse",
       auditID: "mine",
       stage: "RequestReceived",
-      requestURI: `${HOME}/configmaps?pretty=0`,
+      requestURI: `${CORE_DEFAULT}/configmaps?pretty=0`,
       verb: "create",
       user: { username: "admin", uid: "admin", groups: ["system:masters", "system:authenticated"] },
       sourceIPs: ["127.0.0.1"],
@@ -94,10 +95,10 @@ describe("audit events for HTTP requests", () => {
     });
   });
 
-  it.each<[what: string, request: Parameters<typeof told>, event: Doc, absent?: string[]]>([
+  it.each<[what: string, request: Parameters<typeof auditEventsFor>, event: Json, absent?: string[]]>([
     [
       "no objects at level Metadata",
-      ["post", `${HOME}/secrets`, { body: { metadata: { name: "s" } } }],
+      ["post", `${CORE_DEFAULT}/secrets`, { body: { metadata: { name: "s" } } }],
       { responseStatus: { metadata: {}, code: 201 } },
       ["requestObject", "responseObject"],
     ],
@@ -109,7 +110,7 @@ describe("audit events for HTTP requests", () => {
     ],
     [
       "the status of a failed request",
-      ["get", `${HOME}/secrets/none`],
+      ["get", `${CORE_DEFAULT}/secrets/none`],
       {
         responseStatus: {
           status: "Failure",
@@ -122,37 +123,41 @@ describe("audit events for HTTP requests", () => {
     ],
     [
       "the body of a merge patch",
-      ["patch", `${HOME}/configmaps/none`, { body: '{ "data": {"b": "2"} }', headers: { "content-type": MERGE } }],
+      [
+        "patch",
+        `${CORE_DEFAULT}/configmaps/none`,
+        { body: '{ "data": {"b": "2"} }', headers: { "content-type": MERGE } },
+      ],
       { verb: "patch", requestObject: { data: { b: "2" } } },
     ],
     [
       "a YAML patch as JSON",
       [
         "patch",
-        `${HOME}/configmaps/none?fieldManager=me`,
+        `${CORE_DEFAULT}/configmaps/none?fieldManager=me`,
         { body: "data: {b: x}", headers: { "content-type": "application/apply-patch+yaml" } },
       ],
       { requestObject: { data: { b: "x" } } },
     ],
     [
       "no request object for a malformed patch",
-      ["patch", `${HOME}/configmaps/none`, { body: "{", headers: { "content-type": MERGE } }],
+      ["patch", `${CORE_DEFAULT}/configmaps/none`, { body: "{", headers: { "content-type": MERGE } }],
       { responseStatus: { code: 404 } },
       ["requestObject"],
     ],
     [
       "DeleteOptions",
-      ["delete", `${HOME}/configmaps/none`, { body: { gracePeriodSeconds: 1 } }],
+      ["delete", `${CORE_DEFAULT}/configmaps/none`, { body: { gracePeriodSeconds: 1 } }],
       { requestObject: { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__internal", gracePeriodSeconds: 1 } },
     ],
     [
       "a deletecollection",
-      ["delete", `${HOME}/configmaps?labelSelector=a%3Db`],
+      ["delete", `${CORE_DEFAULT}/configmaps?labelSelector=a%3Db`],
       { verb: "deletecollection", responseObject: { kind: "ConfigMapList", items: [] } },
     ],
     [
       "a Table response",
-      ["get", `${HOME}/events`, { headers: { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" } }],
+      ["get", `${CORE_DEFAULT}/events`, { headers: { accept: "application/json;as=Table;v=v1;g=meta.k8s.io" } }],
       { verb: "list", responseObject: { kind: "Table" } },
     ],
     [
@@ -162,7 +167,7 @@ describe("audit events for HTTP requests", () => {
     ],
     [
       "a TokenRequest with its defaults",
-      ["post", `${HOME}/serviceaccounts/none/token`, { body: "{}" }],
+      ["post", `${CORE_DEFAULT}/serviceaccounts/none/token`, { body: "{}" }],
       { requestObject: { kind: "TokenRequest", spec: { expirationSeconds: 3600 } } },
     ],
     [
@@ -173,7 +178,7 @@ describe("audit events for HTTP requests", () => {
     ],
     [
       "the impersonated user",
-      ["get", `${HOME}/events`, { headers: { "impersonate-user": "jane", "impersonate-group": "devs" } }],
+      ["get", `${CORE_DEFAULT}/events`, { headers: { "impersonate-user": "jane", "impersonate-group": "devs" } }],
       {
         user: { username: "admin" },
         impersonatedUser: { username: "jane", groups: ["devs", "system:authenticated"] },
@@ -186,18 +191,22 @@ describe("audit events for HTTP requests", () => {
       ["get", "/version", { headers: { "x-forwarded-for": "10.0.0.1, unknown", "x-real-ip": "10.0.0.2" } }],
       { sourceIPs: ["10.0.0.1", "10.0.0.2", "127.0.0.1"] },
     ],
-    ["the use of a deprecated API", ["get", `${HOME}/endpoints`], { annotations: { "k8s.io/deprecated": "true" } }],
+    [
+      "the use of a deprecated API",
+      ["get", `${CORE_DEFAULT}/endpoints`],
+      { annotations: { "k8s.io/deprecated": "true" } },
+    ],
   ])("records %s", async (_, request, expected, absent = []) => {
     const event = await last(...request);
     expect(event).toMatchObject(expected);
     expect(Object.keys(event).filter((key) => absent.includes(key))).toEqual([]);
   });
 
-  it.each<[what: string, request: Parameters<typeof told>, code: number]>([
-    ["an unknown token", ["get", `${HOME}/events`, { headers: { authorization: "Bearer none" } }], 401],
+  it.each<[what: string, request: Parameters<typeof auditEventsFor>, code: number]>([
+    ["an unknown token", ["get", `${CORE_DEFAULT}/events`, { headers: { authorization: "Bearer none" } }], 401],
     ["an invalid timeout", ["get", "/version?timeout=soon"], 400],
   ])("logs a single event without a user for %s", async (_, request, code) => {
-    const [event, ...others] = await told(...request);
+    const [event, ...others] = await auditEventsFor(...request);
     expect(others).toEqual([]);
     expect(event).toMatchObject({
       stage: "ResponseStarted",
@@ -209,17 +218,17 @@ describe("audit events for HTTP requests", () => {
 
   it("logs 413 for an oversized body, or 403 if the client is unauthorized", async () => {
     const body = "x".repeat(4_000_000);
-    expect(await last("post", `${HOME}/configmaps`, { body })).toMatchObject({
+    expect(await last("post", `${CORE_DEFAULT}/configmaps`, { body })).toMatchObject({
       user: { username: "admin" },
       responseStatus: { code: 413 },
     });
-    expect(await last("post", `${HOME}/configmaps`, { body, headers: { authorization: "" } })).toMatchObject({
+    expect(await last("post", `${CORE_DEFAULT}/configmaps`, { body, headers: { authorization: "" } })).toMatchObject({
       responseStatus: { code: 403 },
     });
   });
 
   it("logs the start and the end of a watch", async () => {
-    const stages = (await told("get", `${HOME}/configmaps?watch=1&timeoutSeconds=1`)).map(
+    const stages = (await auditEventsFor("get", `${CORE_DEFAULT}/configmaps?watch=1&timeoutSeconds=1`)).map(
       ({ verb, stage, responseStatus }) => [verb, stage, responseStatus?.code],
     );
     expect(stages).toEqual([
@@ -246,14 +255,14 @@ describe("audit events for in-process clients", () => {
       {
         user,
         verb: "create",
-        requestURI: `${HOME}/configmaps`,
+        requestURI: `${CORE_DEFAULT}/configmaps`,
         userAgent: "kube-controller-manager",
         responseStatus: { code: 201 },
       },
       {
         user,
         verb: "update",
-        requestURI: `${HOME}/configmaps/own`,
+        requestURI: `${CORE_DEFAULT}/configmaps/own`,
         requestObject: { data: { a: "b" } },
         responseStatus: { code: 200 },
       },
@@ -291,7 +300,7 @@ describe("audit events for in-process clients", () => {
 
   it("logs nothing after the cluster has stopped", async () => {
     const late: AuditEvent[] = [];
-    const stopped = await wire({ controllers: false, audit: { onEvent: (event) => late.push(event) } });
+    const stopped = await startTestServer({ controllers: false, audit: { onEvent: (event) => late.push(event) } });
     await stopped.stop();
     late.length = 0;
     const maps = stopped.cluster.client.resource({ group: "", version: "v1", resource: "configmaps" });

@@ -1,8 +1,8 @@
 import https from "node:https";
 import { describe, expect, it } from "vitest";
-import { HOME, wired } from "./support.js";
+import { CORE_DEFAULT, useTestServer } from "./support.js";
 
-const server = wired();
+const server = useTestServer();
 
 /** The status code for a request that declares a Content-Length but never sends its body. */
 function announce(token: string, path: string): Promise<number | undefined> {
@@ -24,10 +24,10 @@ function announce(token: string, path: string): Promise<number | undefined> {
 
 describe("large request bodies", () => {
   it("returns 401 or 403 without waiting for the body", async () => {
-    await server.make(`${HOME}/serviceaccounts`, { metadata: { name: "guest" } });
-    const { status } = await server.make(`${HOME}/serviceaccounts/guest/token`, { spec: {} });
-    expect(await announce("nobody's", `${HOME}/configmaps`)).toBe(401);
-    expect(await announce(status.token, `${HOME}/configmaps`)).toBe(403);
+    await server.create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "guest" } });
+    const { status } = await server.create(`${CORE_DEFAULT}/serviceaccounts/guest/token`, { spec: {} });
+    expect(await announce("nobody's", `${CORE_DEFAULT}/configmaps`)).toBe(401);
+    expect(await announce(status.token, `${CORE_DEFAULT}/configmaps`)).toBe(403);
   });
 
   it("enforces the size limit on chunked bodies", async () => {
@@ -36,7 +36,7 @@ describe("large request bodies", () => {
       new Promise((resolve, reject) => {
         const headers = { authorization: `Bearer ${token}`, "content-type": "Application/JSON; charset=utf-8" };
         const request = https.request(
-          `${url}${HOME}/configmaps`,
+          `${url}${CORE_DEFAULT}/configmaps`,
           { method: "POST", ca, agent: false, headers },
           (response) => {
             resolve(response.statusCode);

@@ -5,13 +5,13 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
 import { Child } from "../../crash/child.js";
-import { type Built, buildPackage } from "../../support/built.js";
-import { until } from "../../support/cluster.js";
-import { Api, type Doc } from "../../support/http.js";
-import { APPS, config, HOME } from "./support.js";
+import { type BuiltPackage, buildPackage } from "../../support/built.js";
+import { pollUntil } from "../../support/cluster.js";
+import { HttpClient, type Json } from "../../support/http.js";
+import { APPS_DEFAULT, CORE_DEFAULT, configMap } from "./support.js";
 
 const COUNT = 10;
-const set = (replicas: number): Doc => ({
+const set = (replicas: number): Json => ({
   apiVersion: "apps/v1",
   kind: "StatefulSet",
   metadata: { name: "db" },
@@ -31,9 +31,9 @@ const set = (replicas: number): Doc => ({
     ],
   },
 });
-const readySet = (api: Api, replicas: number): Promise<Doc> =>
-  until(
-    async () => (await api.get(`${APPS}/statefulsets/db`)).body.status,
+const readySet = (api: HttpClient, replicas: number): Promise<Json> =>
+  pollUntil(
+    async () => (await api.get(`${APPS_DEFAULT}/statefulsets/db`)).body.status,
     (status) => status.readyReplicas === replicas,
   );
 
@@ -56,18 +56,22 @@ describe("multiple clusters in one process", () => {
       process.getActiveResourcesInfo().filter((kind) => /TCP|UDP|TLS|Timeout|FSEvent/.test(kind));
     const before = handles().length;
     const clusters = await Promise.all(Array.from({ length: COUNT }, () => startCluster()));
-    const apis = clusters.map((cluster) => new Api(cluster.url, cluster));
+    const apis = clusters.map((cluster) => new HttpClient(cluster.url, cluster));
     try {
       await Promise.all(
         apis.map(async (api, i) => {
-          expect((await api.ask("POST", `${HOME}/configmaps`, { body: config(`only-${i}`) })).code).toBe(201);
-          expect((await api.ask("POST", `${APPS}/statefulsets`, { body: set(1 + (i % 3)) })).code).toBe(201);
+          expect((await api.request("POST", `${CORE_DEFAULT}/configmaps`, { body: configMap(`only-${i}`) })).code).toBe(
+            201,
+          );
+          expect((await api.request("POST", `${APPS_DEFAULT}/statefulsets`, { body: set(1 + (i % 3)) })).code).toBe(
+            201,
+          );
           await readySet(api, 1 + (i % 3));
         }),
       );
       for (const [i, api] of apis.entries()) {
-        const own = (await api.get(`${HOME}/configmaps`)).body.items
-          .map((item: Doc) => item.metadata.name)
+        const own = (await api.get(`${CORE_DEFAULT}/configmaps`)).body.items
+          .map((item: Json) => item.metadata.name)
           .filter((name: string) => name.startsWith("only-"));
         expect(own).toEqual([`only-${i}`]);
         expect((await api.get("/api/v1/persistentvolumes")).body.items).toHaveLength(1 + (i % 3));
@@ -77,10 +81,10 @@ describe("multiple clusters in one process", () => {
       expect(new Set(clusters.flatMap((c) => [c.port, c.dnsPort])).size).toBe(COUNT * 2);
 
       // tokens and CAs are not shared between clusters
-      const stranger = new Api(clusters[0].url, { ca: clusters[0].ca, token: clusters[1].token });
+      const stranger = new HttpClient(clusters[0].url, { ca: clusters[0].ca, token: clusters[1].token });
       expect((await stranger.get("/version")).code).toBe(401);
       stranger.close();
-      const misled = new Api(clusters[0].url, { ca: clusters[1].ca, token: clusters[0].token });
+      const misled = new HttpClient(clusters[0].url, { ca: clusters[1].ca, token: clusters[0].token });
       await expect(misled.get("/version")).rejects.toThrow(/self-signed|unable to|certificate/);
       misled.close();
 
@@ -88,14 +92,14 @@ describe("multiple clusters in one process", () => {
       await clusters[0].stop();
       expect(
         (
-          await apis[1].ask("PATCH", `${APPS}/statefulsets/db/scale`, {
+          await apis[1].request("PATCH", `${APPS_DEFAULT}/statefulsets/db/scale`, {
             body: { spec: { replicas: 1 } },
             type: "application/merge-patch+json",
           })
         ).code,
       ).toBe(200);
-      await until(
-        async () => (await apis[1].get(`${HOME}/pods`)).body.items,
+      await pollUntil(
+        async () => (await apis[1].get(`${CORE_DEFAULT}/pods`)).body.items,
         (pods) => pods.length === 1,
       );
       await expect(apis[0].get("/version")).rejects.toThrow();
@@ -105,12 +109,12 @@ describe("multiple clusters in one process", () => {
     }
     expect(readdirSync(temporary)).toEqual([]);
     // sockets take a turn or two to be closed
-    await until(handles, (open) => open.length <= before);
+    await pollUntil(handles, (open) => open.length <= before);
   });
 
   it("ends open watches and requests on stop(), which is idempotent", async () => {
     const cluster = await startCluster({ dnsPort: false });
-    const api = new Api(cluster.url, cluster);
+    const api = new HttpClient(cluster.url, cluster);
     let begun = (): void => {};
     const first = new Promise<void>((resolve) => {
       begun = resolve;
@@ -128,7 +132,7 @@ describe("multiple clusters in one process", () => {
       .catch(() => "cut");
     await first;
     const writes = Array.from({ length: 20 }, (_, i) =>
-      api.ask("POST", `${HOME}/configmaps`, { body: config(`late-${i}`) }).then(
+      api.request("POST", `${CORE_DEFAULT}/configmaps`, { body: configMap(`late-${i}`) }).then(
         ({ code }) => code,
         () => 0,
       ),
@@ -145,15 +149,15 @@ describe("multiple clusters in one process", () => {
     const tell = async (): Promise<string[]> => {
       const clock = manualClock(Date.UTC(2030, 0, 1));
       const cluster: Cluster = await startCluster({ clock, seed: 7, dnsPort: false, controllers: false });
-      const made = await cluster.client
+      const created = await cluster.client
         .resource({ group: "", version: "v1", resource: "configmaps" })
         .create("default", { metadata: { generateName: "x-" } });
       await cluster.stop();
       return [
-        made.metadata.name,
-        made.metadata.uid,
-        made.metadata.resourceVersion,
-        made.metadata.creationTimestamp,
+        created.metadata.name,
+        created.metadata.uid,
+        created.metadata.resourceVersion,
+        created.metadata.creationTimestamp,
       ] as string[];
     };
     const first = await tell();
@@ -171,7 +175,7 @@ describe("multiple clusters in one process", () => {
 });
 
 describe("built library", () => {
-  let built: Built;
+  let built: BuiltPackage;
   let folder: string;
   beforeAll(async () => {
     built = buildPackage();
@@ -197,6 +201,6 @@ describe("built library", () => {
     const limit = setTimeout(() => void child.kill(), 20_000);
     const end = await child.ended();
     clearTimeout(limit);
-    expect([end, child.complaint, child.lines]).toEqual([0, "", ["[]", "by itself"]]);
+    expect([end, child.stderr, child.lines]).toEqual([0, "", ["[]", "by itself"]]);
   });
 });

@@ -5,10 +5,10 @@ import tls, { type TLSSocket } from "node:tls";
 import { describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { handleClientError, keepParsing } from "../../../server/http/connection.js";
-import { config, HOME, MERGE, wired } from "./support.js";
+import { CORE_DEFAULT, configMap, MERGE, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask, make } = server;
+const server = useTestServer();
+const { request, create } = server;
 
 /** A TLS connection for pipelined requests. `answers` reads the status codes of the given number of responses. */
 function connect(port: number, ca?: string) {
@@ -51,16 +51,16 @@ function read(socket: TLSSocket, count: number): Promise<number[]> {
 
 describe("HTTP connections", () => {
   it("serves a pipelined request that spans TLS records while a large response is being sent", async () => {
-    await make(`${HOME}/configmaps`, config("long", { text: "x".repeat(1_000_000) }));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("long", { text: "x".repeat(1_000_000) }));
     const { port } = new URL(server.cluster.url);
     const { socket, answers } = connect(Number(port), server.cluster.ca);
     const head = `HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${server.cluster.token}\r\n`;
     // more than the buffers between the two hold, so that the last request comes while the server waits for the client
     // to read
-    for (let i = 0; i < 20; i++) socket.write(`GET ${HOME}/configmaps/long ${head}\r\n`);
+    for (let i = 0; i < 20; i++) socket.write(`GET ${CORE_DEFAULT}/configmaps/long ${head}\r\n`);
     const patch = JSON.stringify({ data: { more: "y".repeat(40_000) } });
     socket.write(
-      `PATCH ${HOME}/configmaps/long ${head}Content-Type: ${MERGE}\r\nContent-Length: ${patch.length}\r\n\r\n${patch}`,
+      `PATCH ${CORE_DEFAULT}/configmaps/long ${head}Content-Type: ${MERGE}\r\nContent-Length: ${patch.length}\r\n\r\n${patch}`,
     );
     expect(await answers(21)).toEqual(Array.from({ length: 21 }, () => 200));
     socket.destroy();
@@ -72,7 +72,9 @@ describe("HTTP connections", () => {
     const head = `HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${server.cluster.token}\r\n`;
     const upgrade =
       "Connection: Upgrade\r\nUpgrade: websocket\r\nOrigin: http://test\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
-    socket.write(`GET /version ${head}\r\nGET /version ${head}\r\nGET ${HOME}/events?watch=1 ${head}${upgrade}\r\n`);
+    socket.write(
+      `GET /version ${head}\r\nGET /version ${head}\r\nGET ${CORE_DEFAULT}/events?watch=1 ${head}${upgrade}\r\n`,
+    );
     expect(await answers(3)).toEqual([200, 200, 101]);
     socket.destroy();
   });
@@ -96,9 +98,9 @@ describe("HTTP connections", () => {
 
   it("accepts headers of up to 1 MiB and returns 431 for larger ones", async () => {
     const names = Array.from({ length: 40_000 }, (_, i) => `name-${i}`).join(",");
-    const { code, body } = await ask("get", `${HOME}/configmaps?labelSelector=app%20in%20(${names})`);
+    const { code, body } = await request("get", `${CORE_DEFAULT}/configmaps?labelSelector=app%20in%20(${names})`);
     expect([code, body.kind, body.items]).toEqual([200, "ConfigMapList", []]);
-    expect((await ask("get", `/${"a".repeat(1_000_000)}`)).code).toBe(404);
+    expect((await request("get", `/${"a".repeat(1_000_000)}`)).code).toBe(404);
     const { socket, answers } = connect(Number(new URL(server.cluster.url).port), server.cluster.ca);
     socket.write(`GET /${"a".repeat(3_000_000)} HTTP/1.1\r\nHost: test\r\n\r\n`);
     expect(await answers(1)).toEqual([431]);

@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { type Webhook, webhook } from "../../support/webhook.js";
-import { APPLY, failure, MERGE, type More, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import { startWebhook, type Webhook } from "../../support/webhook.js";
+import { APPLY, failure, MERGE, type RequestOptions, useTestServer } from "./support.js";
 
 const GROUP = "toys.example.com";
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-const server = wired({ nodes: 0, environment: "none" });
-const { ask, get200, make } = server;
+const server = useTestServer({ nodes: 0, environment: "none" });
+const { request, get200, create } = server;
 
 const at = (version: string, name = "", plural = "balls"): string =>
   `/apis/${GROUP}/${version}/namespaces/default/${plural}${name && `/${name}`}`;
-const ball = (version: string, name: string, spec: object, metadata: object = {}): Doc => ({
+const ball = (version: string, name: string, spec: object, metadata: object = {}): Json => ({
   apiVersion: `${GROUP}/${version}`,
   kind: "Ball",
   metadata: { name, ...metadata },
@@ -19,7 +19,7 @@ const ball = (version: string, name: string, spec: object, metadata: object = {}
 });
 
 /** v1 has a single `place` field, which v2 splits into `host` and `port`. */
-function convert(object: Doc, apiVersion: string): Doc {
+function convert(object: Json, apiVersion: string): Json {
   // field management also converts partial objects
   if (!object.spec) return { ...object, apiVersion };
   const { place = ":", host, port, ...rest } = object.spec;
@@ -35,13 +35,13 @@ function convert(object: Doc, apiVersion: string): Doc {
 const asked: string[] = [];
 const seen = (): string[] => asked.splice(0);
 /** Modifies the webhook's correct response. */
-type Change = (review: Doc) => unknown;
+type Change = (review: Json) => unknown;
 const good: Change = (review) => review;
 let change = good;
 let hook: Webhook;
 
 const text = { type: "string" };
-const version = (name: string, properties: object, more: object = {}): Doc => ({
+const version = (name: string, properties: object, more: object = {}): Json => ({
   name,
   served: true,
   storage: name === "v1",
@@ -49,7 +49,7 @@ const version = (name: string, properties: object, more: object = {}): Doc => ({
   ...more,
 });
 
-function definition(plural: string, clientConfig: object = {}, reviews = ["v1"]): Doc {
+function definition(plural: string, clientConfig: object = {}, reviews = ["v1"]): Json {
   const { port, caBundle } = hook;
   const versions = [
     version(
@@ -83,21 +83,21 @@ function definition(plural: string, clientConfig: object = {}, reviews = ["v1"])
   };
 }
 
-async function install(given: Doc): Promise<void> {
-  await make(DEFINITIONS, given);
-  await until(
-    () => ask("get", at("v2", "", given.spec.names.plural)),
+async function install(given: Json): Promise<void> {
+  await create(DEFINITIONS, given);
+  await pollUntil(
+    () => request("get", at("v2", "", given.spec.names.plural)),
     ({ code }) => code === 200,
   );
 }
 
 beforeAll(async () => {
-  hook = await webhook((body) => {
-    const { request, ...review } = body as Doc;
+  hook = await startWebhook((body) => {
+    const { request, ...review } = body as Json;
     asked.push(
-      ...request.objects.map((object: Doc) => `${object.metadata.name}→${request.desiredAPIVersion.split("/")[1]}`),
+      ...request.objects.map((object: Json) => `${object.metadata.name}→${request.desiredAPIVersion.split("/")[1]}`),
     );
-    const convertedObjects = request.objects.map((object: Doc) => convert(object, request.desiredAPIVersion));
+    const convertedObjects = request.objects.map((object: Json) => convert(object, request.desiredAPIVersion));
     return change({ ...review, response: { uid: request.uid, result: { status: "Success" }, convertedObjects } });
   });
   await install(definition("balls"));
@@ -105,23 +105,23 @@ beforeAll(async () => {
 afterAll(() => hook?.stop());
 beforeEach(async () => {
   change = good;
-  await ask("delete", at("v1"));
+  await request("delete", at("v1"));
   seen();
 });
 
-const specs = (list: Doc): unknown[] => list.items.map((item: Doc) => [item.apiVersion.split("/")[1], item.spec]);
+const specs = (list: Json): unknown[] => list.items.map((item: Json) => [item.apiVersion.split("/")[1], item.spec]);
 
 describe("conversion webhooks", () => {
   it("serves every verb in a non-storage version", async () => {
-    const made = await make(at("v2"), ball("v2", "a", { host: "h", port: "1" }));
+    const created = await create(at("v2"), ball("v2", "a", { host: "h", port: "1" }));
     // it is stored in v1: what only v2 has is gone, and what v1 adds is there
-    expect([made.apiVersion, made.spec, seen()]).toEqual([
+    expect([created.apiVersion, created.spec, seen()]).toEqual([
       `${GROUP}/v2`,
       { host: "h", port: "1", size: 1 },
       ["a→v1", "a→v2"],
     ]);
     expect([(await get200(at("v1", "a"))).spec, seen()]).toEqual([{ place: "h:1", size: 1 }, []]);
-    const rows: readonly [string, "get" | "put" | "patch", string, More, object][] = [
+    const rows: readonly [string, "get" | "put" | "patch", string, RequestOptions, object][] = [
       ["get", "get", at("v2", "a"), {}, { host: "h", port: "1", size: 1 }],
       [
         "merge patch",
@@ -156,19 +156,19 @@ describe("conversion webhooks", () => {
     const got: unknown[] = [];
     for (const [name, method, path, more] of rows) {
       const { resourceVersion } = (await get200(at("v1", "a"))).metadata;
-      const body = method === "put" ? { ...(more.body as Doc), metadata: { name: "a", resourceVersion } } : more.body;
-      const { code, body: answer } = await ask(method, path, { ...more, body });
+      const body = method === "put" ? { ...(more.body as Json), metadata: { name: "a", resourceVersion } } : more.body;
+      const { code, body: answer } = await request(method, path, { ...more, body });
       got.push([name, code, answer.spec ?? answer]);
     }
     expect(got).toEqual(rows.map(([name, , , , spec]) => [name, 200, spec]));
-    expect((await ask("delete", at("v2", "a"))).code).toBe(200);
-    expect((await ask("get", at("v1", "a"))).code).toBe(404);
+    expect((await request("delete", at("v2", "a"))).code).toBe(200);
+    expect((await request("get", at("v1", "a"))).code).toBe(404);
   });
 
   it("caches conversions for lists, but converts again for a consistent get", async () => {
     const names = Array.from({ length: 40 }, (_, i) => `n${String(i).padStart(2, "0")}`);
     for (const name of names)
-      await make(
+      await create(
         at("v1"),
         ball("v1", name, { place: `${name}:1` }, { labels: { even: String(Number(name.slice(1)) % 2 === 0) } }),
       );
@@ -187,13 +187,13 @@ describe("conversion webhooks", () => {
     ]);
     await get200(at("v2", "n07"));
     expect([(await get200(`${at("v2", "n07")}?resourceVersion=0`)).spec.host, seen()]).toEqual(["n07", ["n07→v2"]]);
-    const deleted = await ask("delete", at("v2"));
+    const deleted = await request("delete", at("v2"));
     expect([deleted.code, specs(deleted.body).length, (await get200(at("v1"))).items]).toEqual([200, 40, []]);
   });
 
   it("sends the stored object, without resourceVersion", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }));
-    let review: Doc;
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }));
+    let review: Json;
     change = (answer) => {
       review = answer;
       return answer;
@@ -211,7 +211,7 @@ describe("conversion webhooks", () => {
   });
 
   it("accepts changes to labels and annotations but not to other metadata", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { old: "" }, finalizers: ["a.example.com/b"] }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { old: "" }, finalizers: ["a.example.com/b"] }));
     change = ({ response, ...rest }) => {
       const [object] = response.convertedObjects;
       object.metadata = {
@@ -231,19 +231,20 @@ describe("conversion webhooks", () => {
       generation: 1,
     });
     change = good;
-    await ask("patch", at("v1", "a"), { type: MERGE, body: { metadata: { finalizers: null } } });
+    await request("patch", at("v1", "a"), { type: MERGE, body: { metadata: { finalizers: null } } });
   });
 
   const webhookFor = `conversion webhook for ${GROUP}/v1, Kind=Ball`;
   const REVIEW = "apiextensions.k8s.io";
   /** Changes the response, or the object in it. */
   const response =
-    (edit: (response: Doc) => void): Change =>
+    (edit: (response: Json) => void): Change =>
     (review) => {
       edit(review.response);
       return review;
     };
-  const object = (edit: (object: Doc) => void): Change => response(({ convertedObjects }) => edit(convertedObjects[0]));
+  const object = (edit: (object: Json) => void): Change =>
+    response(({ convertedObjects }) => edit(convertedObjects[0]));
   it.each<[string, Change, string]>([
     [
       "a failure",
@@ -351,22 +352,22 @@ describe("conversion webhooks", () => {
       `${webhookFor} returned invalid metadata: metadata.annotation: Invalid value: "a/b/c": a valid label key must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]') with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ],
   ])("returns a descriptive 500 when the webhook responds with %s", async (_, how, message) => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }));
     change = how;
-    expect((await ask("get", at("v2", "a"))).body).toEqual(failure(500, undefined, message));
+    expect((await request("get", at("v2", "a"))).body).toEqual(failure(500, undefined, message));
   });
 
   it("stores nothing when the conversion of a write fails", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }));
     await get200(at("v2", "a"));
     change = response((it) => Object.assign(it, { result: { status: "Failure", message: "closed" } }));
     const closed = (from: string) =>
       failure(500, undefined, `conversion webhook for ${GROUP}/${from}, Kind=Ball failed: closed`);
-    expect((await ask("post", at("v2"), { body: ball("v2", "b", { host: "h" }) })).body).toEqual(closed("v2"));
-    expect((await ask("patch", at("v2", "a"), { type: MERGE, body: { spec: { port: "2" } } })).body).toEqual(
+    expect((await request("post", at("v2"), { body: ball("v2", "b", { host: "h" }) })).body).toEqual(closed("v2"));
+    expect((await request("patch", at("v2", "a"), { type: MERGE, body: { spec: { port: "2" } } })).body).toEqual(
       closed("v2"),
     );
-    expect((await ask("delete", at("v2", "a"))).body).toEqual(closed("v1"));
+    expect((await request("delete", at("v2", "a"))).body).toEqual(closed("v1"));
     // what was converted before can still be listed
     expect([specs(await get200(at("v2"))), specs(await get200(at("v1")))]).toEqual([
       [["v2", { host: "h", port: "1", size: 1 }]],
@@ -375,22 +376,22 @@ describe("conversion webhooks", () => {
   });
 
   it("delivers all watch events in order after a webhook outage", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { in: "yes" } }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }, { labels: { in: "yes" } }));
     const from = (await get200(at("v1"))).metadata.resourceVersion;
     const events = server.api.watch(`${at("v2")}?watch=1`, (all) => all.length === 5);
     const selected = server.api.watch(
       `${at("v2")}?watch=1&labelSelector=in%3Dyes&resourceVersion=${from}`,
       (all) => all.length === 2,
     );
-    await until(seen, (names) => names.includes("a→v2"));
+    await pollUntil(seen, (names) => names.includes("a→v2"));
     change = response((it) => Object.assign(it, { result: { status: "Failure" } }));
-    await make(at("v1"), ball("v1", "b", { place: "i:2" }));
-    await until(seen, (names) => names.includes("b→v2"));
-    await ask("patch", at("v1", "a"), { type: MERGE, body: { spec: { place: "h:3" } } });
-    await ask("patch", at("v1", "a"), { type: MERGE, body: { metadata: { labels: null } } });
-    await ask("delete", at("v1", "b"));
+    await create(at("v1"), ball("v1", "b", { place: "i:2" }));
+    await pollUntil(seen, (names) => names.includes("b→v2"));
+    await request("patch", at("v1", "a"), { type: MERGE, body: { spec: { place: "h:3" } } });
+    await request("patch", at("v1", "a"), { type: MERGE, body: { metadata: { labels: null } } });
+    await request("delete", at("v1", "b"));
     change = good;
-    const brief = ({ type, object }: { type: string; object: Doc }): string =>
+    const brief = ({ type, object }: { type: string; object: Json }): string =>
       `${type} ${object.apiVersion.split("/")[1]} ${object.metadata.name} ${object.spec.host}:${object.spec.port}`;
     expect((await events).map(brief)).toEqual([
       "ADDED v2 a h:1",
@@ -404,9 +405,9 @@ describe("conversion webhooks", () => {
 
   it("tracks field ownership across versions", async () => {
     const apply = (v: string, manager: string, spec: object) =>
-      ask("patch", `${at(v, "a")}?fieldManager=${manager}`, { type: APPLY, body: ball(v, "a", spec) });
-    const owners = (object: Doc): unknown[] =>
-      object.metadata.managedFields.map((entry: Doc) => [
+      request("patch", `${at(v, "a")}?fieldManager=${manager}`, { type: APPLY, body: ball(v, "a", spec) });
+    const owners = (object: Json): unknown[] =>
+      object.metadata.managedFields.map((entry: Json) => [
         entry.manager,
         entry.apiVersion.split("/")[1],
         Object.keys(entry.fieldsV1["f:spec"] ?? {}),
@@ -431,7 +432,7 @@ describe("conversion webhooks", () => {
   });
 
   it("sends the initial-events-end bookmark after the converted events", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1" }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1" }));
     const asked = "watch=1&sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan";
     const [added, end] = await server.api.watch(`${at("v2")}?${asked}`, (all) => all.length === 2);
     const { resourceVersion } = (await get200(at("v1"))).metadata;
@@ -443,28 +444,28 @@ describe("conversion webhooks", () => {
   });
 
   it("deletes a namespace without calling the webhook", async () => {
-    await make("/api/v1/namespaces", { metadata: { name: "toybox" } });
+    await create("/api/v1/namespaces", { metadata: { name: "toybox" } });
     const path = at("v1").replace("/default/", "/toybox/");
-    await make(path, ball("v1", "a", { place: "h:1" }, { finalizers: ["a.example.com/b"] }));
+    await create(path, ball("v1", "a", { place: "h:1" }, { finalizers: ["a.example.com/b"] }));
     change = response((it) => Object.assign(it, { result: { status: "Failure" } }));
-    await ask("delete", "/api/v1/namespaces/toybox");
-    await until(
+    await request("delete", "/api/v1/namespaces/toybox");
+    await pollUntil(
       () => get200(`${path}/a`),
       ({ metadata }) => metadata.deletionTimestamp !== undefined,
     );
-    await ask("patch", `${path}/a`, { type: MERGE, body: { metadata: { finalizers: null } } });
-    await until(
-      () => ask("get", "/api/v1/namespaces/toybox"),
+    await request("patch", `${path}/a`, { type: MERGE, body: { metadata: { finalizers: null } } });
+    await pollUntil(
+      () => request("get", "/api/v1/namespaces/toybox"),
       ({ code }) => code === 404,
     );
     expect(seen()).toEqual([]);
   });
 
   it("serves Tables and the scale subresource across versions", async () => {
-    await make(at("v1"), ball("v1", "a", { place: "h:1", size: 3 }));
+    await create(at("v1"), ball("v1", "a", { place: "h:1", size: 3 }));
     const Table = "application/json;as=Table;v=v1;g=meta.k8s.io";
-    expect((await get200(at("v2"), { accept: Table })).rows.map((row: Doc) => row.cells[0])).toEqual(["a"]);
-    const scaled = await ask("patch", `${at("v1", "a")}/scale`, { type: MERGE, body: { spec: { replicas: 5 } } });
+    expect((await get200(at("v2"), { accept: Table })).rows.map((row: Json) => row.cells[0])).toEqual(["a"]);
+    const scaled = await request("patch", `${at("v1", "a")}/scale`, { type: MERGE, body: { spec: { replicas: 5 } } });
     expect([scaled.code, (await get200(at("v2", "a"))).spec.size]).toEqual([200, 5]);
   });
 
@@ -472,14 +473,14 @@ describe("conversion webhooks", () => {
     const plural = "cubes";
     const given = definition(plural);
     await install(given);
-    const cube = (v: string, name: string, spec: object): Doc => ({ ...ball(v, name, spec), kind: plural });
-    await make(at("v1", "", plural), cube("v1", "old", { place: "h:1" }));
+    const cube = (v: string, name: string, spec: object): Json => ({ ...ball(v, name, spec), kind: plural });
+    await create(at("v1", "", plural), cube("v1", "old", { place: "h:1" }));
     const name = `${DEFINITIONS}/${plural}.${GROUP}`;
-    const versions = given.spec.versions.map((version: Doc) => ({ ...version, storage: version.name === "v2" }));
+    const versions = given.spec.versions.map((version: Json) => ({ ...version, storage: version.name === "v2" }));
     expect(
-      (await ask("patch", name, { type: MERGE, body: { spec: { versions } } })).body.status.storedVersions,
+      (await request("patch", name, { type: MERGE, body: { spec: { versions } } })).body.status.storedVersions,
     ).toEqual(["v1", "v2"]);
-    await make(at("v2", "", plural), cube("v2", "new", { host: "i", port: "2" }));
+    await create(at("v2", "", plural), cube("v2", "new", { host: "i", port: "2" }));
     seen();
     expect([specs(await get200(at("v1", "", plural))), seen()]).toEqual([
       [
@@ -497,24 +498,24 @@ describe("conversion webhooks", () => {
     ]);
     // even a no-op write migrates the object
     const touch = async (): Promise<string> =>
-      (await ask("patch", at("v1", "old", plural), { type: MERGE, body: {} })).body.metadata.resourceVersion;
+      (await request("patch", at("v1", "old", plural), { type: MERGE, body: {} })).body.metadata.resourceVersion;
     const [first, second] = [await touch(), await touch()];
     expect(second).toBe(first);
-    await ask("patch", at("v1", "old", plural), { type: MERGE, body: { spec: { size: 2 } } });
+    await request("patch", at("v1", "old", plural), { type: MERGE, body: { spec: { size: 2 } } });
     seen();
     expect([(await get200(at("v2", "old", plural))).spec.size, seen()]).toEqual([2, []]);
-    await ask("patch", name, { type: MERGE, body: { spec: { versions: versions.slice(1) } } });
-    expect((await ask("delete", name)).code).toBe(200);
-    await until(
-      () => ask("get", name),
+    await request("patch", name, { type: MERGE, body: { spec: { versions: versions.slice(1) } } });
+    expect((await request("delete", name)).code).toBe(200);
+    await pollUntil(
+      () => request("get", name),
       ({ code }) => code === 404,
     );
   });
 
   it("falls back to ConversionReview v1beta1, and reports a missing webhook Service", async () => {
     await install(definition("olds", {}, ["v9", "v1beta1", "v1"]));
-    await make(at("v1", "", "olds"), { ...ball("v1", "a", { place: "h:1" }), kind: "olds" });
-    let review: Doc;
+    await create(at("v1", "", "olds"), { ...ball("v1", "a", { place: "h:1" }), kind: "olds" });
+    let review: Json;
     change = (answer) => {
       review = answer;
       return { response: { ...answer.response, uid: "any" } };
@@ -527,8 +528,8 @@ describe("conversion webhooks", () => {
     await install(
       definition("lost", { url: undefined, service: { namespace: "default", name: "nobody", path: "/convert" } }),
     );
-    await make(at("v1", "", "lost"), { ...ball("v1", "a", { place: "h:1" }), kind: "lost" });
+    await create(at("v1", "", "lost"), { ...ball("v1", "a", { place: "h:1" }), kind: "lost" });
     const message = `conversion webhook for ${GROUP}/v1, Kind=lost failed: Post "https://nobody.default.svc:443/convert?timeout=30s": service "nobody" not found`;
-    expect((await ask("get", at("v2", "a", "lost"))).body).toEqual(failure(500, undefined, message));
+    expect((await request("get", at("v2", "a", "lost"))).body).toEqual(failure(500, undefined, message));
   });
 });

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { APPS, failure, HOME, refusals, wired } from "./support.js";
+import { APPS_DEFAULT, CORE_DEFAULT, failure, itRejects, useTestServer } from "./support.js";
 
-const server = wired({ nodes: 0, environment: "none" });
-const { ask, get200, make } = server;
+const server = useTestServer({ nodes: 0, environment: "none" });
+const { request, get200, create } = server;
 const STATUSES = "/api/v1/componentstatuses";
 const DEPRECATED = '299 - "v1 ComponentStatus is deprecated in v1.19+"';
 
 describe("ComponentStatuses", () => {
   it("serves computed objects without resourceVersion, with a deprecation warning", async () => {
-    const { body, headers } = await ask("get", STATUSES);
+    const { body, headers } = await request("get", STATUSES);
     expect(headers.warning).toBe(DEPRECATED);
     expect([body.kind, body.metadata, body.items.map((i: { metadata: object }) => i.metadata)]).toEqual([
       "ComponentStatusList",
@@ -27,7 +27,7 @@ describe("ComponentStatuses", () => {
     expect(table.rows[0].cells).toEqual(["etcd-0", "Healthy", "ok", ""]);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "an unknown name",
       "get",
@@ -52,7 +52,7 @@ describe("ComponentStatuses", () => {
   ]);
 
   it("sends no deprecation warning for an unsupported method", async () => {
-    expect((await ask("delete", `${STATUSES}/x`)).headers.warning).toBeUndefined();
+    expect((await request("delete", `${STATUSES}/x`)).headers.warning).toBeUndefined();
   });
 });
 
@@ -64,37 +64,37 @@ describe("Bindings", () => {
   const binding = (name: string, target: object = { kind: "Node", name: "n" }) => ({ metadata: { name }, target });
 
   it("binds the pod named in the body to a node", async () => {
-    await make(`${HOME}/pods`, pod("a"));
-    const { code, body } = await ask("post", `${HOME}/bindings`, {
+    await create(`${CORE_DEFAULT}/pods`, pod("a"));
+    const { code, body } = await request("post", `${CORE_DEFAULT}/bindings`, {
       body: { ...binding("a"), metadata: { name: "a", uid: "wiped", labels: { by: "me" } } },
     });
     expect([code, body]).toEqual([
       201,
       { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 },
     ]);
-    const { spec, metadata } = await get200(`${HOME}/pods/a`);
+    const { spec, metadata } = await get200(`${CORE_DEFAULT}/pods/a`);
     expect([spec.nodeName, metadata.labels]).toEqual(["n", { by: "me" }]);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a binding for a missing pod",
       "post",
-      `${HOME}/bindings`,
+      `${CORE_DEFAULT}/bindings`,
       failure(404, "NotFound", 'pods "b" not found', { name: "b", kind: "pods" }),
       { body: binding("b") },
     ],
     [
       "a binding without a name",
       "post",
-      `${HOME}/bindings`,
+      `${CORE_DEFAULT}/bindings`,
       failure(400, "BadRequest", "Name parameter required."),
       { body: { target: { name: "n" } } },
     ],
     [
       "a binding without a target",
       "post",
-      `${HOME}/bindings`,
+      `${CORE_DEFAULT}/bindings`,
       failure(500, undefined, "target.name: Required value"),
       { body: binding("b", {}) },
     ],
@@ -108,7 +108,7 @@ describe("Bindings", () => {
     [
       "a GET",
       "get",
-      `${HOME}/bindings`,
+      `${CORE_DEFAULT}/bindings`,
       failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {}),
     ],
   ]);
@@ -117,11 +117,11 @@ describe("Bindings", () => {
 describe("Scale as a Table", () => {
   it("shows desired and available replicas", async () => {
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-    await make(`${APPS}/replicasets`, {
+    await create(`${APPS_DEFAULT}/replicasets`, {
       metadata: { name: "r" },
       spec: { replicas: 0, selector: { matchLabels: { a: "b" } }, template },
     });
-    const { columnDefinitions, rows } = await get200(`${APPS}/replicasets/r/scale`, {
+    const { columnDefinitions, rows } = await get200(`${APPS_DEFAULT}/replicasets/r/scale`, {
       accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
     });
     expect(columnDefinitions.map((c: { name: string; format: string }) => [c.name, c.format])).toEqual([
@@ -131,9 +131,11 @@ describe("Scale as a Table", () => {
       ["Age", ""],
     ]);
     expect(rows[0].cells.slice(0, 3)).toEqual(["r", 0, 0]);
-    expect((await ask("get", `${APPS}/replicasets/none/scale`)).body.message).toBe('replicasets.apps "none" not found');
+    expect((await request("get", `${APPS_DEFAULT}/replicasets/none/scale`)).body.message).toBe(
+      'replicasets.apps "none" not found',
+    );
     const body = { apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "none" }, spec: { replicas: 1 } };
-    expect((await ask("put", `${APPS}/replicasets/none/scale`, { body })).body.message).toBe(
+    expect((await request("put", `${APPS_DEFAULT}/replicasets/none/scale`, { body })).body.message).toBe(
       'replicasets.apps "none" not found',
     );
   });

@@ -1,7 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { APPLY, failure, MERGE, type Method, type More, type Row, refusals, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import {
+  APPLY,
+  failure,
+  itRejects,
+  MERGE,
+  type Method,
+  type RejectionCase,
+  type RequestOptions,
+  useTestServer,
+} from "./support.js";
 
 /**
  * Responses that differ between custom and built-in resources on kube-apiserver 1.36.3, where custom resources bypass
@@ -10,17 +19,17 @@ import { APPLY, failure, MERGE, type Method, type More, type Row, refusals, wire
 
 const GROUP = "odd.example.com";
 const DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-const server = wired({ nodes: 0, environment: "none" });
-const { ask, get200, make } = server;
+const server = useTestServer({ nodes: 0, environment: "none" });
+const { request, get200, create } = server;
 const at = (name = "", version = "v1"): string =>
   `/apis/${GROUP}/${version}/namespaces/default/gears${name && `/${name}`}`;
-const gear = (name: string, more: object = { spec: { replicas: 3 } }): Doc => ({
+const gear = (name: string, more: object = { spec: { replicas: 3 } }): Json => ({
   apiVersion: `${GROUP}/v1`,
   kind: "Gear",
   metadata: { name },
   ...more,
 });
-const scale = (name: string, replicas: unknown, more: object = {}): Doc => ({
+const scale = (name: string, replicas: unknown, more: object = {}): Json => ({
   apiVersion: "autoscaling/v1",
   kind: "Scale",
   metadata: { name },
@@ -31,7 +40,7 @@ const scale = (name: string, replicas: unknown, more: object = {}): Doc => ({
 const part = { type: "object", properties: { a: { type: "string" } } };
 const open = { "x-kubernetes-preserve-unknown-fields": true };
 /** The other version has a default of its own. */
-const version = (name: string, storage: boolean): Doc => ({
+const version = (name: string, storage: boolean): Json => ({
   name,
   storage,
   served: true,
@@ -58,7 +67,7 @@ const version = (name: string, storage: boolean): Doc => ({
 });
 
 beforeAll(async () => {
-  await make(DEFINITIONS, {
+  await create(DEFINITIONS, {
     metadata: { name: `gears.${GROUP}` },
     spec: {
       group: GROUP,
@@ -67,18 +76,18 @@ beforeAll(async () => {
       versions: [version("v1", true), version("v2", false)],
     },
   });
-  await until(
-    () => ask("get", at()),
+  await pollUntil(
+    () => request("get", at()),
     ({ code }) => code === 200,
   );
-  await make(at(), gear("a"));
+  await create(at(), gear("a"));
 });
-afterAll(() => ask("delete", at()));
+afterAll(() => request("delete", at()));
 
 const MEDIA = "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 const unnamed = failure(400, "BadRequest", "name must be provided");
 const notAcceptable = failure(406, "NotAcceptable", `only the following media types are accepted: ${MEDIA}`);
-const notSupported = (verb: string): Doc =>
+const notSupported = (verb: string): Json =>
   failure(405, "MethodNotAllowed", `${verb} is not supported on resources of kind "gears.${GROUP}"`, {
     group: GROUP,
     kind: "gears",
@@ -93,14 +102,14 @@ const unreadableScale = failure(
   "BadRequest",
   'no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"',
 );
-const unreadable = (text: string, why: string): Doc =>
+const unreadable = (text: string, why: string): Json =>
   failure(
     400,
     "BadRequest",
     `the object provided is unrecognized (must be of type Gear): couldn't get version/kind; json parse error: ${why} (${text})`,
   );
 
-const REFUSALS: readonly Row[] = [
+const REFUSALS: readonly RejectionCase[] = [
   ["PUT on the collection", "put", at(), unnamed, { body: gear("a") }],
   ["PATCH on the collection", "patch", at(), unnamed, { body: {}, type: MERGE }],
   ["an unknown patch type before checking the name", "patch", at(), unknownPatch, { body: {} }],
@@ -181,9 +190,9 @@ const REFUSALS: readonly Row[] = [
 ];
 
 describe("custom resource requests", () => {
-  refusals(server, REFUSALS);
+  itRejects(server, REFUSALS);
 
-  it.each<[string, Method, string, number, More?]>([
+  it.each<[string, Method, string, number, RequestOptions?]>([
     ["accepts a POST with a name in the path", "post", at("b"), 201, { body: gear("b") }],
     ["serves HEAD on an object", "head", at("a"), 200],
     ["serves HEAD on a list", "head", at(), 200],
@@ -193,33 +202,35 @@ describe("custom resource requests", () => {
     ["returns 404 for an object with an empty namespace segment", "get", `/apis/${GROUP}/v1/namespaces//gears/a`, 404],
     ["accepts application/*", "get", at("a"), 200, { accept: "application/*" }],
   ])("%s", async (_name, method, path, code, more) => {
-    expect((await ask(method, path, more)).code).toBe(code);
+    expect((await request(method, path, more)).code).toBe(code);
   });
 
   it("sorts top-level keys and applies a fractional default", async () => {
-    await make(at(), gear("order", { data: 1, above: 2 }));
-    await make(at(), gear("ratio", { spec: {} }));
+    await create(at(), gear("order", { data: 1, above: 2 }));
+    await create(at(), gear("ratio", { spec: {} }));
     for (const path of [at("order"), at("order", "v2"), `${at()}?fieldSelector=metadata.name%3Dorder`])
-      expect((await ask("get", path)).text).toMatch(
+      expect((await request("get", path)).text).toMatch(
         /"above":2,"apiVersion":"[^"]*","data":1,"kind":"Gear","metadata":/,
       );
     expect((await get200(at("ratio"))).spec).toEqual({ ratio: 0.5 });
   });
 
   it("defaults a spec that is created through the scale subresource", async () => {
-    await make(at(), gear("scaled", {}));
-    await ask("patch", at("scaled/scale"), { type: MERGE, body: { spec: { replicas: 2 } } });
+    await create(at(), gear("scaled", {}));
+    await request("patch", at("scaled/scale"), { type: MERGE, body: { spec: { replicas: 2 } } });
     expect((await get200(at("scaled"))).spec).toEqual({ ratio: 0.5, replicas: 2 });
   });
 
   it("does not apply another version's spec defaults on a status update", async () => {
-    await make(at(), gear("plain"));
+    await create(at(), gear("plain"));
     const body = { status: { replicas: 1 } };
-    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body })).body.spec).toEqual({
+    expect((await request("patch", at("plain/status", "v2"), { type: MERGE, body })).body.spec).toEqual({
       ratio: 0.5,
       replicas: 3,
     });
-    expect((await ask("patch", at("plain/status", "v2"), { type: MERGE, body: { status: null } })).body.spec).toEqual({
+    expect(
+      (await request("patch", at("plain/status", "v2"), { type: MERGE, body: { status: null } })).body.spec,
+    ).toEqual({
       ratio: 0.5,
       replicas: 3,
     });
@@ -229,7 +240,7 @@ describe("custom resource requests", () => {
     const { columnDefinitions, rows } = await get200(at("a/scale"), {
       accept: "application/json;as=Table;g=meta.k8s.io;v=v1",
     });
-    expect(columnDefinitions.map(({ name, type }: Doc) => `${name} ${type}`)).toEqual([
+    expect(columnDefinitions.map(({ name, type }: Json) => `${name} ${type}`)).toEqual([
       "Name string",
       "Desired integer",
       "Available integer",
@@ -250,20 +261,20 @@ describe("custom resource requests", () => {
   });
 
   it("returns the requested version when listing by name", async () => {
-    await make(at(), gear("named"));
+    await create(at(), gear("named"));
     const { items } = await get200(`${at("", "v2")}?fieldSelector=metadata.name%3Dnamed`);
-    expect(items.map(({ apiVersion }: Doc) => apiVersion)).toEqual([`${GROUP}/v2`]);
+    expect(items.map(({ apiVersion }: Json) => apiVersion)).toEqual([`${GROUP}/v2`]);
   });
 
   it("skips CEL rules if the object has no name", async () => {
-    const { body } = await ask("post", at(), { body: { ...gear(""), metadata: {} } });
-    expect(body.details.causes.map(({ field }: Doc) => field).sort()).toEqual(["<nil>", "metadata.name"]);
+    const { body } = await request("post", at(), { body: { ...gear(""), metadata: {} } });
+    expect(body.details.causes.map(({ field }: Json) => field).sort()).toEqual(["<nil>", "metadata.name"]);
   });
 });
 
 describe("server-side apply on custom kinds", () => {
-  const apply = (path: string, manager: string, object: Doc) =>
-    ask("patch", `${path}?fieldManager=${manager}`, { type: APPLY, body: object });
+  const apply = (path: string, manager: string, object: Json) =>
+    request("patch", `${path}?fieldManager=${manager}`, { type: APPLY, body: object });
 
   it("prunes unknown fields in a typed object below x-kubernetes-preserve-unknown-fields", async () => {
     const { body } = await apply(
@@ -276,7 +287,7 @@ describe("server-side apply on custom kinds", () => {
 
   it("fails if managedFields refer to a removed version, until an update clears them", async () => {
     const names = { plural: "cogs", kind: "Cog" };
-    const cog = (of: string): Doc => ({
+    const cog = (of: string): Json => ({
       apiVersion: `${GROUP}/${of}`,
       kind: "Cog",
       metadata: { name: "a" },
@@ -285,22 +296,22 @@ describe("server-side apply on custom kinds", () => {
     const path = (of: string): string => `/apis/${GROUP}/${of}/cogs/a`;
     const definition = `${DEFINITIONS}/cogs.${GROUP}`;
     const served = (code: number): Promise<unknown> =>
-      until(
-        () => ask("get", `/apis/${GROUP}/v2/cogs`),
+      pollUntil(
+        () => request("get", `/apis/${GROUP}/v2/cogs`),
         (answer) => answer.code === code,
       );
-    await make(DEFINITIONS, {
+    await create(DEFINITIONS, {
       metadata: { name: `cogs.${GROUP}` },
       spec: { group: GROUP, scope: "Cluster", names, versions: [version("v1", true), version("v2", false)] },
     });
     await served(200);
     expect((await apply(path("v2"), "one", cog("v2"))).code).toBe(201);
-    await ask("patch", definition, { type: MERGE, body: { spec: { versions: [version("v1", true)] } } });
+    await request("patch", definition, { type: MERGE, body: { spec: { versions: [version("v1", true)] } } });
     await served(404);
     const { body } = await apply(path("v1"), "two", cog("v1"));
     expect([body.code, body.message]).toEqual([500, `request to convert CR to an invalid group/version: ${GROUP}/v2`]);
     expect(
-      (await ask("patch", path("v1"), { type: MERGE, body: { spec: { odd: 1 } } })).body.metadata.managedFields,
+      (await request("patch", path("v1"), { type: MERGE, body: { spec: { odd: 1 } } })).body.metadata.managedFields,
     ).toBeUndefined();
   });
 
@@ -313,7 +324,7 @@ describe("server-side apply on custom kinds", () => {
 
 /** The managedFields entries, as `manager operation subresource fields`. */
 const owners = async (name: string): Promise<string[]> =>
-  ((await get200(at(name))).metadata.managedFields ?? []).map((entry: Doc) =>
+  ((await get200(at(name))).metadata.managedFields ?? []).map((entry: Json) =>
     [entry.manager, entry.operation, entry.subresource, Object.keys(entry.fieldsV1["f:spec"])]
       .filter((part) => part !== undefined)
       .join(" "),
@@ -321,7 +332,7 @@ const owners = async (name: string): Promise<string[]> =>
 
 describe("field ownership through a custom resource's scale subresource", () => {
   const apply = (name: string, replicas: number, force = false) =>
-    ask("patch", `${at(name, "v2")}/scale?fieldManager=me&force=${force}`, {
+    request("patch", `${at(name, "v2")}/scale?fieldManager=me&force=${force}`, {
       type: APPLY,
       body: scale(name, replicas),
     });
@@ -329,18 +340,18 @@ describe("field ownership through a custom resource's scale subresource", () => 
     `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
   it("transfers replicas from their previous manager", async () => {
-    await make(`${at()}?fieldManager=maker`, gear("owned"));
-    await ask("put", `${at("owned", "v2")}/scale?fieldManager=me`, { body: scale("owned", 5) });
+    await create(`${at()}?fieldManager=maker`, gear("owned"));
+    await request("put", `${at("owned", "v2")}/scale?fieldManager=me`, { body: scale("owned", 5) });
     expect(await owners("owned")).toEqual(["me Update scale f:replicas", "maker Update .,f:ratio"]);
     expect((await apply("owned", 6, true)).body.message).toBe(unconverted("new", "/owned"));
   });
 
   it("records no manager if replicas had none, as upstream does", async () => {
-    await make(`${at()}?fieldManager=maker`, gear("bare", { spec: { x: 1 } }));
+    await create(`${at()}?fieldManager=maker`, gear("bare", { spec: { x: 1 } }));
     expect((await apply("bare", 5)).body.message).toBe(
       `failed to create manager for existing fields: ${unconverted("live", "/")}`,
     );
-    await ask("put", `${at("bare", "v2")}/scale?fieldManager=me`, { body: scale("bare", 5) });
+    await request("put", `${at("bare", "v2")}/scale?fieldManager=me`, { body: scale("bare", 5) });
     expect(await owners("bare")).toEqual(["maker Update .,f:ratio,f:x"]);
   });
 });

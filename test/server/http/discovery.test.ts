@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { ALL_VERBS, apiVersionOf, storedKind } from "../../../api/kinds/kind.js";
 import { KINDS } from "../../../api/kinds/registry.js";
-import type { Doc } from "../../support/http.js";
-import { failure, refusals, wired } from "./support.js";
+import type { Json } from "../../support/http.js";
+import { failure, itRejects, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask, get200 } = server;
+const server = useTestServer();
+const { request, get200 } = server;
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 const registry = new KindCatalogue();
 const pathOf = (group: string, version: string): string => (group ? `/apis/${group}/${version}` : `/api/${version}`);
@@ -24,10 +24,10 @@ describe("discovery", () => {
       group ? "v1" : undefined,
       apiVersionOf({ group, version }),
     ]);
-    const names: string[] = list.resources.map((r: Doc) => r.name);
+    const names: string[] = list.resources.map((r: Json) => r.name);
     expect(names).toEqual([...names].sort());
     for (const kind of registry.all.filter((k) => k.group === group && k.version === version)) {
-      const found = list.resources.find((r: Doc) => r.name === kind.resource);
+      const found = list.resources.find((r: Json) => r.name === kind.resource);
       const {
         group: storedGroup,
         version: own,
@@ -54,7 +54,7 @@ describe("discovery", () => {
 
   it("reports upstream's storageVersionHash", async () => {
     const hash = async (path: string, resource: string): Promise<string> =>
-      (await get200(path)).resources.find((r: Doc) => r.name === resource).storageVersionHash;
+      (await get200(path)).resources.find((r: Json) => r.name === resource).storageVersionHash;
     expect(await hash("/api/v1", "pods")).toBe("xPOwRZ+Yhw8=");
     expect(await hash("/apis/apps/v1", "statefulsets")).toBe("H+vl74LkKdo=");
     expect(await hash("/apis/resource.k8s.io/v1", "deviceclasses")).toBe("Yk2PTc1Ybxk=");
@@ -66,7 +66,7 @@ describe("discovery", () => {
 
   it("reports the group, version and kind of pods/eviction", async () => {
     const { resources } = await get200("/api/v1");
-    expect(resources.find((r: Doc) => r.name === "pods/eviction")).toEqual({
+    expect(resources.find((r: Json) => r.name === "pods/eviction")).toEqual({
       name: "pods/eviction",
       singularName: "",
       namespaced: true,
@@ -79,8 +79,8 @@ describe("discovery", () => {
 
   it("orders groups by their priority and versions by their stability", async () => {
     const { groups } = await get200("/apis");
-    expect(groups.map((g: Doc) => g.name)).toEqual(registry.groups.flatMap((g) => g.name || []));
-    expect(groups.find((g: Doc) => g.name === "autoscaling")).toEqual({
+    expect(groups.map((g: Json) => g.name)).toEqual(registry.groups.flatMap((g) => g.name || []));
+    expect(groups.find((g: Json) => g.name === "autoscaling")).toEqual({
       name: "autoscaling",
       versions: [
         { groupVersion: "autoscaling/v2", version: "v2" },
@@ -89,14 +89,14 @@ describe("discovery", () => {
       preferredVersion: { groupVersion: "autoscaling/v2", version: "v2" },
     });
     const aggregated = await get200("/apis", { accept: AGGREGATED });
-    expect(aggregated.items.map((i: Doc) => [i.metadata.name, i.versions.map((v: Doc) => v.version)])).toEqual(
-      groups.map((g: Doc) => [g.name, g.versions.map((v: Doc) => v.version)]),
+    expect(aggregated.items.map((i: Json) => [i.metadata.name, i.versions.map((v: Json) => v.version)])).toEqual(
+      groups.map((g: Json) => [g.name, g.versions.map((v: Json) => v.version)]),
     );
   });
 
   it("lists the same resources in aggregated and legacy discovery", async () => {
     const [core, rest] = [await get200("/api", { accept: AGGREGATED }), await get200("/apis", { accept: AGGREGATED })];
-    expect(core.items.map((i: Doc) => i.metadata)).toEqual([{}]);
+    expect(core.items.map((i: Json) => i.metadata)).toEqual([{}]);
     const flat: string[] = [];
     for (const { metadata, versions } of [...core.items, ...rest.items])
       for (const { version, resources, freshness } of versions) {
@@ -121,9 +121,9 @@ describe("discovery", () => {
 
 describe("aggregated discovery", () => {
   it("uses one ETag for all encodings and honours If-None-Match", async () => {
-    const json = await ask("get", "/apis", { accept: AGGREGATED });
-    const protobuf = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "vnd.kubernetes.protobuf") });
-    const yaml = await ask("get", "/apis", { accept: AGGREGATED.replace("json", "yaml") });
+    const json = await request("get", "/apis", { accept: AGGREGATED });
+    const protobuf = await request("get", "/apis", { accept: AGGREGATED.replace("json", "vnd.kubernetes.protobuf") });
+    const yaml = await request("get", "/apis", { accept: AGGREGATED.replace("json", "yaml") });
     expect(protobuf.headers["content-type"]).toBe(
       "application/vnd.kubernetes.protobuf;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
     );
@@ -132,14 +132,14 @@ describe("aggregated discovery", () => {
     const tag = `"${createHash("sha512").update(JSON.stringify({ metadata, items })).digest("hex").toUpperCase()}"`;
     for (const { headers } of [json, protobuf, yaml])
       expect([headers.etag, headers.vary, headers["cache-control"]]).toEqual([tag, "Accept", "public"]);
-    const again = await ask("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": tag } });
+    const again = await request("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": tag } });
     expect([again.code, again.text, again.headers["content-type"], again.headers.etag]).toEqual([
       304,
       "",
       undefined,
       tag,
     ]);
-    const other = await ask("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": '"A"' } });
+    const other = await request("get", "/apis", { accept: AGGREGATED, headers: { "if-none-match": '"A"' } });
     expect(other.code).toBe(200);
   });
 
@@ -163,7 +163,7 @@ describe("aggregated discovery", () => {
     ["is served if it has the higher q value", `application/json;q=0.5,${AGGREGATED}`, "APIGroupDiscoveryList"],
     ["is served after an unknown media type", `text/html,${AGGREGATED}`, "APIGroupDiscoveryList"],
   ])("%s", async (_, accept, kind) => {
-    const { code, body } = await ask("get", "/apis", { accept });
+    const { code, body } = await request("get", "/apis", { accept });
     expect([code, kind && body.kind]).toEqual([kind ? 200 : 406, kind]);
   });
 });
@@ -173,7 +173,7 @@ describe("discovery as a Table", () => {
     "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
   const table = { accept: "application/json;as=Table;v=v1;g=meta.k8s.io", raw: true };
   const refusal = { ...failure(406, "NotAcceptable", only), code: 406 };
-  refusals(server, [
+  itRejects(server, [
     ["a request for /api", "get", "/api", refusal, table],
     ["a request for /apis", "get", "/apis", refusal, table],
     ["a request for a group", "get", "/apis/apps", refusal, table],

@@ -1,54 +1,59 @@
 import { describe, expect, it } from "vitest";
 import {
   APPLY,
-  APPS,
-  config,
+  APPS_DEFAULT,
+  CORE_DEFAULT,
+  configMap,
   deployment,
   failure,
-  HOME,
   invalid,
+  itRejects,
   MERGE,
-  refusals,
   STRATEGIC,
   secret,
-  wired,
+  useTestServer,
 } from "./support.js";
 
-const server = wired({ nodes: 0, environment: "none" });
-const { ask, get200, make } = server;
+const server = useTestServer({ nodes: 0, environment: "none" });
+const { request, get200, create } = server;
 const warnings = (headers: Record<string, unknown>): string => String(headers.warning ?? "");
 
 describe("decoding edge cases", () => {
   it("decodes null as an empty value in byte and string maps", async () => {
-    const made = await make(`${HOME}/secrets`, { metadata: { name: "blank" }, data: { "tls.crt": null } });
-    expect(made.data).toEqual({ "tls.crt": "" });
+    const created = await create(`${CORE_DEFAULT}/secrets`, { metadata: { name: "blank" }, data: { "tls.crt": null } });
+    expect(created.data).toEqual({ "tls.crt": "" });
     expect(
-      (await make(`${HOME}/configmaps`, { metadata: { name: "blank" }, data: { a: null }, binaryData: { b: null } }))
-        .binaryData,
+      (
+        await create(`${CORE_DEFAULT}/configmaps`, {
+          metadata: { name: "blank" },
+          data: { a: null },
+          binaryData: { b: null },
+        })
+      ).binaryData,
     ).toEqual({ b: "" });
-    expect((await get200(`${HOME}/configmaps/blank`)).data).toEqual({ a: "" });
+    expect((await get200(`${CORE_DEFAULT}/configmaps/blank`)).data).toEqual({ a: "" });
   });
 
   it("accepts bytes as an array of numbers", async () => {
     expect(
-      (await make(`${HOME}/secrets`, { metadata: { name: "bytes" }, data: { a: [104, null, 105] } })).data,
+      (await create(`${CORE_DEFAULT}/secrets`, { metadata: { name: "bytes" }, data: { a: [104, null, 105] } })).data,
     ).toEqual({ a: "aABp" });
   });
 
   const unreadable = (why: string) =>
     failure(400, "BadRequest", `Secret in version "v1" cannot be handled as a Secret: ${why}`);
-  refusals(server, [
+  itRejects(server, [
     [
       "an array of strings as bytes",
       "post",
-      `${HOME}/secrets`,
+      `${CORE_DEFAULT}/secrets`,
       unreadable("json: cannot unmarshal string into Go struct field Secret.data of type uint8"),
       { body: { metadata: { name: "s" }, data: { password: [""] } } },
     ],
     [
       "a byte value above 255",
       "post",
-      `${HOME}/secrets`,
+      `${CORE_DEFAULT}/secrets`,
       unreadable("json: cannot unmarshal number 256 into Go struct field Secret.data of type uint8"),
       { body: { metadata: { name: "s" }, data: { password: [256] } } },
     ],
@@ -61,12 +66,12 @@ describe("decoding edge cases", () => {
       kept: "1",
     };
     const spec = { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] };
-    const job = await make("/apis/batch/v1/namespaces/default/jobs", {
+    const job = await create("/apis/batch/v1/namespaces/default/jobs", {
       metadata: { name: "j" },
       spec: { template: { metadata: { annotations }, spec } },
     });
     expect(job.spec.template.metadata.annotations).toEqual({ kept: "1" });
-    const template = await make(`${HOME}/podtemplates`, {
+    const template = await create(`${CORE_DEFAULT}/podtemplates`, {
       metadata: { name: "t" },
       template: { metadata: { annotations }, spec },
     });
@@ -79,7 +84,7 @@ describe("decoding edge cases", () => {
       spec: { containers: [{ name: "web", image: "nginx" }] },
       status: { qosClass: "Burstable", phase: "Running" },
     };
-    const { status } = await make(`${HOME}/pods`, pod);
+    const { status } = await create(`${CORE_DEFAULT}/pods`, pod);
     expect([status.qosClass, status.phase]).toEqual(["Burstable", "Pending"]);
   });
 });
@@ -97,25 +102,25 @@ describe("error message formatting", () => {
       `Invalid value: ${shown}: \`selector\` does not match template \`labels\``,
       "apps",
     );
-  refusals(server, [
+  itRejects(server, [
     [
       "empty template labels, printed as {}",
       "post",
-      `${APPS}/deployments`,
+      `${APPS_DEFAULT}/deployments`,
       mismatch("{}"),
       { body: deployment("web", 1, labels({})) },
     ],
     [
       "absent template labels, printed as null",
       "post",
-      `${APPS}/deployments`,
+      `${APPS_DEFAULT}/deployments`,
       mismatch("null"),
       { body: deployment("web", 1, labels(undefined)) },
     ],
     [
       "a missing name with a quote, printed escaped",
       "get",
-      `${HOME}/configmaps/a%22b`,
+      `${CORE_DEFAULT}/configmaps/a%22b`,
       failure(404, "NotFound", 'configmaps "a\\"b" not found', { name: 'a"b', kind: "configmaps" }),
     ],
   ]);
@@ -123,32 +128,32 @@ describe("error message formatting", () => {
   it("distinguishes empty from absent values in immutability errors, but not in no-op updates", async () => {
     const at = "/apis/storage.k8s.io/v1/storageclasses/plain";
     const depot = { metadata: { name: "plain" }, provisioner: "example.com/x" };
-    await make("/apis/storage.k8s.io/v1/storageclasses", { ...depot, parameters: { a: "b" } });
-    expect((await ask("put", at, { body: { ...depot, parameters: {} } })).body.message).toContain(
+    await create("/apis/storage.k8s.io/v1/storageclasses", { ...depot, parameters: { a: "b" } });
+    expect((await request("put", at, { body: { ...depot, parameters: {} } })).body.message).toContain(
       "parameters: Invalid value: {}: field is immutable",
     );
-    expect((await ask("put", at, { body: depot })).body.message).toContain(
+    expect((await request("put", at, { body: depot })).body.message).toContain(
       "parameters: Invalid value: null: field is immutable",
     );
-    const ingress = await make("/apis/networking.k8s.io/v1/namespaces/default/ingresses", {
+    const ingress = await create("/apis/networking.k8s.io/v1/namespaces/default/ingresses", {
       metadata: { name: "n" },
       spec: { defaultBackend: { service: { name: "a", port: { number: 1 } } } },
     });
     const body = { ...ingress, spec: { ...ingress.spec, rules: [], tls: [] } };
-    const put = await ask("put", "/apis/networking.k8s.io/v1/namespaces/default/ingresses/n", { body });
+    const put = await request("put", "/apis/networking.k8s.io/v1/namespaces/default/ingresses/n", { body });
     expect([put.code, put.body.metadata.generation, put.body.metadata.resourceVersion]).toEqual([
       200,
       1,
       ingress.metadata.resourceVersion,
     ]);
     // except NetworkPolicies, whose strategy distinguishes empty from absent
-    const policy = await make("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", {
+    const policy = await create("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies", {
       metadata: { name: "n" },
       spec: { podSelector: {} },
     });
     const open = { ...policy, spec: { ...policy.spec, ingress: [] } };
     expect(
-      (await ask("put", "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/n", { body: open })).body
+      (await request("put", "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/n", { body: open })).body
         .metadata.generation,
     ).toBe(2);
   });
@@ -161,7 +166,7 @@ describe("error message formatting", () => {
       metadata: { name: "applied" },
       spec: { rules: [] },
     };
-    const { body } = await ask("patch", at, { body: ingress, type: APPLY });
+    const { body } = await request("patch", at, { body: ingress, type: APPLY });
     expect(body.message).toContain("spec: Invalid value: []: either `defaultBackend` or `rules` must be specified");
   });
 
@@ -170,14 +175,14 @@ describe("error message formatting", () => {
       metadata: { name: "p" },
       spec: { containers: [{ name: "<name>", image: "i", imagePullPolicy: "<policy>" }] },
     };
-    const { message } = (await ask("post", `${HOME}/pods`, { body: pod })).body;
+    const { message } = (await request("post", `${CORE_DEFAULT}/pods`, { body: pod })).body;
     expect(message).toContain('imagePullPolicy: Unsupported value: "\\u003cpolicy\\u003e": supported values: "Always"');
     expect(message).toContain('spec.containers[0].name: Invalid value: "<name>": a lowercase RFC 1123 label');
     const binding = {
       metadata: { name: "b" },
       roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "<kind>", name: "x" },
     };
-    const refused = await ask("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", {
+    const refused = await request("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", {
       body: binding,
     });
     expect(refused.body.message).toContain(
@@ -190,29 +195,30 @@ describe("error message formatting", () => {
       metadata: { name: "nfs" },
       spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteMany"], nfs: { server: "<nfs server ip>", path } },
     });
-    await make("/api/v1/persistentvolumes", volume("/a"));
-    const { code, body } = await ask("put", "/api/v1/persistentvolumes/nfs", { body: volume("/b") });
+    await create("/api/v1/persistentvolumes", volume("/a"));
+    const { code, body } = await request("put", "/api/v1/persistentvolumes/nfs", { body: volume("/b") });
     expect([code, body.message]).toEqual([422, expect.stringContaining('"Server": "\\u003cnfs server ip\\u003e"')]);
   });
 
   it("refers to an unnamed object by its generateName, or as Unknown", async () => {
     const pod = { metadata: {}, spec: { serviceAccountName: "nobody", containers: [{ name: "c", image: "i" }] } };
     const why = 'is forbidden: error looking up service account default/nobody: serviceaccount "nobody" not found';
-    const { body } = await ask("post", `${HOME}/pods`, { body: pod });
+    const { body } = await request("post", `${CORE_DEFAULT}/pods`, { body: pod });
     expect([body.message, body.details]).toEqual([`pods "Unknown" ${why}`, { name: "Unknown", kind: "pods" }]);
     expect(
-      (await ask("post", `${HOME}/pods`, { body: { ...pod, metadata: { generateName: "p-" } } })).body.message,
+      (await request("post", `${CORE_DEFAULT}/pods`, { body: { ...pod, metadata: { generateName: "p-" } } })).body
+        .message,
     ).toBe(`pods "p-" ${why}`);
   });
 
   it("validates a core Event's metadata only if its other fields are valid", async () => {
-    await make("/api/v1/namespaces", { metadata: { name: "shop" } });
+    await create("/api/v1/namespaces", { metadata: { name: "shop" } });
     const event = {
       type: "Warning",
       reason: "Refused",
       involvedObject: { apiVersion: "v1", kind: "Pod", name: "web" },
     };
-    const { body } = await ask("post", "/api/v1/namespaces/shop/events", { body: event });
+    const { body } = await request("post", "/api/v1/namespaces/shop/events", { body: event });
     expect(body.details.causes).toEqual([
       {
         reason: "FieldValueInvalid",
@@ -224,7 +230,7 @@ describe("error message formatting", () => {
 
   it("reports errors of an events.k8s.io Event in upstream's order", async () => {
     const event = { type: "Warning", reason: "Refused", regarding: { apiVersion: "v1", kind: "Pod", name: "web" } };
-    const { body } = await ask("post", "/apis/events.k8s.io/v1/namespaces/shop/events", { body: event });
+    const { body } = await request("post", "/apis/events.k8s.io/v1/namespaces/shop/events", { body: event });
     expect(body.details.causes.map(({ field }: { field: string }) => field)).toEqual([
       "involvedObject.namespace",
       "metadata.name",
@@ -234,7 +240,7 @@ describe("error message formatting", () => {
 
   it("prints a review's metadata in Go's field order", async () => {
     const path = `/apis/authorization.k8s.io/v1/namespaces/default/localsubjectaccessreviews`;
-    const { body } = await ask("post", path, {
+    const { body } = await request("post", path, {
       body: { metadata: { labels: { a: "b" } }, spec: { user: "u", resourceAttributes: { namespace: "default" } } },
     });
     expect(body.message).toContain(
@@ -242,11 +248,11 @@ describe("error message formatting", () => {
     );
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "an empty Binding",
       "post",
-      `${HOME}/bindings`,
+      `${CORE_DEFAULT}/bindings`,
       failure(500, undefined, "target.name: Required value"),
       { body: {} },
     ],
@@ -256,14 +262,14 @@ describe("error message formatting", () => {
 describe("update validation edge cases", () => {
   it("treats a removed null as a change of ControllerRevision data", async () => {
     const revision = (data: object) => ({ metadata: { name: "r" }, revision: 1, data });
-    await make(`${APPS}/controllerrevisions`, revision({ a: [{ b: null }] }));
-    const { body } = await ask("put", `${APPS}/controllerrevisions/r`, { body: revision({ a: [{}] }) });
+    await create(`${APPS_DEFAULT}/controllerrevisions`, revision({ a: [{ b: null }] }));
+    const { body } = await request("put", `${APPS_DEFAULT}/controllerrevisions/r`, { body: revision({ a: [{}] }) });
     expect(body.message).toContain('data: Invalid value: {"a":[{}]}: field is immutable');
   });
 
   it("treats an added empty scope as a change of ResourceQuota scopes", async () => {
-    await make(`${HOME}/resourcequotas`, { metadata: { name: "q" }, spec: { hard: { pods: "1" } } });
-    const { body } = await ask("put", `${HOME}/resourcequotas/q`, {
+    await create(`${CORE_DEFAULT}/resourcequotas`, { metadata: { name: "q" }, spec: { hard: { pods: "1" } } });
+    const { body } = await request("put", `${CORE_DEFAULT}/resourcequotas/q`, {
       body: { metadata: { name: "q" }, spec: { hard: { pods: "1" }, scopes: [null] } },
     });
     expect(body.details.causes.map(({ message }: { message: string }) => message)).toContain(
@@ -273,9 +279,9 @@ describe("update validation edge cases", () => {
 
   it("reports an invalid RuntimeClass label once per validation pass", async () => {
     const path = "/apis/node.k8s.io/v1/runtimeclasses";
-    const made = await make(path, { metadata: { name: "fast" }, handler: "fast" });
-    const { body } = await ask("put", `${path}/fast`, {
-      body: { ...made, metadata: { ...made.metadata, labels: { a: "<b>" } } },
+    const created = await create(path, { metadata: { name: "fast" }, handler: "fast" });
+    const { body } = await request("put", `${path}/fast`, {
+      body: { ...created, metadata: { ...created.metadata, labels: { a: "<b>" } } },
     });
     expect(body.details.causes.filter(({ field }: { field: string }) => field === "metadata.labels")).toHaveLength(4);
   });
@@ -283,11 +289,11 @@ describe("update validation edge cases", () => {
 
 describe("quantities beyond 64 bits", () => {
   const LARGE = "99999999999999999999";
-  refusals(server, [
+  itRejects(server, [
     [
       "a ResourceQuota count as a non-integer",
       "post",
-      `${HOME}/resourcequotas`,
+      `${CORE_DEFAULT}/resourcequotas`,
       invalid(
         "ResourceQuota",
         "q",
@@ -303,7 +309,7 @@ describe("quantities beyond 64 bits", () => {
       metadata: { name: "c" },
       spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: LARGE } } },
     };
-    const { code, headers } = await ask("post", `${HOME}/persistentvolumeclaims`, { body: claim });
+    const { code, headers } = await request("post", `${CORE_DEFAULT}/persistentvolumeclaims`, { body: claim });
     expect([code, warnings(headers)]).toEqual([
       201,
       expect.stringContaining(`fractional byte value \\"${LARGE}\\" is invalid, must be an integer`),
@@ -324,17 +330,17 @@ describe("invalid TLS Secrets", () => {
       ...secret(name.replaceAll(" ", "-"), { "tls.crt": pem("CERTIFICATE", text), "tls.key": key }),
       type: "kubernetes.io/tls",
     };
-    const { code, headers } = await ask("post", `${HOME}/secrets`, { body });
+    const { code, headers } = await request("post", `${CORE_DEFAULT}/secrets`, { body });
     expect([code, warnings(headers)]).toEqual([201, `299 - "${expected}"`]);
   });
 });
 
 describe("managedFields edge cases", () => {
   it("omits managedFields if a list item has no merge key", async () => {
-    const account = await make(`${HOME}/serviceaccounts`, { metadata: { name: "x" }, secrets: [{}] });
+    const account = await create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "x" }, secrets: [{}] });
     expect(account.metadata.managedFields).toBeUndefined();
     expect(
-      (await make(`${HOME}/serviceaccounts`, { metadata: { name: "y" }, secrets: [{ name: "s" }] })).metadata
+      (await create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "y" }, secrets: [{ name: "s" }] })).metadata
         .managedFields,
     ).toHaveLength(1);
   });
@@ -342,28 +348,28 @@ describe("managedFields edge cases", () => {
   it("drops ownership of an ExternalName Service's internalTrafficPolicy on update", async () => {
     const owns = (service: { metadata: object }): boolean =>
       JSON.stringify(service.metadata).includes("f:internalTrafficPolicy");
-    const at = `${HOME}/services/ext`;
-    await make(`${HOME}/services`, { metadata: { name: "ext" }, spec: { ports: [{ port: 80 }] } });
-    const patched = await ask("patch", at, {
+    const at = `${CORE_DEFAULT}/services/ext`;
+    await create(`${CORE_DEFAULT}/services`, { metadata: { name: "ext" }, spec: { ports: [{ port: 80 }] } });
+    const patched = await request("patch", at, {
       body: { spec: { type: "ExternalName", externalName: "a.example" } },
       type: STRATEGIC,
     });
     expect([patched.body.spec.internalTrafficPolicy, owns(patched.body)]).toEqual([undefined, true]);
-    const again = await ask("patch", at, { body: { metadata: { labels: { a: "b" } } }, type: MERGE });
+    const again = await request("patch", at, { body: { metadata: { labels: { a: "b" } } }, type: MERGE });
     expect(owns(again.body)).toBe(true);
-    const put = await ask("put", at, { body: again.body });
+    const put = await request("put", at, { body: again.body });
     expect([put.code, owns(put.body)]).toEqual([200, false]);
   });
 
   it("rejects managedFields in an apply before checking the UID", async () => {
     const metadata = { name: "settings", uid: "11111111-2222-4333-8444-555555555555" };
     const apply = (object: object) =>
-      ask("patch", `${HOME}/configmaps/settings?fieldManager=m`, { body: object, type: APPLY });
+      request("patch", `${CORE_DEFAULT}/configmaps/settings?fieldManager=m`, { body: object, type: APPLY });
     const entry = { manager: "kubectl", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} };
-    expect((await apply({ ...config("settings"), metadata: { ...metadata, managedFields: [entry] } })).body).toEqual(
+    expect((await apply({ ...configMap("settings"), metadata: { ...metadata, managedFields: [entry] } })).body).toEqual(
       failure(400, "BadRequest", "metadata.managedFields must be nil"),
     );
-    expect((await apply({ ...config("settings"), metadata })).body.message).toContain(
+    expect((await apply({ ...configMap("settings"), metadata })).body.message).toContain(
       "uid mismatch: the provided object specified uid 11111111-",
     );
   });
@@ -373,7 +379,7 @@ describe("kinds without Table support", () => {
   const accept = "application/json;as=Table;v=v1;g=meta.k8s.io";
   const accepted = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
   const none = failure(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
-  refusals(server, [
+  itRejects(server, [
     [
       "a Table request for an access review",
       "post",
@@ -399,7 +405,7 @@ describe("kinds without Table support", () => {
   it("falls back to plain JSON if the client accepts it", async () => {
     const spec = { resourceAttributes: { verb: "get", resource: "pods" } };
     const path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    const { code, body } = await ask("post", path, { body: { spec }, accept: `${accept},application/json` });
+    const { code, body } = await request("post", path, { body: { spec }, accept: `${accept},application/json` });
     expect([code, body.kind]).toEqual([201, "SelfSubjectAccessReview"]);
   });
 });

@@ -1,15 +1,15 @@
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { appOf, world } from "../pipeline/world.js";
+import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 
 /** Creates one large and one small ConfigMap, and returns a request function. */
 async function large() {
-  const made = await world();
-  await made.create("configmaps/large", { data: { text: "x".repeat(200_000) } });
-  await made.create("configmaps/small", { data: { text: "x" } });
-  const { app } = appOf(made);
+  const pipeline = await createPipeline();
+  await pipeline.create("configmaps/large", { data: { text: "x".repeat(200_000) } });
+  await pipeline.create("configmaps/small", { data: { text: "x" } });
+  const { app } = createApp(pipeline);
   return (url: string, headers: Record<string, string> = {}, method: "GET" | "DELETE" = "GET") =>
     app.inject({ method, url, headers: { accept: "application/json", ...headers } });
 }
@@ -22,9 +22,9 @@ describe("response compression", () => {
     ["a large object in protobuf", `${MAPS}/large`, { accept: "application/vnd.kubernetes.protobuf" }],
     ["a list in protobuf", MAPS, { accept: "application/vnd.kubernetes.protobuf" }],
   ])("gzips %s", async (_what, url, headers) => {
-    const ask = await large();
-    const whole = await ask(url, headers);
-    const packed = await ask(url, { ...headers, "accept-encoding": "deflate, gzip" });
+    const request = await large();
+    const whole = await request(url, headers);
+    const packed = await request(url, { ...headers, "accept-encoding": "deflate, gzip" });
     expect([packed.statusCode, packed.headers["content-encoding"], packed.headers.vary]).toEqual([
       200,
       "gzip",
@@ -51,7 +51,8 @@ describe("response compression", () => {
 });
 
 describe("endpoints without content negotiation", () => {
-  const ask = async (url: string, accept: string) => appOf(await world()).app.inject({ url, headers: { accept } });
+  const request = async (url: string, accept: string) =>
+    createApp(await createPipeline()).app.inject({ url, headers: { accept } });
 
   it.each([
     ["/", "application/yaml"],
@@ -62,7 +63,7 @@ describe("endpoints without content negotiation", () => {
     ["/version", "application/json;as=Table;g=meta.k8s.io;v=v1"],
     ["/version", "application/yaml, application/json"],
   ])("serves %s as indented JSON for Accept: %s", async (url, accept) => {
-    const { statusCode, headers, body, json } = await ask(url, accept).then((a) => ({
+    const { statusCode, headers, body, json } = await request(url, accept).then((a) => ({
       ...a,
       json: a.json(),
       headers: a.headers,
@@ -78,7 +79,7 @@ describe("endpoints without content negotiation", () => {
     ["text/html", "application/json"],
     ["application/*", "application/json"],
   ])("returns 406 for /version with Accept: %s", async (accept, type) => {
-    const { statusCode, headers, body } = await ask("/version", accept);
+    const { statusCode, headers, body } = await request("/version", accept);
     expect([statusCode, headers["content-type"]]).toEqual([406, type]);
     expect(body).toContain("Available representations: application/json");
   });
@@ -94,6 +95,6 @@ describe("endpoints without content negotiation", () => {
     ["HEAD", "/api", 405],
     ["OPTIONS", "/apis/apps", 200],
   ] as const)("answers %s %s with %s", async (method, url, code) => {
-    expect((await appOf(await world()).app.inject({ method, url })).statusCode).toBe(code);
+    expect((await createApp(await createPipeline()).app.inject({ method, url })).statusCode).toBe(code);
   });
 });

@@ -2,12 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { messageOrRethrow, publicMessage } from "../../../api/machinery/engine-errors.js";
 import { deserializeError, serializeError } from "../../../server/replica/messages.js";
-import { appOf, world } from "../pipeline/world.js";
-import { APPLY, APPS, deployment, HOME, MERGE, wired } from "./support.js";
+import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
+import { APPLY, APPS_DEFAULT, CORE_DEFAULT, deployment, MERGE, useTestServer } from "./support.js";
 
-const { ask, make } = wired();
+const { request, create } = useTestServer();
 const messageOf = async (path: string, body: object): Promise<string> =>
-  (await ask("post", `${path}?dryRun=All`, { body })).body.message;
+  (await request("post", `${path}?dryRun=All`, { body })).body.message;
 
 describe("an internal error", () => {
   const bug = new TypeError("Cannot read properties of null (reading 'type')");
@@ -16,10 +16,10 @@ describe("an internal error", () => {
     const fail = () => {
       throw bug;
     };
-    const { app, internal } = appOf(
-      await world({ authenticator: { authenticateRequest: fail, authenticateToken: fail } }),
+    const { app, internal } = createApp(
+      await createPipeline({ authenticator: { authenticateRequest: fail, authenticateToken: fail } }),
     );
-    const response = await app.inject(`${HOME}/pods`);
+    const response = await app.inject(`${CORE_DEFAULT}/pods`);
     await app.close();
     expect([response.statusCode, response.json().message]).toEqual([
       500,
@@ -55,7 +55,7 @@ describe("JSON in an annotation", () => {
   ])("reports Go's error for %s in the tolerations annotation", async (_what, text, message) => {
     const body = deployment("web");
     body.spec.template.metadata.annotations = { "scheduler.alpha.kubernetes.io/tolerations": text };
-    expect(await messageOf(`${APPS}/deployments`, body)).toContain(message);
+    expect(await messageOf(`${APPS_DEFAULT}/deployments`, body)).toContain(message);
   });
 });
 
@@ -85,7 +85,7 @@ describe("CRD schema errors", () => {
 describe("values in errors", () => {
   it("prints a string of a named Go type as JSON", async () => {
     const spec = { ports: [{ port: 80 }], externalTrafficPolicy: "<none>" };
-    expect(await messageOf(`${HOME}/services`, { metadata: { name: "web" }, spec })).toContain(
+    expect(await messageOf(`${CORE_DEFAULT}/services`, { metadata: { name: "web" }, spec })).toContain(
       String.raw`Invalid value: "\u003cnone\u003e"`,
     );
   });
@@ -94,27 +94,30 @@ describe("values in errors", () => {
     const reporter = { reportingController: "example.com/a", reportingInstance: "a" };
     const events = "/apis/events.k8s.io/v1/namespaces/default/events";
     const eventTime = "2024-03-01T10:00:00.000000Z";
-    await make(events, { metadata: { name: "e" }, eventTime, type: "Normal", reason: "R", action: "A", ...reporter });
-    const { body } = await ask("patch", `${events}/e`, { body: { deprecatedSource: { host: "h" } }, type: MERGE });
+    await create(events, { metadata: { name: "e" }, eventTime, type: "Normal", reason: "R", action: "A", ...reporter });
+    const { body } = await request("patch", `${events}/e`, { body: { deprecatedSource: { host: "h" } }, type: MERGE });
     expect(body.message).toContain('source: Invalid value: {"Component":"","Host":"h"}: field is immutable');
   });
 
   it("reports the first of two type errors in a merge patch, in key order", async () => {
-    await make(`${APPS}/deployments`, deployment("api"));
+    await create(`${APPS_DEFAULT}/deployments`, deployment("api"));
     const patch = { spec: { replicas: "a", paused: 1 } };
-    const { body } = await ask("patch", `${APPS}/deployments/api`, { body: patch, type: MERGE });
+    const { body } = await request("patch", `${APPS_DEFAULT}/deployments/api`, { body: patch, type: MERGE });
     expect(body.message).toContain("DeploymentSpec.spec.paused of type bool");
   });
 
   it("prints an unparsable apiVersion as empty", async () => {
     const applied = { apiVersion: "a/b/c", kind: "Service" };
-    const { body } = await ask("patch", `${HOME}/services/web?fieldManager=a`, { body: applied, type: APPLY });
+    const { body } = await request("patch", `${CORE_DEFAULT}/services/web?fieldManager=a`, {
+      body: applied,
+      type: APPLY,
+    });
     expect(body.message).toBe("invalid object type: /, Kind=");
   });
 
   it("accepts an apiVersion with an empty group", async () => {
     const applied = { apiVersion: "/v1", kind: "ConfigMap", metadata: { name: "slash" } };
-    const { code, body } = await ask("patch", `${HOME}/configmaps/slash?fieldManager=a`, {
+    const { code, body } = await request("patch", `${CORE_DEFAULT}/configmaps/slash?fieldManager=a`, {
       body: applied,
       type: APPLY,
     });

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { AuditEvent, Fault, FaultOptions } from "../../../cluster/index.js";
-import { until } from "../../support/cluster.js";
-import { config, failure, HOME, MERGE, type Method, type More, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import { CORE_DEFAULT, configMap, failure, MERGE, type Method, type RequestOptions, useTestServer } from "./support.js";
 
 const events: AuditEvent[] = [];
-const server = wired({ controllers: false, seed: 20, audit: { onEvent: (event) => void events.push(event) } });
-const { ask, get200, make } = server;
+const server = useTestServer({ controllers: false, seed: 20, audit: { onEvent: (event) => void events.push(event) } });
+const { request, get200, create } = server;
 
 const added: Fault[] = [];
 const fault = (options: FaultOptions): Fault => {
@@ -18,9 +18,9 @@ afterEach(async () => {
   events.length = 0;
 });
 
-const code = async (method: Method, path: string, more?: More): Promise<number | string> => {
+const code = async (method: Method, path: string, more?: RequestOptions): Promise<number | string> => {
   try {
-    return (await ask(method, path, more)).code;
+    return (await request(method, path, more)).code;
   } catch (error) {
     return (error as { code: string }).code;
   }
@@ -62,13 +62,17 @@ describe("injected errors", () => {
     ],
   ] as const)("returns kube-apiserver's Status for %i", async (error, method, status, retryAfter) => {
     fault({ resource: "configmaps", name: "seen", error });
-    const { code, body, headers } = await ask(method, `${HOME}/configmaps/seen`, method === "patch" ? patch : {});
+    const { code, body, headers } = await request(
+      method,
+      `${CORE_DEFAULT}/configmaps/seen`,
+      method === "patch" ? patch : {},
+    );
     expect([code, body, headers["retry-after"]]).toEqual([error, status, retryAfter]);
   });
 
   it("returns 429 as plain text, as API Priority and Fairness does", async () => {
     fault({ resource: "configmaps", error: 429, retryAfter: 7 });
-    const { code, text, headers } = await ask("get", `${HOME}/configmaps`);
+    const { code, text, headers } = await request("get", `${CORE_DEFAULT}/configmaps`);
     expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
       429,
       "Too many requests, please try again later.\n",
@@ -79,7 +83,7 @@ describe("injected errors", () => {
 
   it("uses a custom message and retryAfter", async () => {
     fault({ resource: "configmaps", error: 403, message: "not today", retryAfter: 2 });
-    const { body, headers } = await ask("get", `${HOME}/configmaps/x`);
+    const { body, headers } = await request("get", `${CORE_DEFAULT}/configmaps/x`);
     expect([body, headers["retry-after"]]).toEqual([
       failure(403, "Forbidden", "not today", { retryAfterSeconds: 2 }),
       "2",
@@ -89,21 +93,39 @@ describe("injected errors", () => {
 
 describe("fault selectors", () => {
   const rows: readonly [string, FaultOptions, Method, string, boolean][] = [
-    ["matches any resource request by default", { error: 500 }, "get", `${HOME}/pods`, true],
+    ["matches any resource request by default", { error: 500 }, "get", `${CORE_DEFAULT}/pods`, true],
     ["skips non-resource URLs", { error: 500 }, "get", "/version", false],
-    ["matches the verb", { error: 500, verb: "list" }, "get", `${HOME}/pods`, true],
-    ["skips another verb", { error: 500, verb: "get" }, "get", `${HOME}/pods`, false],
-    ["matches one of several verbs", { error: 500, verb: ["get", "list"] }, "get", `${HOME}/pods`, true],
-    ["matches subresources of the resource", { error: 500, resource: "pods" }, "get", `${HOME}/pods/x/status`, true],
+    ["matches the verb", { error: 500, verb: "list" }, "get", `${CORE_DEFAULT}/pods`, true],
+    ["skips another verb", { error: 500, verb: "get" }, "get", `${CORE_DEFAULT}/pods`, false],
+    ["matches one of several verbs", { error: 500, verb: ["get", "list"] }, "get", `${CORE_DEFAULT}/pods`, true],
+    [
+      "matches subresources of the resource",
+      { error: 500, resource: "pods" },
+      "get",
+      `${CORE_DEFAULT}/pods/x/status`,
+      true,
+    ],
     [
       "skips subresources if subresource is empty",
       { error: 500, resource: "pods", subresource: "" },
       "get",
-      `${HOME}/pods/x/status`,
+      `${CORE_DEFAULT}/pods/x/status`,
       false,
     ],
-    ["matches resource/subresource", { error: 500, resource: "pods/status" }, "get", `${HOME}/pods/x/status`, true],
-    ["skips the parent of resource/subresource", { error: 500, resource: "pods/status" }, "get", `${HOME}/pods`, false],
+    [
+      "matches resource/subresource",
+      { error: 500, resource: "pods/status" },
+      "get",
+      `${CORE_DEFAULT}/pods/x/status`,
+      true,
+    ],
+    [
+      "skips the parent of resource/subresource",
+      { error: 500, resource: "pods/status" },
+      "get",
+      `${CORE_DEFAULT}/pods`,
+      false,
+    ],
     ["matches resource.group", { error: 500, resource: "deployments.apps" }, "get", "/apis/apps/v1/deployments", true],
     [
       "skips another group",
@@ -112,13 +134,13 @@ describe("fault selectors", () => {
       "/apis/apps/v1/deployments",
       false,
     ],
-    ["matches the namespace", { error: 500, namespace: "default" }, "get", `${HOME}/pods`, true],
+    ["matches the namespace", { error: 500, namespace: "default" }, "get", `${CORE_DEFAULT}/pods`, true],
     ["skips another namespace", { error: 500, namespace: "default" }, "get", "/api/v1/namespaces/other/pods", false],
     ["matches a name pattern", { error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/kube-system", true],
     ["skips a name outside the pattern", { error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/default", false],
-    ["skips another user", { error: 500, user: "nobody" }, "get", `${HOME}/pods`, false],
-    ["never matches with chance 0", { error: 500, chance: 0 }, "get", `${HOME}/pods`, false],
-    ["does not inject 409 into reads", { error: 409 }, "get", `${HOME}/pods`, false],
+    ["skips another user", { error: 500, user: "nobody" }, "get", `${CORE_DEFAULT}/pods`, false],
+    ["never matches with chance 0", { error: 500, chance: 0 }, "get", `${CORE_DEFAULT}/pods`, false],
+    ["does not inject 409 into reads", { error: 409 }, "get", `${CORE_DEFAULT}/pods`, false],
   ];
   it.each(rows)("%s", async (_name, options, method, path, hits) => {
     const injected = fault(options);
@@ -128,18 +150,18 @@ describe("fault selectors", () => {
 
   it("matches the impersonated user", async () => {
     fault({ user: "system:serviceaccount:shop:*", error: 500 });
-    const as = (user: string): More => ({
+    const as = (user: string): RequestOptions => ({
       headers: { "impersonate-user": user, "impersonate-group": "system:masters" },
     });
     expect([
-      await code("get", `${HOME}/pods`, as("system:serviceaccount:shop:web")),
-      await code("get", `${HOME}/pods`, as("jane")),
+      await code("get", `${CORE_DEFAULT}/pods`, as("system:serviceaccount:shop:web")),
+      await code("get", `${CORE_DEFAULT}/pods`, as("jane")),
     ]).toEqual([500, 200]);
   });
 
   it("matches a create by the name in its body", async () => {
     fault({ verb: "create", name: "chosen", error: 409 });
-    const create = (name: string) => ask("post", `${HOME}/configmaps`, { body: config(name) });
+    const create = (name: string) => request("post", `${CORE_DEFAULT}/configmaps`, { body: configMap(name) });
     expect([(await create("chosen")).body.message, (await create("another")).code]).toEqual([
       'configmaps "chosen" already exists',
       201,
@@ -151,20 +173,20 @@ describe("fault selectors", () => {
     fault({ resource: "pods", error: 500, skip: 1, times: 2 });
     fault({ resource: "pods", error: 503, skip: 1, times: 1 });
     const seen: unknown[] = [];
-    for (let i = 0; i < 6; i++) seen.push(await code("get", `${HOME}/pods`));
+    for (let i = 0; i < 6; i++) seen.push(await code("get", `${CORE_DEFAULT}/pods`));
     expect(seen).toEqual([200, 500, 500, 503, 200, 200]);
   });
 
   it("hits about half of the requests with chance 0.5", async () => {
     const injected = fault({ resource: "pods", error: 500, chance: 0.5 });
-    for (let i = 0; i < 40; i++) await code("get", `${HOME}/pods`);
+    for (let i = 0; i < 40; i++) await code("get", `${CORE_DEFAULT}/pods`);
     expect(injected.hits).toBeGreaterThan(10);
     expect(injected.hits).toBeLessThan(30);
   });
 
   it("annotates the audit event with the fault", async () => {
     fault({ resource: "pods", error: 500 });
-    await code("get", `${HOME}/pods`);
+    await code("get", `${CORE_DEFAULT}/pods`);
     expect(events.map(({ annotations }) => annotations?.["mockube.dev/fault"])).toEqual([
       expect.stringMatching(/^fault-\d+: error 500$/),
     ]);
@@ -174,33 +196,37 @@ describe("fault selectors", () => {
 describe("faults before and after the commit", () => {
   it("stores a committed write but returns a timeout", async () => {
     const injected = fault({ verb: "create", resource: "configmaps", error: 504, committed: true, times: 1 });
-    const create = () => code("post", `${HOME}/configmaps`, { body: config("late") });
+    const create = () => code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("late") });
     expect([await create(), await create(), injected.hits]).toEqual([504, 409, 1]);
-    expect((await get200(`${HOME}/configmaps/late`)).metadata.name).toBe("late");
+    expect((await get200(`${CORE_DEFAULT}/configmaps/late`)).metadata.name).toBe("late");
     expect(events[0]?.annotations?.["mockube.dev/fault"]).toMatch(/: error 504, committed$/);
   });
 
   it("does not spend a committed fault on an invalid request", async () => {
     const injected = fault({ resource: "configmaps", error: 504, committed: true, times: 1 });
-    expect([await code("post", `${HOME}/configmaps`, { body: config("BAD") }), injected.hits]).toEqual([422, 0]);
-    expect([await code("post", `${HOME}/configmaps`, { body: config("good") }), injected.hits]).toEqual([504, 1]);
+    expect([await code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("BAD") }), injected.hits]).toEqual([
+      422, 0,
+    ]);
+    expect([await code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("good") }), injected.hits]).toEqual([
+      504, 1,
+    ]);
   });
 
   it("resets the connection before or after the write", async () => {
     fault({ verb: "create", resource: "configmaps", reset: true, times: 1 });
     fault({ verb: "create", resource: "configmaps", reset: true, committed: true, times: 1 });
-    const create = () => code("post", `${HOME}/configmaps`, { body: config("torn") });
-    expect([await create(), await code("get", `${HOME}/configmaps/torn`)]).toEqual(["ECONNRESET", 404]);
-    expect([await create(), await code("get", `${HOME}/configmaps/torn`)]).toEqual(["ECONNRESET", 200]);
+    const create = () => code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("torn") });
+    expect([await create(), await code("get", `${CORE_DEFAULT}/configmaps/torn`)]).toEqual(["ECONNRESET", 404]);
+    expect([await create(), await code("get", `${CORE_DEFAULT}/configmaps/torn`)]).toEqual(["ECONNRESET", 200]);
   });
 
   it("delays the response", async () => {
-    await make(`${HOME}/configmaps`, config("slow"));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("slow"));
     fault({ resource: "configmaps", delay: "60ms", times: 1 });
     fault({ resource: "configmaps", verb: "patch", delay: 60, committed: true, times: 1 });
     for (const [method, more] of [["get"], ["patch", patch]] as const) {
       const from = performance.now();
-      const { code, body } = await ask(method, `${HOME}/configmaps/slow`, more);
+      const { code, body } = await request(method, `${CORE_DEFAULT}/configmaps/slow`, more);
       expect([code, body.metadata.name]).toEqual([200, "slow"]);
       expect(performance.now() - from).toBeGreaterThan(55);
     }
@@ -209,49 +235,52 @@ describe("faults before and after the commit", () => {
 
 describe("delay faults", () => {
   it("drops the write of a client that disconnects, unless it was committed", async () => {
-    const create = (name: string) => server.api.ask("POST", `${HOME}/configmaps`, { body: config(name) });
+    const create = (name: string) =>
+      server.api.request("POST", `${CORE_DEFAULT}/configmaps`, { body: configMap(name) });
     fault({ name: "lost", delay: "1h" });
     fault({ name: "kept", delay: "1h", committed: true });
     const waiting = Promise.allSettled([create("lost"), create("kept")]);
-    await until(
-      () => code("get", `${HOME}/configmaps/kept?resourceVersion=0`),
+    await pollUntil(
+      () => code("get", `${CORE_DEFAULT}/configmaps/kept?resourceVersion=0`),
       (now) => now === 200,
     );
     for (const injected of added.splice(0)) await injected.end();
     server.api.close();
     expect((await waiting).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
-    expect([await code("get", `${HOME}/configmaps/lost`), await code("get", `${HOME}/configmaps/kept`)]).toEqual([
-      404, 200,
-    ]);
+    expect([
+      await code("get", `${CORE_DEFAULT}/configmaps/lost`),
+      await code("get", `${CORE_DEFAULT}/configmaps/kept`),
+    ]).toEqual([404, 200]);
   });
 });
 
 describe("stale read faults", () => {
   it("serves the state from when the fault was added", async () => {
-    await make(`${HOME}/configmaps`, config("old"));
-    const before = (await get200(`${HOME}/configmaps`)).metadata.resourceVersion;
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("old"));
+    const before = (await get200(`${CORE_DEFAULT}/configmaps`)).metadata.resourceVersion;
     const injected = fault({ resource: "configmaps", stale: "all" });
-    await make(`${HOME}/configmaps`, config("new"));
-    const stale = await get200(`${HOME}/configmaps`);
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("new"));
+    const stale = await get200(`${CORE_DEFAULT}/configmaps`);
     expect(stale.metadata.resourceVersion).toBe(before);
     expect(stale.items.map((item: { metadata: { name: string } }) => item.metadata.name)).not.toContain("new");
-    expect([await code("get", `${HOME}/configmaps/new`), await code("get", `${HOME}/configmaps/old`)]).toEqual([
-      404, 200,
-    ]);
+    expect([
+      await code("get", `${CORE_DEFAULT}/configmaps/new`),
+      await code("get", `${CORE_DEFAULT}/configmaps/old`),
+    ]).toEqual([404, 200]);
     await injected.end();
-    expect(await code("get", `${HOME}/configmaps/new`)).toBe(200);
+    expect(await code("get", `${CORE_DEFAULT}/configmaps/new`)).toBe(200);
   });
 
   it("starts new watches from the stale state and catches up when the fault ends", async () => {
     const injected = fault({ resource: "configmaps", stale: "all" });
-    const path = `${HOME}/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
+    const path = `${CORE_DEFAULT}/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const ended: string[] = [];
     const open = server.api.watch(path, (all) => {
       if (all.at(-1)?.type === "BOOKMARK") ended.push(...all.map(({ object }) => object.metadata.name ?? "end"));
       return all.at(-1)?.object.metadata.name === "unheard";
     });
-    await make(`${HOME}/configmaps`, config("unheard"));
-    await until(
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("unheard"));
+    await pollUntil(
       () => ended.length,
       (count) => count > 0,
     );
@@ -262,10 +291,10 @@ describe("stale read faults", () => {
 
   it("affects only resourceVersion=0 reads with stale: cached", async () => {
     fault({ resource: "configmaps", stale: "cached" });
-    await make(`${HOME}/configmaps`, config("fresh"));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("fresh"));
     expect([
-      await code("get", `${HOME}/configmaps/fresh`),
-      await code("get", `${HOME}/configmaps/fresh?resourceVersion=0`),
+      await code("get", `${CORE_DEFAULT}/configmaps/fresh`),
+      await code("get", `${CORE_DEFAULT}/configmaps/fresh?resourceVersion=0`),
     ]).toEqual([200, 404]);
   });
 });
@@ -274,12 +303,12 @@ describe("watch faults", () => {
   const named = (name: string) => (all: readonly { object: { metadata?: { name?: string } } }[]) =>
     all.some(({ object }) => object.metadata?.name === name);
   const watching = (
-    path = `${HOME}/configmaps?watch=1`,
+    path = `${CORE_DEFAULT}/configmaps?watch=1`,
     enough: Parameters<typeof server.api.watch>[1] = () => false,
   ) => server.api.watch(path, enough);
   /** Resolves when the server has the watch. */
   const begun = (count: number) =>
-    until(
+    pollUntil(
       () => events.filter(({ verb, stage }) => verb === "watch" && stage === "ResponseStarted").length,
       (now) => now >= count,
     );
@@ -299,7 +328,7 @@ describe("watch faults", () => {
       ]);
     }
     expect(injected.hits).toBe(2);
-    await make(`${HOME}/configmaps`, config("after"));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("after"));
     expect(named("after")(await watching(undefined, named("after")))).toBe(true);
   });
 
@@ -314,15 +343,17 @@ describe("watch faults", () => {
     const open = watching(undefined, named("loud"));
     await begun(1);
     const injected = fault({ watch: "silent" });
-    await make(`${HOME}/configmaps`, config("quiet"));
-    const { metadata } = await get200(`${HOME}/configmaps`);
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("quiet"));
+    const { metadata } = await get200(`${CORE_DEFAULT}/configmaps`);
     const later = watching(
-      `${HOME}/configmaps?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`,
+      `${CORE_DEFAULT}/configmaps?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`,
       named("loud"),
     );
     await begun(2);
-    await make(`${HOME}/configmaps`, config("loud"));
-    expect(await Promise.race([open, later, get200(`${HOME}/configmaps/loud`).then(() => "silence")])).toBe("silence");
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("loud"));
+    expect(await Promise.race([open, later, get200(`${CORE_DEFAULT}/configmaps/loud`).then(() => "silence")])).toBe(
+      "silence",
+    );
     await injected.end();
     for (const seen of [await open, await later])
       expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
@@ -332,13 +363,13 @@ describe("watch faults", () => {
     "expires open and new watches under %j",
     async (options) => {
       const open = watching(
-        `${HOME}/secrets?watch=1&resourceVersion=${(await get200(`${HOME}/secrets`)).metadata.resourceVersion}`,
+        `${CORE_DEFAULT}/secrets?watch=1&resourceVersion=${(await get200(`${CORE_DEFAULT}/secrets`)).metadata.resourceVersion}`,
       );
       await begun(1);
       fault(options);
-      const { metadata } = await make(`${HOME}/secrets`, { metadata: { generateName: "missed-" } });
+      const { metadata } = await create(`${CORE_DEFAULT}/secrets`, { metadata: { generateName: "missed-" } });
       fault({ watch: "gone" });
-      const later = watching(`${HOME}/secrets?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`);
+      const later = watching(`${CORE_DEFAULT}/secrets?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`);
       for (const seen of [await open, await later])
         expect(seen).toMatchObject([{ type: "ERROR", object: { code: 410 } }]);
     },
@@ -348,9 +379,11 @@ describe("watch faults", () => {
     const open = watching(undefined, named("late-2"));
     await begun(1);
     const [silence, longLag] = [fault({ watch: "silent" }), fault({ lag: "1h" }), fault({ lagMs: 50 })];
-    for (const name of ["late-1", "late-2"]) await make(`${HOME}/configmaps`, config(name));
+    for (const name of ["late-1", "late-2"]) await create(`${CORE_DEFAULT}/configmaps`, configMap(name));
     await silence.end();
-    expect(await Promise.race([open, get200(`${HOME}/configmaps/late-2`).then(() => "lagging")])).toBe("lagging");
+    expect(await Promise.race([open, get200(`${CORE_DEFAULT}/configmaps/late-2`).then(() => "lagging")])).toBe(
+      "lagging",
+    );
     await longLag.end();
     expect((await open).slice(-2).map(({ object }) => object.metadata.name)).toEqual(["late-1", "late-2"]);
   });
@@ -359,12 +392,14 @@ describe("watch faults", () => {
 describe("a held write", () => {
   it("is stored when it counts as a hit, and gets its response when the fault ends", async () => {
     const held = fault({ hold: true, skip: 1, times: 1 });
-    await make(`${HOME}/configmaps`, config("first"));
-    expect(await code("post", `${HOME}/configmaps`, { body: config("first") })).toBe(409);
-    const second = code("post", `${HOME}/configmaps`, { body: config("second") });
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("first"));
+    expect(await code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("first") })).toBe(409);
+    const second = code("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("second") });
     await held.waitForHits();
     await server.cluster.get("configmap/second");
-    expect(await Promise.race([second, make(`${HOME}/configmaps`, config("third")).then(() => "held")])).toBe("held");
+    expect(
+      await Promise.race([second, create(`${CORE_DEFAULT}/configmaps`, configMap("third")).then(() => "held")]),
+    ).toBe("held");
     await expect(held.waitForHits(2)).rejects.toThrow("has ended with 1 of 2 hits");
     await held.end();
     expect(await second).toBe(201);
@@ -407,9 +442,9 @@ describe("fault options", () => {
   it("ends a fault declared with `using` at the end of its block", async () => {
     {
       await using _ = server.cluster.fault({ resource: "secrets", error: 500 });
-      expect(await code("get", `${HOME}/secrets`)).toBe(500);
+      expect(await code("get", `${CORE_DEFAULT}/secrets`)).toBe(500);
     }
-    expect(await code("get", `${HOME}/secrets`)).toBe(200);
+    expect(await code("get", `${CORE_DEFAULT}/secrets`)).toBe(200);
   });
 
   it.each([

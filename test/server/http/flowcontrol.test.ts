@@ -1,23 +1,23 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { type Webhook, webhook } from "../../support/webhook.js";
-import { config, HOME, type Method, type More, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import { startWebhook, type Webhook } from "../../support/webhook.js";
+import { CORE_DEFAULT, configMap, type Method, type RequestOptions, useTestServer } from "./support.js";
 
 const FLOW = "/apis/flowcontrol.apiserver.k8s.io/v1";
-const server = wired({ controllers: false, authorization: "AlwaysAllow" });
-const { ask, get200, make } = server;
+const server = useTestServer({ controllers: false, authorization: "AlwaysAllow" });
+const { request, get200, create: createObject } = server;
 
-const as = (user: string, ...groups: string[]): More => ({
+const as = (user: string, ...groups: string[]): RequestOptions => ({
   headers: { "impersonate-user": user, ...(groups.length ? { "impersonate-group": groups.join(",") } : {}) },
 });
 
 /** The flow schema and the priority level that an answer names. */
-async function placeOf(method: Method, path: string, more?: More): Promise<string[]> {
-  const { headers } = await ask(method, path, more);
+async function placeOf(method: Method, path: string, more?: RequestOptions): Promise<string[]> {
+  const { headers } = await request(method, path, more);
   const names = async (resource: string, uid: string): Promise<string> => {
     const { items } = await get200(`${FLOW}/${resource}`);
-    return items.find((item: Doc) => item.metadata.uid === uid)?.metadata.name ?? "none";
+    return items.find((item: Json) => item.metadata.uid === uid)?.metadata.name ?? "none";
   };
   return [
     await names("flowschemas", headers["x-kubernetes-pf-flowschema-uid"] as string),
@@ -33,7 +33,7 @@ describe("flow control: request classification", () => {
     ["exempt exempt", "get", "/nothing", {}],
     ["probes exempt", "get", "/healthz", as("ann")],
     ["global-default global-default", "get", "/version", as("ann")],
-    ["global-default global-default", "get", `${HOME}/pods?watch=1&timeoutSeconds=1`, as("ann")],
+    ["global-default global-default", "get", `${CORE_DEFAULT}/pods?watch=1&timeoutSeconds=1`, as("ann")],
     ["system-node-high node-high", "get", "/api/v1/nodes/n", as("system:node:n", "system:nodes")],
     ["system-nodes system", "get", "/api/v1/pods", as("system:node:n", "system:nodes")],
     ["system-leader-election leader-election", "get", `${LEASES}/x`, as("system:kube-scheduler")],
@@ -41,7 +41,7 @@ describe("flow control: request classification", () => {
     ["kube-system-service-accounts workload-high", "get", "/api/v1/pods", as("system:serviceaccount:kube-system:a")],
     ["service-accounts workload-low", "get", "/api/v1/pods", as("system:serviceaccount:default:a")],
     // long-running requests bypass flow control
-    ["none none", "get", `${HOME}/pods/x/log`, {}],
+    ["none none", "get", `${CORE_DEFAULT}/pods/x/log`, {}],
     ["none none", "get", "/debug/pprof/", {}],
     // requests that fail authentication are not classified
     ["none none", "get", "/version", { headers: { authorization: "Bearer nobody" } }],
@@ -65,14 +65,14 @@ describe("flow control: request classification", () => {
       },
     };
     const place = (path: string): Promise<string[]> => placeOf("get", path, as("bob"));
-    expect(await place(`${HOME}/configmaps/x`)).toEqual(["global-default", "global-default"]);
-    await make(`${FLOW}/flowschemas`, schema);
-    expect(await place(`${HOME}/configmaps/x`)).toEqual(["bob", "system"]);
+    expect(await place(`${CORE_DEFAULT}/configmaps/x`)).toEqual(["global-default", "global-default"]);
+    await createObject(`${FLOW}/flowschemas`, schema);
+    expect(await place(`${CORE_DEFAULT}/configmaps/x`)).toEqual(["bob", "system"]);
     expect(await place("/openapi/v3")).toEqual(["bob", "system"]);
-    expect((await place(`${HOME}/configmaps`))[0]).toBe("global-default");
+    expect((await place(`${CORE_DEFAULT}/configmaps`))[0]).toBe("global-default");
     expect((await place("/api/v1/namespaces/other/configmaps/x"))[0]).toBe("global-default");
-    await ask("delete", `${FLOW}/flowschemas/bob`);
-    expect((await place(`${HOME}/configmaps/x`))[0]).toBe("global-default");
+    await request("delete", `${FLOW}/flowschemas/bob`);
+    expect((await place(`${CORE_DEFAULT}/configmaps/x`))[0]).toBe("global-default");
   });
 });
 
@@ -81,8 +81,8 @@ describe("flow control: concurrency limits", () => {
   const held: (() => void)[] = [];
   let hook: Webhook;
   beforeAll(async () => {
-    hook = await webhook((body, _request, response) => {
-      const { uid } = (body as Doc).request;
+    hook = await startWebhook((body, _request, response) => {
+      const { uid } = (body as Json).request;
       held.push(() =>
         response.end(
           JSON.stringify({
@@ -103,17 +103,17 @@ describe("flow control: concurrency limits", () => {
       admissionReviewVersions: ["v1"],
     };
     const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
-    await make(path, { metadata: { name: "slow" }, webhooks: [slowWebhook] });
+    await createObject(path, { metadata: { name: "slow" }, webhooks: [slowWebhook] });
   });
   afterAll(() => hook?.stop());
   afterEach(async () => {
-    for (const path of ["flowschemas", "prioritylevelconfigurations"]) await ask("delete", `${FLOW}/${path}/tight`);
+    for (const path of ["flowschemas", "prioritylevelconfigurations"]) await request("delete", `${FLOW}/${path}/tight`);
   });
 
   /** Carl's requests have three seats, or none. */
   async function tighten(limitResponse: object, nominalConcurrencyShares = 1): Promise<void> {
     const limited = { nominalConcurrencyShares, borrowingLimitPercent: 0, limitResponse };
-    await make(`${FLOW}/prioritylevelconfigurations`, {
+    await createObject(`${FLOW}/prioritylevelconfigurations`, {
       metadata: { name: "tight" },
       spec: { type: "Limited", limited },
     });
@@ -125,19 +125,22 @@ describe("flow control: concurrency limits", () => {
       distinguisherMethod: { type: "ByUser" },
       rules,
     };
-    await make(`${FLOW}/flowschemas`, { metadata: { name: "tight" }, spec });
+    await createObject(`${FLOW}/flowschemas`, { metadata: { name: "tight" }, spec });
   }
 
   /** Begins to create objects. The codes come in the order of the answers. */
-  let made = 0;
+  let createdCount = 0;
   function create(count: number): { readonly codes: number[]; readonly all: Promise<unknown> } {
     const codes: number[] = [];
     const create = async (): Promise<void> => {
-      codes.push((await ask("post", `${HOME}/configmaps`, { ...as("carl"), body: config(`c${made++}`) })).code);
+      codes.push(
+        (await request("post", `${CORE_DEFAULT}/configmaps`, { ...as("carl"), body: configMap(`c${createdCount++}`) }))
+          .code,
+      );
     };
     return { codes, all: Promise.all(Array.from({ length: count }, create)) };
   }
-  const reached = (read: () => number, wanted: number): Promise<number> => until(read, (count) => count === wanted);
+  const reached = (read: () => number, wanted: number): Promise<number> => pollUntil(read, (count) => count === wanted);
   const release = (): void => {
     for (const answer of held.splice(0)) answer();
   };
@@ -148,23 +151,23 @@ describe("flow control: concurrency limits", () => {
     const { codes, all } = create(5);
     await reached(() => codes.length, 2);
     // reads are also rejected while all seats are taken
-    const { code, text, headers } = await ask("get", `${HOME}/configmaps`, as("carl"));
+    const { code, text, headers } = await request("get", `${CORE_DEFAULT}/configmaps`, as("carl"));
     expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
       429,
       "Too many requests, please try again later.\n",
       "1",
       "text/plain; charset=utf-8",
     ]);
-    expect((await ask("get", `${HOME}/configmaps`, as("ann"))).code).toBe(200);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps`, as("ann"))).code).toBe(200);
     expect(held).toHaveLength(3);
     release();
     await all;
     expect(codes).toEqual([429, 429, 201, 201, 201]);
-    expect((await ask("get", `${HOME}/configmaps`, as("carl"))).code).toBe(200);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps`, as("carl"))).code).toBe(200);
   });
 
   it("returns 404 for a dump named after an Object property", async () => {
-    expect((await ask("get", "/debug/api_priority_and_fairness/constructor")).code).toBe(404);
+    expect((await request("get", "/debug/api_priority_and_fairness/constructor")).code).toBe(404);
   });
 
   it("queues requests up to queueLengthLimit", async () => {
@@ -173,7 +176,7 @@ describe("flow control: concurrency limits", () => {
     await reached(() => codes.length, 1);
     expect([codes, held.length]).toEqual([[429], 3]);
     const dump = async (what: string): Promise<string[]> =>
-      (await ask("get", `/debug/api_priority_and_fairness/dump_${what}`)).text
+      (await request("get", `/debug/api_priority_and_fairness/dump_${what}`)).text
         .split("\n")
         .filter((line) => /^(tight|Prio)/.test(line));
     expect(await dump("priority_levels")).toEqual([
@@ -195,13 +198,15 @@ describe("flow control: concurrency limits", () => {
 
   it("rejects a request that has queued for a quarter of its timeout", async () => {
     await tighten(QUEUE, 0);
-    expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("carl"))).code).toBe(429);
-    expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("ann"))).code).toBe(200);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps?timeout=100ms`, as("carl"))).code).toBe(429);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps?timeout=100ms`, as("ann"))).code).toBe(200);
   });
 
   it("does not reject a burst of reads that never block", async () => {
     await tighten({ type: "Reject" });
-    const answers = await Promise.all(Array.from({ length: 200 }, () => ask("get", `${HOME}/configmaps`, as("carl"))));
+    const answers = await Promise.all(
+      Array.from({ length: 200 }, () => request("get", `${CORE_DEFAULT}/configmaps`, as("carl"))),
+    );
     expect(new Set(answers.map(({ code }) => code))).toEqual(new Set([200]));
   });
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { appOf, START, world } from "../pipeline/world.js";
+import { createApp, createPipeline, START } from "../pipeline/test-pipeline.js";
 
-const made = await world();
+const pipeline = await createPipeline();
 let ready = true;
-const { app } = appOf(made, { isReady: () => ready, flags: () => ({ "secure-port": "21000" }) });
+const { app } = createApp(pipeline, { isReady: () => ready, flags: () => ({ "secure-port": "21000" }) });
 const get = (url: string, accept?: string) => app.inject({ url, headers: accept ? { accept } : {} });
 const NOT_FOUND = "404 page not found\n";
 
@@ -59,7 +59,7 @@ describe("health checks", () => {
   });
 
   it("counts health checks in /metrics/slis", async () => {
-    const { app: fresh } = appOf(made);
+    const { app: fresh } = createApp(pipeline);
     await fresh.inject("/livez");
     await fresh.inject("/livez");
     await fresh.inject("/readyz?exclude=ping");
@@ -81,7 +81,7 @@ describe("health checks", () => {
 
 describe("/statusz and /flagz", () => {
   it("serves plain text by default", async () => {
-    made.clock.advance(3_723_000);
+    pipeline.clock.advance(3_723_000);
     const { body } = await get("/statusz");
     expect(body).toContain("\napiserver statusz\nWarning: This endpoint is not meant to be machine parseable");
     expect(body.split("\n").slice(4)).toEqual([

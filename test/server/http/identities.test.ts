@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
-import { HOME, secret, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import { CORE_DEFAULT, secret, useTestServer } from "./support.js";
 
 const REVIEWS = "/apis/authentication.k8s.io/v1";
 const ACCOUNT = "system:serviceaccount:default:robot";
 const users = new Map([["abc", { name: "till", uid: "7", groups: ["developers", "testers"] }]]);
 
 describe("bearer token identities", () => {
-  const server = wired({ controllers: ["serviceaccount-token-controller"], tokens: users });
-  const { ask, make, get200 } = server;
+  const server = useTestServer({ controllers: ["serviceaccount-token-controller"], tokens: users });
+  const { request, create, get200 } = server;
 
   const bootstrap = (id: string, data: object) => ({
     ...secret(`bootstrap-token-${id}`, { "token-id": id, "token-secret": "0123456789abcdef", ...data }),
@@ -16,7 +16,7 @@ describe("bearer token identities", () => {
   });
   /** What `kubectl auth whoami` shows, or the refusal. */
   const whoAmI = async (token: string): Promise<object> => {
-    const { code, body } = await ask("post", `${REVIEWS}/selfsubjectreviews`, {
+    const { code, body } = await request("post", `${REVIEWS}/selfsubjectreviews`, {
       body: {},
       headers: { authorization: `Bearer ${token}` },
     });
@@ -36,9 +36,9 @@ describe("bearer token identities", () => {
   it("authenticates only a valid, unexpired bootstrap token", async () => {
     const path = "/api/v1/namespaces/kube-system/secrets";
     const usable = { "usage-bootstrap-authentication": "true" };
-    await make(path, bootstrap("aaaaaa", { ...usable, "auth-extra-groups": "system:bootstrappers:kubeadm" }));
-    await make(path, bootstrap("bbbbbb", { ...usable, expiration: "2020-01-01T00:00:00Z" }));
-    await make(path, bootstrap("cccccc", { "usage-bootstrap-signing": "true" }));
+    await create(path, bootstrap("aaaaaa", { ...usable, "auth-extra-groups": "system:bootstrappers:kubeadm" }));
+    await create(path, bootstrap("bbbbbb", { ...usable, expiration: "2020-01-01T00:00:00Z" }));
+    await create(path, bootstrap("cccccc", { "usage-bootstrap-signing": "true" }));
     expect(await whoAmI("aaaaaa.0123456789abcdef")).toEqual({
       username: "system:bootstrap:aaaaaa",
       groups: ["system:bootstrappers", "system:bootstrappers:kubeadm", "system:authenticated"],
@@ -48,34 +48,36 @@ describe("bearer token identities", () => {
   });
 
   it("authenticates a legacy service account token until its Secret is deleted", async () => {
-    const { metadata } = await make(`${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
+    const { metadata } = await create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "robot" } });
     const annotations = { "kubernetes.io/service-account.name": "robot" };
-    await make(`${HOME}/secrets`, {
+    await create(`${CORE_DEFAULT}/secrets`, {
       ...secret("robot", {}, { annotations }),
       type: "kubernetes.io/service-account-token",
     });
-    const { data } = await until(
-      () => get200(`${HOME}/secrets/robot`),
+    const { data } = await pollUntil(
+      () => get200(`${CORE_DEFAULT}/secrets/robot`),
       (secret) => secret.data?.token,
     );
     const token = Buffer.from(data.token, "base64").toString();
     const groups = ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated"];
     expect(await whoAmI(token)).toEqual({ username: ACCOUNT, uid: metadata.uid, groups });
     const review = { kind: "TokenReview", apiVersion: "authentication.k8s.io/v1", spec: { token } };
-    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toMatchObject({
+    expect((await create(`${REVIEWS}/tokenreviews`, review)).status).toMatchObject({
       authenticated: true,
       user: { username: ACCOUNT },
     });
-    await ask("delete", `${HOME}/secrets/robot`);
+    await request("delete", `${CORE_DEFAULT}/secrets/robot`);
     expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
-    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toEqual({
+    expect((await create(`${REVIEWS}/tokenreviews`, review)).status).toEqual({
       user: {},
       error: "[invalid bearer token, Token has been invalidated]",
     });
   });
 
   it("adds a credential-id to the user of a TokenRequest token", async () => {
-    const { status } = await make(`${HOME}/serviceaccounts/robot/token`, { spec: { expirationSeconds: 600 } });
+    const { status } = await create(`${CORE_DEFAULT}/serviceaccounts/robot/token`, {
+      spec: { expirationSeconds: 600 },
+    });
     expect(await whoAmI(status.token)).toMatchObject({
       username: ACCOUNT,
       extra: { "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^JTI=/)] },

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { failure, refusals, wired } from "./support.js";
+import { failure, itRejects, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask } = server;
+const server = useTestServer();
+const { request } = server;
 const ROLES = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles";
 
 const role = (name: string, bytes: number) => ({
@@ -16,7 +16,7 @@ const TOO_LARGE = failure(500, undefined, "etcdserver: request is too large");
 
 // the figures are those of kube-apiserver 1.36.3 with etcd 3.6.5
 describe("etcd size limits", () => {
-  refusals(server, [
+  itRejects(server, [
     ["a request of more than 1.5 MiB", "post", ROLES, TOO_LARGE, { body: role("r", 1_572_634) }],
     [
       "a message of more than 2 MiB",
@@ -32,12 +32,12 @@ describe("etcd size limits", () => {
   ]);
 
   it("drops managedFields from an object that only fits without them", async () => {
-    const made = await ask("post", ROLES, { body: role("full", 1_572_600) });
-    expect([made.code, made.body.metadata.managedFields]).toEqual([201, undefined]);
-    const small = await ask("post", ROLES, { body: role("r", 1) });
+    const created = await request("post", ROLES, { body: role("full", 1_572_600) });
+    expect([created.code, created.body.metadata.managedFields]).toEqual([201, undefined]);
+    const small = await request("post", ROLES, { body: role("r", 1) });
     expect(small.body.metadata.managedFields).toHaveLength(1);
-    expect((await ask("put", `${ROLES}/r`, { body: role("r", 1_572_602) })).body).toEqual(TOO_LARGE);
-    const { code, body } = await ask("put", `${ROLES}/r`, { body: role("r", 1_572_601) });
+    expect((await request("put", `${ROLES}/r`, { body: role("r", 1_572_602) })).body).toEqual(TOO_LARGE);
+    const { code, body } = await request("put", `${ROLES}/r`, { body: role("r", 1_572_601) });
     expect([code, body.metadata.managedFields]).toEqual([200, undefined]);
   });
 });
@@ -62,7 +62,7 @@ describe("etcd size limits for CRDs", () => {
 
   it("counts a schema shared by all versions only once", async () => {
     const create = async (plural: string, bytes: number) =>
-      ask("post", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+      request("post", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
         body: definition(plural, "x".repeat(bytes)),
       });
     expect((await create("balls", 1_000_000)).code).toBe(201);

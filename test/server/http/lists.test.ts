@@ -1,13 +1,22 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../cluster/index.js";
-import type { Doc } from "../../support/http.js";
-import { APPS, config, deployment, failure, HOME, invalid, refusals, wired } from "./support.js";
+import type { Json } from "../../support/http.js";
+import {
+  APPS_DEFAULT,
+  CORE_DEFAULT,
+  configMap,
+  deployment,
+  failure,
+  invalid,
+  itRejects,
+  useTestServer,
+} from "./support.js";
 
 const clock = manualClock(Date.UTC(2030, 0, 1));
-const server = wired({ controllers: false, clock });
-const { ask, get200, make } = server;
-const maps = `${HOME}/configmaps`;
-const names = (list: Doc): string[] => list.items.map((item: Doc) => item.metadata.name);
+const server = useTestServer({ controllers: false, clock });
+const { request, get200, create } = server;
+const maps = `${CORE_DEFAULT}/configmaps`;
+const names = (list: Json): string[] => list.items.map((item: Json) => item.metadata.name);
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
 async function shelf(): Promise<void> {
@@ -17,7 +26,8 @@ async function shelf(): Promise<void> {
     ["cedar", { wood: "soft" }],
     ["date", { wood: "soft", fruit: "" }],
   ] as const)
-    if ((await ask("get", `${maps}/${name}`)).code === 404) await make(maps, config(name, { n: name }, { labels }));
+    if ((await request("get", `${maps}/${name}`)).code === 404)
+      await create(maps, configMap(name, { n: name }, { labels }));
 }
 
 describe("list selectors", () => {
@@ -36,7 +46,7 @@ describe("list selectors", () => {
     expect(names(await get200(`${maps}?${query}`))).toEqual(expected);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "an invalid operator",
       "get",
@@ -70,7 +80,7 @@ describe("list selectors", () => {
     [
       "an unsupported pod field",
       "get",
-      `${HOME}/pods?fieldSelector=spec.hostname%3Dx`,
+      `${CORE_DEFAULT}/pods?fieldSelector=spec.hostname%3Dx`,
       failure(400, "BadRequest", "field label not supported: spec.hostname"),
     ],
     [
@@ -88,14 +98,14 @@ describe("list pagination", () => {
     const query = "limit=2&labelSelector=wood";
     const first = await get200(`${maps}?${query}`);
     expect([names(first), first.metadata.remainingItemCount]).toEqual([["ash", "birch"], undefined]);
-    await make(maps, config("catalpa", {}, { labels: { wood: "soft" } }));
+    await create(maps, configMap("catalpa", {}, { labels: { wood: "soft" } }));
     const second = await get200(`${maps}?${query}&continue=${first.metadata.continue}`);
     expect([names(second), second.metadata.continue, second.metadata.resourceVersion]).toEqual([
       ["cedar", "date"],
       undefined,
       first.metadata.resourceVersion,
     ]);
-    await ask("delete", `${maps}/catalpa`);
+    await request("delete", `${maps}/catalpa`);
     // without a selector the rest is counted
     const counted = await get200(`${maps}?limit=1`);
     expect(counted.metadata.remainingItemCount).toBe((await get200(maps)).items.length - 1);
@@ -104,13 +114,13 @@ describe("list pagination", () => {
   it("returns 410 with a new continue token after compaction", async () => {
     await shelf();
     const first = await get200(`${maps}?limit=1`);
-    await make(maps, config("later", {}));
+    await create(maps, configMap("later", {}));
     // history is kept for five to ten minutes
     clock.advance(5 * 60_000);
-    await make(maps, config("latest", {}));
+    await create(maps, configMap("latest", {}));
     clock.advance(5 * 60_000);
     clock.advance(5 * 60_000);
-    const old = await ask("get", `${maps}?limit=2&continue=${first.metadata.continue}`);
+    const old = await request("get", `${maps}?limit=2&continue=${first.metadata.continue}`);
     expect([old.code, old.body.reason, old.body.message]).toEqual([
       410,
       "Expired",
@@ -118,15 +128,15 @@ describe("list pagination", () => {
     ]);
     const rest = await get200(`${maps}?continue=${old.body.metadata.continue}`);
     expect(names(rest)).toEqual(names(await get200(maps)).slice(1));
-    const exact = await ask(
+    const exact = await request(
       "get",
       `${maps}?resourceVersion=${first.metadata.resourceVersion}&resourceVersionMatch=Exact`,
     );
     expect([exact.code, exact.body.reason]).toEqual([410, "Expired"]);
-    for (const name of ["later", "latest"]) await ask("delete", `${maps}/${name}`);
+    for (const name of ["later", "latest"]) await request("delete", `${maps}/${name}`);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a non-numeric limit",
       "get",
@@ -157,7 +167,7 @@ describe("resourceVersion on reads", () => {
     await shelf();
     const before = await get200(maps);
     const { resourceVersion } = before.metadata;
-    await make(maps, config("elm"));
+    await create(maps, configMap("elm"));
     expect(names(await get200(`${maps}?resourceVersion=${resourceVersion}&resourceVersionMatch=Exact`))).toEqual(
       names(before),
     );
@@ -170,7 +180,7 @@ describe("resourceVersion on reads", () => {
       expect(names(await get200(`${maps}?${query}`))).toContain("elm");
     const now = (await get200(maps)).metadata.resourceVersion;
     for (const path of [`${maps}?resourceVersion=99999999`, `${maps}/elm?resourceVersion=99999999`]) {
-      const { code, body } = await ask("get", path);
+      const { code, body } = await request("get", path);
       expect([code, body]).toEqual([
         504,
         failure(504, "Timeout", `Timeout: Too large resource version: 99999999, current: ${now}`, {
@@ -179,10 +189,10 @@ describe("resourceVersion on reads", () => {
         }),
       ]);
     }
-    await ask("delete", `${maps}/elm`);
+    await request("delete", `${maps}/elm`);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "resourceVersionMatch without resourceVersion",
       "get",
@@ -243,21 +253,21 @@ describe("list formats", () => {
       undefined,
       ["resourceVersion"],
     ]);
-    await make("/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "default-b" } });
-    await make("/api/v1/namespaces/default-b/configmaps", config("aaa", {}, { labels: { wood: "none" } }));
+    await create("/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "default-b" } });
+    await create("/api/v1/namespaces/default-b/configmaps", configMap("aaa", {}, { labels: { wood: "none" } }));
     expect(
       (await get200("/api/v1/configmaps?labelSelector=wood")).items.map(
-        (i: Doc) => `${i.metadata.namespace}/${i.metadata.name}`,
+        (i: Json) => `${i.metadata.namespace}/${i.metadata.name}`,
       ),
     ).toEqual(["default-b/aaa", "default/ash", "default/birch", "default/cedar", "default/date"]);
     expect((await get200("/api/v1/namespaces/nowhere/configmaps")).items).toEqual([]);
   });
 
   it("serves a Table and honours includeObject", async () => {
-    await make(`${APPS}/deployments`, deployment("desk", 2));
-    const table = await get200(`${APPS}/deployments`, { accept: TABLE });
+    await create(`${APPS_DEFAULT}/deployments`, deployment("desk", 2));
+    const table = await get200(`${APPS_DEFAULT}/deployments`, { accept: TABLE });
     expect([table.kind, table.apiVersion]).toEqual(["Table", "meta.k8s.io/v1"]);
-    expect(table.columnDefinitions.map((c: Doc) => [c.name, c.type, c.format, c.priority])).toEqual([
+    expect(table.columnDefinitions.map((c: Json) => [c.name, c.type, c.format, c.priority])).toEqual([
       ["Name", "string", "name", 0],
       ["Ready", "string", "", 0],
       ["Up-to-date", "string", "", 0],
@@ -274,9 +284,11 @@ describe("list formats", () => {
       undefined,
     ]);
     clock.advance(3 * 60_000 + 5000);
-    const [row] = (await get200(`${APPS}/deployments/desk?includeObject=Object`, { accept: TABLE })).rows;
+    const [row] = (await get200(`${APPS_DEFAULT}/deployments/desk?includeObject=Object`, { accept: TABLE })).rows;
     expect([row.cells[4], row.object.spec.replicas]).toEqual(["3m5s", 2]);
-    expect((await get200(`${APPS}/deployments?includeObject=None`, { accept: TABLE })).rows[0].object).toBeNull();
+    expect(
+      (await get200(`${APPS_DEFAULT}/deployments?includeObject=None`, { accept: TABLE })).rows[0].object,
+    ).toBeNull();
   });
 
   it("serves PartialObjectMetadata for objects and lists", async () => {
@@ -296,7 +308,7 @@ describe("list formats", () => {
     expect([many.kind, many.items.length, many.items[0].data]).toEqual(["PartialObjectMetadataList", 4, undefined]);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "an invalid includeObject",
       "get",

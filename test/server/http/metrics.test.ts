@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { failure, HOME, MERGE, STRATEGIC, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import { CORE_DEFAULT, failure, MERGE, STRATEGIC, useTestServer } from "./support.js";
 
-const server = wired({ nodes: 1 });
-const { ask, get200 } = server;
+const server = useTestServer({ nodes: 1 });
+const { request, get200 } = server;
 const METRICS = "/apis/metrics.k8s.io/v1beta1";
 const SERVICE = "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io";
 const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
-const namesOf = ({ items }: Doc): string[] => items.map(({ metadata }: Doc) => metadata.name);
+const namesOf = ({ items }: Json): string[] => items.map(({ metadata }: Json) => metadata.name);
 
 const run = async (name: string, cpu: string, labels: object = {}): Promise<void> => {
   const spec = {
@@ -17,9 +17,9 @@ const run = async (name: string, cpu: string, labels: object = {}): Promise<void
       { name: "side", image: "redis" },
     ],
   };
-  await ask("post", `${HOME}/pods`, { body: { metadata: { name, labels }, spec } });
-  await until(
-    () => get200(`${HOME}/pods/${name}`),
+  await request("post", `${CORE_DEFAULT}/pods`, { body: { metadata: { name, labels }, spec } });
+  await pollUntil(
+    () => get200(`${CORE_DEFAULT}/pods/${name}`),
     ({ status }) => status.phase === "Running",
   );
 };
@@ -50,7 +50,7 @@ describe("metrics.k8s.io", () => {
       { name: "side", usage: { cpu: "1m", memory: "8Mi" } },
     ]);
     expect((await get200(`${METRICS}/nodes`)).items[0].usage).toEqual({ cpu: "652m", memory: "544Mi" });
-    await ask("patch", `${HOME}/pods/a`, {
+    await request("patch", `${CORE_DEFAULT}/pods/a`, {
       type: MERGE,
       body: { metadata: { annotations: { "simulate.mockube.dev/cpu.main": "450m" } } },
     });
@@ -69,8 +69,8 @@ describe("metrics.k8s.io", () => {
 
   it("sums container usage in the Table", async () => {
     const { columnDefinitions, rows } = await get200(`${METRICS}/namespaces/default/pods`, { accept: TABLE });
-    expect(columnDefinitions.map(({ name }: Doc) => name)).toEqual(["Name", "cpu", "memory", "Window"]);
-    expect(rows.map(({ cells }: Doc) => cells.slice(0, 3))).toEqual([
+    expect(columnDefinitions.map(({ name }: Json) => name)).toEqual(["Name", "cpu", "memory", "Window"]);
+    expect(rows.map(({ cells }: Json) => cells.slice(0, 3))).toEqual([
       ["a", "451m", "16Mi"],
       ["b", "501m", "16Mi"],
     ]);
@@ -81,17 +81,17 @@ describe("metrics.k8s.io", () => {
       metadata: { name: "never" },
       spec: { nodeSelector: { disk: "none" }, containers: [{ name: "c", image: "nginx" }] },
     };
-    await ask("post", `${HOME}/pods`, { body: never });
-    const { body: gone } = await ask("get", `${METRICS}/namespaces/default/pods/gone`);
+    await request("post", `${CORE_DEFAULT}/pods`, { body: never });
+    const { body: gone } = await request("get", `${METRICS}/namespaces/default/pods/gone`);
     expect(gone).toEqual(failure(404, "NotFound", 'pods "gone" not found', { name: "gone", kind: "pods" }));
-    const { body: none } = await ask("get", `${METRICS}/namespaces/default/pods/never`);
+    const { body: none } = await request("get", `${METRICS}/namespaces/default/pods/never`);
     expect(none.message).toBe('podmetrics.metrics.k8s.io "default/never" not found');
-    expect((await ask("get", `${METRICS}/nodes/gone`)).body.message).toBe('nodes "gone" not found');
+    expect((await request("get", `${METRICS}/nodes/gone`)).body.message).toBe('nodes "gone" not found');
   });
 
   it("is readable with the view ClusterRole", async () => {
     const headers = { "impersonate-user": "eve" };
-    const see = async () => (await ask("get", `${METRICS}/namespaces/default/pods`, { headers })).code;
+    const see = async () => (await request("get", `${METRICS}/namespaces/default/pods`, { headers })).code;
     expect(await see()).toBe(403);
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" };
     const body = {
@@ -99,39 +99,41 @@ describe("metrics.k8s.io", () => {
       roleRef,
       subjects: [{ apiGroup: roleRef.apiGroup, kind: "User", name: "eve" }],
     };
-    await ask("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", { body });
-    await until(see, (code) => code === 200);
+    await request("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", { body });
+    await pollUntil(see, (code) => code === 200);
   });
 
   it("follows the availability of its APIService and backing Service", async () => {
-    const code = async () => (await ask("get", `${METRICS}/nodes`)).code;
+    const code = async () => (await request("get", `${METRICS}/nodes`)).code;
     const service = { name: "metrics-server", namespace: "default", port: 443 };
-    await ask("patch", SERVICE, { type: MERGE, body: { spec: { service, insecureSkipTLSVerify: true } } });
-    await until(code, (now) => now === 503);
+    await request("patch", SERVICE, { type: MERGE, body: { spec: { service, insecureSkipTLSVerify: true } } });
+    await pollUntil(code, (now) => now === 503);
     const ports = [{ name: "https", port: 443, targetPort: 10250 }];
-    await ask("post", `${HOME}/services`, {
+    await request("post", `${CORE_DEFAULT}/services`, {
       body: { metadata: { name: "metrics-server" }, spec: { selector: { app: "a" }, ports } },
     });
-    await until(code, (now) => now === 200);
+    await pollUntil(code, (now) => now === 200);
     expect((await get200(SERVICE)).status.conditions[0]).toMatchObject({
       status: "True",
       reason: "Passed",
       message: "all checks passed",
     });
-    await ask("patch", `${HOME}/services/metrics-server`, {
+    await request("patch", `${CORE_DEFAULT}/services/metrics-server`, {
       type: STRATEGIC,
       body: { spec: { selector: { app: "none" } } },
     });
-    await until(code, (now) => now === 503);
-    await ask("delete", SERVICE);
-    await until(code, (now) => now === 404);
+    await pollUntil(code, (now) => now === 503);
+    await request("delete", SERVICE);
+    await pollUntil(code, (now) => now === 404);
   });
 });
 
 describe("a cluster without controllers", () => {
-  const alone = wired({ controllers: false });
+  const alone = useTestServer({ controllers: false });
 
   it("serves neither metrics.k8s.io nor its APIService", async () => {
-    expect([(await alone.ask("get", METRICS)).code, (await alone.ask("get", SERVICE)).code]).toEqual([404, 404]);
+    expect([(await alone.request("get", METRICS)).code, (await alone.request("get", SERVICE)).code]).toEqual([
+      404, 404,
+    ]);
   });
 });

@@ -1,15 +1,27 @@
 import { describe, expect, it } from "vitest";
-import { stable } from "../../support/cluster.js";
-import { APPS, config, deployment, failure, HOME, invalid, lease, MERGE, refusals, secret, wired } from "./support.js";
+import { withoutVolatileFields } from "../../support/cluster.js";
+import {
+  APPS_DEFAULT,
+  CORE_DEFAULT,
+  configMap,
+  deployment,
+  failure,
+  invalid,
+  itRejects,
+  lease,
+  MERGE,
+  secret,
+  useTestServer,
+} from "./support.js";
 
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
-const server = wired();
-const { ask, get200, make } = server;
+const server = useTestServer();
+const { request, get200, create } = server;
 
 describe("create and get", () => {
   it("returns 201 with the stored object, and identical bytes on GET", async () => {
-    const { code, text, body, headers } = await ask("post", `${HOME}/configmaps`, {
-      body: config("plain", { colour: "green" }),
+    const { code, text, body, headers } = await request("post", `${CORE_DEFAULT}/configmaps`, {
+      body: configMap("plain", { colour: "green" }),
     });
     expect([code, headers["content-type"], headers["cache-control"]]).toEqual([
       201,
@@ -17,7 +29,7 @@ describe("create and get", () => {
       "no-cache, private",
     ]);
     expect(headers["audit-id"]).toMatch(/^[0-9a-f-]{36}$/);
-    expect(stable(body)).toEqual({
+    expect(withoutVolatileFields(body)).toEqual({
       kind: "ConfigMap",
       apiVersion: "v1",
       metadata: {
@@ -40,34 +52,39 @@ describe("create and get", () => {
         fieldsV1: { "f:data": { ".": {}, "f:colour": {} } },
       },
     ]);
-    expect((await ask("get", `${HOME}/configmaps/plain`)).text).toBe(text);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps/plain`)).text).toBe(text);
   });
 
   it("escapes HTML characters as Go does, in objects and lists", async () => {
-    const { text } = await ask("post", `${HOME}/configmaps`, { body: config("escapes", { a: "<b> & \u2028" }) });
+    const { text } = await request("post", `${CORE_DEFAULT}/configmaps`, {
+      body: configMap("escapes", { a: "<b> & \u2028" }),
+    });
     expect(text).toContain('"a":"\\u003cb\\u003e \\u0026 \\u2028"');
-    expect((await ask("get", `${HOME}/configmaps?fieldSelector=metadata.name=escapes`)).text).toContain(
+    expect((await request("get", `${CORE_DEFAULT}/configmaps?fieldSelector=metadata.name=escapes`)).text).toContain(
       "\\u003cb\\u003e",
     );
   });
 
   it("applies defaults and drops status on create", async () => {
-    const made = await make(`${APPS}/deployments`, { ...deployment("defaults"), status: { replicas: 99 } });
-    expect(made.status).toEqual({});
-    expect(made.metadata.generation).toBe(1);
-    expect(made.spec).toMatchObject({
+    const created = await create(`${APPS_DEFAULT}/deployments`, {
+      ...deployment("defaults"),
+      status: { replicas: 99 },
+    });
+    expect(created.status).toEqual({});
+    expect(created.metadata.generation).toBe(1);
+    expect(created.spec).toMatchObject({
       strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "25%", maxSurge: "25%" } },
       revisionHistoryLimit: 10,
       progressDeadlineSeconds: 600,
     });
-    expect(made.spec.template.spec).toMatchObject({
+    expect(created.spec.template.spec).toMatchObject({
       restartPolicy: "Always",
       terminationGracePeriodSeconds: 30,
       dnsPolicy: "ClusterFirst",
       securityContext: {},
       schedulerName: "default-scheduler",
     });
-    const own = await make(`${HOME}/secrets`, secret("words", { user: "ann" }));
+    const own = await create(`${CORE_DEFAULT}/secrets`, secret("words", { user: "ann" }));
     expect([own.type, own.data, own.stringData]).toEqual([
       "Opaque",
       { user: Buffer.from("ann").toString("base64") },
@@ -76,20 +93,20 @@ describe("create and get", () => {
   });
 
   it("appends five characters of upstream's alphabet to generateName", async () => {
-    const made = await make(`${HOME}/configmaps`, {
+    const created = await create(`${CORE_DEFAULT}/configmaps`, {
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { generateName: "batch-" },
     });
-    expect(made.metadata.name).toMatch(/^batch-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
-    expect(made.metadata.generateName).toBe("batch-");
+    expect(created.metadata.name).toMatch(/^batch-[bcdfghjklmnpqrstvwxz2456789]{5}$/);
+    expect(created.metadata.generateName).toBe("batch-");
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a get of a missing object",
       "get",
-      `${HOME}/secrets/nobody`,
+      `${CORE_DEFAULT}/secrets/nobody`,
       failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
     ],
     [
@@ -107,39 +124,39 @@ describe("create and get", () => {
       "post",
       "/api/v1/namespaces/atlantis/configmaps",
       failure(404, "NotFound", 'namespaces "atlantis" not found', { name: "atlantis", kind: "namespaces" }),
-      { body: config("x") },
+      { body: configMap("x") },
     ],
     [
       "a duplicate name",
       "post",
-      `${HOME}/services`,
+      `${CORE_DEFAULT}/services`,
       failure(409, "AlreadyExists", 'services "kubernetes" already exists', { name: "kubernetes", kind: "services" }),
       { body: { apiVersion: "v1", kind: "Service", metadata: { name: "kubernetes" }, spec: { ports: [{ port: 1 }] } } },
     ],
     [
       "an object without a name",
       "post",
-      `${HOME}/secrets`,
+      `${CORE_DEFAULT}/secrets`,
       invalid("Secret", "", "metadata.name", "FieldValueRequired", "Required value: name or generateName is required"),
       { body: { apiVersion: "v1", kind: "Secret" } },
     ],
     [
       "a namespace that differs from the URL",
       "post",
-      `${HOME}/configmaps`,
+      `${CORE_DEFAULT}/configmaps`,
       failure(
         400,
         "BadRequest",
         "the namespace of the provided object does not match the namespace sent on the request",
       ),
-      { body: config("x", {}, { namespace: "kube-system" }) },
+      { body: configMap("x", {}, { namespace: "kube-system" }) },
     ],
     [
       "a create with a resourceVersion",
       "post",
-      `${HOME}/configmaps`,
+      `${CORE_DEFAULT}/configmaps`,
       failure(500, undefined, "resourceVersion should not be set on objects to be created"),
-      { body: config("x", {}, { resourceVersion: "7" }) },
+      { body: configMap("x", {}, { resourceVersion: "7" }) },
     ],
     [
       "a namespace name with dots",
@@ -157,7 +174,7 @@ describe("create and get", () => {
     [
       "a port out of range",
       "post",
-      `${HOME}/services`,
+      `${CORE_DEFAULT}/services`,
       invalid(
         "Service",
         "far",
@@ -179,10 +196,10 @@ describe("create and get", () => {
 
 describe("update", () => {
   it("rejects a stale resourceVersion, preserves system fields and skips no-op updates", async () => {
-    const first = await make(`${HOME}/configmaps`, config("put", { n: "1" }));
-    const at = `${HOME}/configmaps/put`;
-    const second = await ask("put", at, {
-      body: config(
+    const first = await create(`${CORE_DEFAULT}/configmaps`, configMap("put", { n: "1" }));
+    const at = `${CORE_DEFAULT}/configmaps/put`;
+    const second = await request("put", at, {
+      body: configMap(
         "put",
         { n: "2" },
         { resourceVersion: first.metadata.resourceVersion, creationTimestamp: "2001-01-01T00:00:00Z" },
@@ -194,8 +211,8 @@ describe("update", () => {
       first.metadata.creationTimestamp,
     ]);
     expect(Number(second.body.metadata.resourceVersion)).toBeGreaterThan(Number(first.metadata.resourceVersion));
-    const stale = await ask("put", at, {
-      body: config("put", { n: "3" }, { resourceVersion: first.metadata.resourceVersion }),
+    const stale = await request("put", at, {
+      body: configMap("put", { n: "3" }, { resourceVersion: first.metadata.resourceVersion }),
     });
     expect([stale.code, stale.body]).toEqual([
       409,
@@ -210,64 +227,64 @@ describe("update", () => {
       ),
     ]);
     for (const resourceVersion of [undefined, "0"]) {
-      const again = await ask("put", at, { body: config("put", { n: "2" }, { resourceVersion }) });
+      const again = await request("put", at, { body: configMap("put", { n: "2" }, { resourceVersion }) });
       expect([again.code, again.body.metadata.resourceVersion]).toEqual([200, second.body.metadata.resourceVersion]);
     }
   });
 
   it("increments generation for spec changes, but not for labels or status", async () => {
-    await make(`${APPS}/deployments`, deployment("gen"));
-    const at = `${APPS}/deployments/gen`;
+    await create(`${APPS_DEFAULT}/deployments`, deployment("gen"));
+    const at = `${APPS_DEFAULT}/deployments/gen`;
     const patch = async (path: string, body: object) =>
-      (await ask("patch", path, { type: MERGE, body })).body.metadata.generation;
+      (await request("patch", path, { type: MERGE, body })).body.metadata.generation;
     expect(await patch(at, { metadata: { labels: { a: "b" } } })).toBe(1);
     expect(await patch(at, { spec: { paused: true } })).toBe(2);
     expect(await patch(`${at}/status`, { status: { replicas: 3 } })).toBe(2);
   });
 
   it("creates a Lease on PUT but requires a resourceVersion to update it", async () => {
-    const made = await ask("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "a" }) });
-    expect(made.code).toBe(201);
-    const blind = await ask("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "b" }) });
+    const created = await request("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "a" }) });
+    expect(created.code).toBe(201);
+    const blind = await request("put", `${LEASES}/leader`, { body: lease("leader", { holderIdentity: "b" }) });
     expect([blind.code, blind.body.message]).toEqual([
       422,
       'leases.coordination.k8s.io "leader" is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update',
     ]);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a missing object",
       "put",
-      `${HOME}/configmaps/nobody`,
+      `${CORE_DEFAULT}/configmaps/nobody`,
       failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" }),
-      { body: config("nobody") },
+      { body: configMap("nobody") },
     ],
     [
       "a name that differs from the URL",
       "put",
-      `${HOME}/configmaps/put`,
+      `${CORE_DEFAULT}/configmaps/put`,
       failure(400, "BadRequest", "the name of the object (other) does not match the name on the URL (put)"),
-      { body: config("other") },
+      { body: configMap("other") },
     ],
     [
       "an object without a name",
       "put",
-      `${HOME}/configmaps/put`,
+      `${CORE_DEFAULT}/configmaps/put`,
       failure(400, "BadRequest", "the name of the object (put based on URL) was undeterminable: name must be provided"),
       { body: { apiVersion: "v1", kind: "ConfigMap" } },
     ],
     [
       "a non-numeric resourceVersion",
       "put",
-      `${HOME}/configmaps/put`,
+      `${CORE_DEFAULT}/configmaps/put`,
       failure(500, undefined, 'strconv.ParseUint: parsing "new": invalid syntax'),
-      { body: config("put", {}, { resourceVersion: "new" }) },
+      { body: configMap("put", {}, { resourceVersion: "new" }) },
     ],
     [
       "the wrong kind",
       "put",
-      `${HOME}/configmaps/put`,
+      `${CORE_DEFAULT}/configmaps/put`,
       failure(
         400,
         "BadRequest",
@@ -280,10 +297,10 @@ describe("update", () => {
 
 describe("status and scale subresources", () => {
   it("updates only status through /status, and everything else through the main resource", async () => {
-    await make(`${APPS}/deployments`, deployment("two-sides"));
-    const at = `${APPS}/deployments/two-sides`;
+    await create(`${APPS_DEFAULT}/deployments`, deployment("two-sides"));
+    const at = `${APPS_DEFAULT}/deployments/two-sides`;
     const first = await get200(at);
-    const viaStatus = await ask("put", `${at}/status`, {
+    const viaStatus = await request("put", `${at}/status`, {
       body: { ...first, spec: { ...first.spec, replicas: 9 }, status: { replicas: 1, readyReplicas: 1 } },
     });
     expect([viaStatus.code, viaStatus.body.spec.replicas, viaStatus.body.status]).toEqual([
@@ -291,7 +308,7 @@ describe("status and scale subresources", () => {
       1,
       { replicas: 1, readyReplicas: 1 },
     ]);
-    const viaObject = await ask("put", at, {
+    const viaObject = await request("put", at, {
       body: { ...viaStatus.body, spec: { ...first.spec, replicas: 4 }, status: {} },
     });
     expect([viaObject.code, viaObject.body.spec.replicas, viaObject.body.status]).toEqual([
@@ -302,22 +319,22 @@ describe("status and scale subresources", () => {
   });
 
   it("reads and writes replicas through /scale", async () => {
-    const made = await make(`${APPS}/deployments`, deployment("scaled", 2));
-    const at = `${APPS}/deployments/scaled/scale`;
+    const created = await create(`${APPS_DEFAULT}/deployments`, deployment("scaled", 2));
+    const at = `${APPS_DEFAULT}/deployments/scaled/scale`;
     expect(await get200(at)).toEqual({
       kind: "Scale",
       apiVersion: "autoscaling/v1",
       metadata: {
         name: "scaled",
         namespace: "default",
-        uid: made.metadata.uid,
-        resourceVersion: made.metadata.resourceVersion,
-        creationTimestamp: made.metadata.creationTimestamp,
+        uid: created.metadata.uid,
+        resourceVersion: created.metadata.resourceVersion,
+        creationTimestamp: created.metadata.creationTimestamp,
       },
       spec: { replicas: 2 },
       status: { replicas: 0, selector: "app=scaled" },
     });
-    const { code, body } = await ask("put", at, {
+    const { code, body } = await request("put", at, {
       body: {
         apiVersion: "autoscaling/v1",
         kind: "Scale",
@@ -326,10 +343,10 @@ describe("status and scale subresources", () => {
       },
     });
     expect([code, body.spec.replicas]).toEqual([200, 5]);
-    expect((await ask("patch", at, { type: MERGE, body: { spec: { replicas: 6 } } })).body.spec.replicas).toBe(6);
-    const after = await get200(`${APPS}/deployments/scaled`);
+    expect((await request("patch", at, { type: MERGE, body: { spec: { replicas: 6 } } })).body.spec.replicas).toBe(6);
+    const after = await get200(`${APPS_DEFAULT}/deployments/scaled`);
     expect([after.spec.replicas, after.metadata.generation]).toEqual([6, 3]);
-    const bad = await ask("patch", at, { type: MERGE, body: { spec: { replicas: -2 } } });
+    const bad = await request("patch", at, { type: MERGE, body: { spec: { replicas: -2 } } });
     expect([bad.code, bad.body.message]).toEqual([
       422,
       'Scale.autoscaling "scaled" is invalid: spec.replicas: Invalid value: -2: must be greater than or equal to 0',
@@ -339,36 +356,43 @@ describe("status and scale subresources", () => {
 
 describe("delete", () => {
   it("returns a Status or the deleted object, depending on the kind", async () => {
-    const made = await make(`${HOME}/configmaps`, config("short"));
-    expect((await ask("delete", `${HOME}/configmaps/short`)).body).toEqual({
+    const created = await create(`${CORE_DEFAULT}/configmaps`, configMap("short"));
+    expect((await request("delete", `${CORE_DEFAULT}/configmaps/short`)).body).toEqual({
       kind: "Status",
       apiVersion: "v1",
       metadata: {},
       status: "Success",
-      details: { name: "short", kind: "configmaps", uid: made.metadata.uid },
+      details: { name: "short", kind: "configmaps", uid: created.metadata.uid },
     });
-    await make(`${HOME}/serviceaccounts`, { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "robot" } });
-    const answer = await ask("delete", `${HOME}/serviceaccounts/robot`);
+    await create(`${CORE_DEFAULT}/serviceaccounts`, {
+      apiVersion: "v1",
+      kind: "ServiceAccount",
+      metadata: { name: "robot" },
+    });
+    const answer = await request("delete", `${CORE_DEFAULT}/serviceaccounts/robot`);
     expect([answer.code, answer.body.kind, answer.body.metadata.name]).toEqual([200, "ServiceAccount", "robot"]);
   });
 
   it("waits for finalizers, and meanwhile rejects new finalizers and recreation", async () => {
-    await make(`${HOME}/configmaps`, config("held", {}, { finalizers: ["example.org/one", "example.org/two"] }));
-    const at = `${HOME}/configmaps/held`;
-    const deleted = await ask("delete", at);
+    await create(
+      `${CORE_DEFAULT}/configmaps`,
+      configMap("held", {}, { finalizers: ["example.org/one", "example.org/two"] }),
+    );
+    const at = `${CORE_DEFAULT}/configmaps/held`;
+    const deleted = await request("delete", at);
     expect([deleted.code, deleted.body.kind, deleted.body.metadata.deletionGracePeriodSeconds]).toEqual([
       200,
       "ConfigMap",
       0,
     ]);
     expect(deleted.body.metadata.deletionTimestamp).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/);
-    expect((await ask("post", `${HOME}/configmaps`, { body: config("held") })).body).toEqual(
+    expect((await request("post", `${CORE_DEFAULT}/configmaps`, { body: configMap("held") })).body).toEqual(
       failure(409, "AlreadyExists", 'object is being deleted: configmaps "held" already exists', {
         name: "held",
         kind: "configmaps",
       }),
     );
-    const more = await ask("patch", at, {
+    const more = await request("patch", at, {
       type: MERGE,
       body: { metadata: { finalizers: ["example.org/one", "example.org/two", "example.org/three"] } },
     });
@@ -388,18 +412,18 @@ describe("delete", () => {
       }),
     );
     expect(
-      (await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: ["example.org/two"] } } })).code,
+      (await request("patch", at, { type: MERGE, body: { metadata: { finalizers: ["example.org/two"] } } })).code,
     ).toBe(200);
     expect((await get200(at)).metadata.finalizers).toEqual(["example.org/two"]);
-    expect((await ask("patch", at, { type: MERGE, body: { metadata: { finalizers: null } } })).code).toBe(200);
-    expect((await ask("get", at)).code).toBe(404);
+    expect((await request("patch", at, { type: MERGE, body: { metadata: { finalizers: null } } })).code).toBe(200);
+    expect((await request("get", at)).code).toBe(404);
   });
 
   it("honours preconditions and dryRun", async () => {
-    const { metadata } = await make(`${HOME}/configmaps`, config("guarded"));
-    const at = `${HOME}/configmaps/guarded`;
+    const { metadata } = await create(`${CORE_DEFAULT}/configmaps`, configMap("guarded"));
+    const at = `${CORE_DEFAULT}/configmaps/guarded`;
     const when = (preconditions: object) =>
-      ask("delete", at, { body: { kind: "DeleteOptions", apiVersion: "v1", preconditions } });
+      request("delete", at, { body: { kind: "DeleteOptions", apiVersion: "v1", preconditions } });
     expect((await when({ uid: "someone-else" })).body).toEqual(
       failure(
         409,
@@ -411,10 +435,10 @@ describe("delete", () => {
     expect((await when({ resourceVersion: "1" })).body.message).toBe(
       `Operation cannot be fulfilled on ConfigMap "guarded": the ResourceVersion in the precondition (1) does not match the ResourceVersion in record (${metadata.resourceVersion}). The object might have been modified`,
     );
-    expect((await ask("delete", `${at}?dryRun=All`)).code).toBe(200);
-    expect((await ask("get", at)).code).toBe(200);
+    expect((await request("delete", `${at}?dryRun=All`)).code).toBe(200);
+    expect((await request("get", at)).code).toBe(200);
     expect((await when({ uid: metadata.uid, resourceVersion: metadata.resourceVersion })).code).toBe(200);
-    expect((await ask("get", at)).code).toBe(404);
+    expect((await request("get", at)).code).toBe(404);
   });
 
   it("deletes a collection by label or field selector, and honours dryRun", async () => {
@@ -423,37 +447,39 @@ describe("delete", () => {
       ["b", "red"],
       ["c", "blue"],
     ])
-      await make(`${HOME}/secrets`, secret(`set-${name}`, {}, { labels: { team } }));
+      await create(`${CORE_DEFAULT}/secrets`, secret(`set-${name}`, {}, { labels: { team } }));
     const names = async (): Promise<string[]> =>
-      (await get200(`${HOME}/secrets?labelSelector=team`)).items.map(
+      (await get200(`${CORE_DEFAULT}/secrets?labelSelector=team`)).items.map(
         (s: { metadata: { name: string } }) => s.metadata.name,
       );
-    const dry = await ask("delete", `${HOME}/secrets?labelSelector=team%3Dred&dryRun=All`);
+    const dry = await request("delete", `${CORE_DEFAULT}/secrets?labelSelector=team%3Dred&dryRun=All`);
     expect([dry.code, dry.body.kind, dry.body.items.length]).toEqual([200, "SecretList", 2]);
     expect(await names()).toEqual(["set-a", "set-b", "set-c"]);
-    expect((await ask("delete", `${HOME}/secrets?labelSelector=team%3Dred`)).body.items).toHaveLength(2);
+    expect((await request("delete", `${CORE_DEFAULT}/secrets?labelSelector=team%3Dred`)).body.items).toHaveLength(2);
     expect(await names()).toEqual(["set-c"]);
-    expect((await ask("delete", `${HOME}/secrets?fieldSelector=metadata.name%3Dset-c`)).body.items).toHaveLength(1);
+    expect(
+      (await request("delete", `${CORE_DEFAULT}/secrets?fieldSelector=metadata.name%3Dset-c`)).body.items,
+    ).toHaveLength(1);
     expect(await names()).toEqual([]);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a missing object",
       "delete",
-      `${HOME}/configmaps/nobody`,
+      `${CORE_DEFAULT}/configmaps/nobody`,
       failure(404, "NotFound", 'configmaps "nobody" not found', { name: "nobody", kind: "configmaps" }),
     ],
     [
       "a non-numeric gracePeriodSeconds",
       "delete",
-      `${HOME}/pods/any?gracePeriodSeconds=later`,
+      `${CORE_DEFAULT}/pods/any?gracePeriodSeconds=later`,
       failure(400, "BadRequest", 'strconv.ParseInt: parsing "later": invalid syntax'),
     ],
     [
       "an unknown propagationPolicy",
       "delete",
-      `${HOME}/services/kubernetes?propagationPolicy=Gently`,
+      `${CORE_DEFAULT}/services/kubernetes?propagationPolicy=Gently`,
       invalid(
         "DeleteOptions",
         "",
@@ -466,7 +492,7 @@ describe("delete", () => {
     [
       "a body that is not DeleteOptions",
       "delete",
-      `${HOME}/services/kubernetes`,
+      `${CORE_DEFAULT}/services/kubernetes`,
       failure(
         400,
         "BadRequest",
@@ -479,24 +505,28 @@ describe("delete", () => {
 
 describe("dryRun", () => {
   it("returns the result without storing it", async () => {
-    const tried = await ask("post", `${HOME}/configmaps?dryRun=All`, { body: config("ghost", { a: "1" }) });
+    const tried = await request("post", `${CORE_DEFAULT}/configmaps?dryRun=All`, {
+      body: configMap("ghost", { a: "1" }),
+    });
     expect([tried.code, tried.body.metadata.uid.length, tried.body.metadata.resourceVersion]).toEqual([
       201,
       36,
       undefined,
     ]);
-    expect((await ask("get", `${HOME}/configmaps/ghost`)).code).toBe(404);
-    const real = await make(`${HOME}/configmaps`, config("real", { a: "1" }));
-    const dry = await ask("put", `${HOME}/configmaps/real?dryRun=All`, { body: config("real", { a: "2" }) });
+    expect((await request("get", `${CORE_DEFAULT}/configmaps/ghost`)).code).toBe(404);
+    const real = await create(`${CORE_DEFAULT}/configmaps`, configMap("real", { a: "1" }));
+    const dry = await request("put", `${CORE_DEFAULT}/configmaps/real?dryRun=All`, {
+      body: configMap("real", { a: "2" }),
+    });
     expect([dry.code, dry.body.data.a]).toEqual([200, "2"]);
-    expect(await get200(`${HOME}/configmaps/real`)).toEqual(real);
+    expect(await get200(`${CORE_DEFAULT}/configmaps/real`)).toEqual(real);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "a value other than All",
       "post",
-      `${HOME}/configmaps?dryRun=maybe`,
+      `${CORE_DEFAULT}/configmaps?dryRun=maybe`,
       invalid(
         "CreateOptions",
         "",
@@ -505,7 +535,7 @@ describe("dryRun", () => {
         'Unsupported value: ["maybe"]: supported values: "All"',
         "meta.k8s.io",
       ),
-      { body: config("x") },
+      { body: configMap("x") },
     ],
   ]);
 });

@@ -1,9 +1,9 @@
 import tls from "node:tls";
 import { describe, expect, it } from "vitest";
-import { config, HOME, wired } from "./support.js";
+import { CORE_DEFAULT, configMap, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask, make } = server;
+const server = useTestServer();
+const { request, create } = server;
 
 describe("Go client compatibility", () => {
   it("negotiates HTTP/1.1 with a client that also offers HTTP/2", async () => {
@@ -20,17 +20,19 @@ describe("Go client compatibility", () => {
   });
 
   it("accepts URLs up to the header size limit", async () => {
-    await make(`${HOME}/configmaps`, config("picked", {}, { labels: { x: "v7" } }));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("picked", {}, { labels: { x: "v7" } }));
     const values = Array.from({ length: 100_000 }, (_, i) => `v${i}`).join(",");
-    const { code, body } = await ask(
+    const { code, body } = await request(
       "get",
-      `${HOME}/configmaps?labelSelector=${encodeURIComponent("x in (")}${values})`,
+      `${CORE_DEFAULT}/configmaps?labelSelector=${encodeURIComponent("x in (")}${values})`,
     );
     expect([code, body.items.map((item: { metadata: { name: string } }) => item.metadata.name)]).toEqual([
       200,
       ["picked"],
     ]);
-    expect((await ask("get", `${HOME}/configmaps?labelSelector=x%3D${"v".repeat(1_060_000)}`)).code).toBe(431);
+    expect((await request("get", `${CORE_DEFAULT}/configmaps?labelSelector=x%3D${"v".repeat(1_060_000)}`)).code).toBe(
+      431,
+    );
   });
 
   it("accepts 5,000 Impersonate-Group headers", async () => {

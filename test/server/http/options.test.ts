@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseAccept, routeAccepts } from "../../../server/http/accept.js";
 import { parseMediaType } from "../../../server/http/content-type.js";
-import { appOf, world } from "../pipeline/world.js";
+import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 import { APPLY, JSON_PATCH, MERGE, STRATEGIC } from "./support.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
@@ -9,13 +9,13 @@ const SCALE = "/apis/apps/v1/namespaces/default/deployments/d/scale";
 const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
 type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
-/** A world with a config map `a` and a deployment `d`. */
+/** A pipeline with a config map `a` and a deployment `d`. */
 async function furnished() {
-  const made = await world();
-  await made.create("configmaps/a", { data: { k: "v" } });
+  const pipeline = await createPipeline();
+  await pipeline.create("configmaps/a", { data: { k: "v" } });
   const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-  await made.create("deployments/d", { spec: { replicas: 2, selector: { matchLabels: { a: "b" } }, template } });
-  const { app } = appOf(made);
+  await pipeline.create("deployments/d", { spec: { replicas: 2, selector: { matchLabels: { a: "b" } }, template } });
+  const { app } = createApp(pipeline);
   return async (
     method: Method,
     url: string,
@@ -106,9 +106,9 @@ describe("query parameters", () => {
   );
 
   it("accepts the pod field selectors spec.host and status.podIPs", async () => {
-    const ask = await furnished();
+    const request = await furnished();
     for (const field of ["spec.host", "status.podIPs"])
-      expect((await ask("GET", `/api/v1/pods?fieldSelector=${field}%3Dx`)).code).toBe(200);
+      expect((await request("GET", `/api/v1/pods?fieldSelector=${field}%3Dx`)).code).toBe(200);
   });
 });
 
@@ -171,25 +171,31 @@ describe("Accept header", () => {
   });
 
   it("validates includeObject only for Tables, and only after the write", async () => {
-    const ask = await furnished();
-    expect((await ask("POST", `${MAPS}?includeObject=x`, { metadata: { name: "b" } }, undefined, TABLE)).code).toBe(
+    const request = await furnished();
+    expect((await request("POST", `${MAPS}?includeObject=x`, { metadata: { name: "b" } }, undefined, TABLE)).code).toBe(
       400,
     );
-    expect((await ask("GET", `${MAPS}/b`)).code).toBe(200);
+    expect((await request("GET", `${MAPS}/b`)).code).toBe(200);
     expect(
-      (await ask("GET", `${MAPS}/none?includeObject=x`, undefined, undefined, `${TABLE},application/json`)).code,
+      (await request("GET", `${MAPS}/none?includeObject=x`, undefined, undefined, `${TABLE},application/json`)).code,
     ).toBe(404);
-    const refused = await ask("DELETE", `${MAPS}/b?includeObject=x`, undefined, undefined, `${TABLE},application/json`);
+    const refused = await request(
+      "DELETE",
+      `${MAPS}/b?includeObject=x`,
+      undefined,
+      undefined,
+      `${TABLE},application/json`,
+    );
     expect([refused.code, refused.message]).toEqual([
       400,
       expect.stringContaining("must be 'Metadata', 'Object', 'None', or empty"),
     ]);
-    expect((await ask("GET", `${MAPS}?includeObject=x`)).code).toBe(200);
+    expect((await request("GET", `${MAPS}?includeObject=x`)).code).toBe(200);
   });
 
   it("serves a Scale as a Table and as PartialObjectMetadata", async () => {
-    const ask = await furnished();
-    const { json } = await ask("GET", SCALE, undefined, undefined, TABLE);
+    const request = await furnished();
+    const { json } = await request("GET", SCALE, undefined, undefined, TABLE);
     expect(json.columnDefinitions.map((c: { name: string }) => c.name)).toEqual([
       "Name",
       "Desired",
@@ -197,7 +203,7 @@ describe("Accept header", () => {
       "Age",
     ]);
     expect(json.rows[0].cells).toEqual(["d", 2, 0, "0s"]);
-    const partial = await ask(
+    const partial = await request(
       "GET",
       SCALE,
       undefined,
@@ -295,20 +301,20 @@ describe("patch edge cases", () => {
   });
 
   it.each([[MERGE], [STRATEGIC]])("reports duplicate fields in %s according to fieldValidation", async (type) => {
-    const ask = await furnished();
+    const request = await furnished();
     const body = '{"metadata":{"labels":{"a":"1","a":"2"}}}';
-    expect((await ask("PATCH", dry, body, type)).warning).toBe('299 - "duplicate field \\"metadata.labels.a\\""');
-    expect((await ask("PATCH", `${dry}&fieldValidation=Strict`, body, type)).message).toContain(
+    expect((await request("PATCH", dry, body, type)).warning).toBe('299 - "duplicate field \\"metadata.labels.a\\""');
+    expect((await request("PATCH", `${dry}&fieldValidation=Strict`, body, type)).message).toContain(
       'strict decoding error: duplicate field "metadata.labels.a"',
     );
-    expect((await ask("PATCH", `${dry}&fieldValidation=Ignore`, body, type)).warning).toBeUndefined();
+    expect((await request("PATCH", `${dry}&fieldValidation=Ignore`, body, type)).warning).toBeUndefined();
   });
 
   it("clears managedFields when patched with an empty list", async () => {
-    const ask = await furnished();
-    expect((await ask("GET", `${MAPS}/a`)).json.metadata.managedFields).toHaveLength(1);
+    const request = await furnished();
+    expect((await request("GET", `${MAPS}/a`)).json.metadata.managedFields).toHaveLength(1);
     expect(
-      (await ask("PATCH", `${MAPS}/a`, { metadata: { managedFields: [] } }, MERGE)).json.metadata.managedFields,
+      (await request("PATCH", `${MAPS}/a`, { metadata: { managedFields: [] } }, MERGE)).json.metadata.managedFields,
     ).toBeUndefined();
   });
 

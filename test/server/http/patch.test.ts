@@ -1,35 +1,35 @@
 import { describe, expect, it } from "vitest";
 import {
   APPLY,
-  APPS,
-  config,
+  APPS_DEFAULT,
+  CORE_DEFAULT,
+  configMap,
   deployment,
   failure,
-  HOME,
   invalid,
+  itRejects,
   JSON_PATCH,
   MERGE,
-  refusals,
   STRATEGIC,
-  wired,
+  useTestServer,
 } from "./support.js";
 
-const server = wired();
-const { ask, get200, make } = server;
-const at = `${HOME}/configmaps/map`;
+const server = useTestServer();
+const { request, get200, create } = server;
+const at = `${CORE_DEFAULT}/configmaps/map`;
 
 describe("PATCH", () => {
   it("sets, adds and removes keys with a merge patch", async () => {
-    await make(`${HOME}/configmaps`, config("map", { a: "1", b: "2" }));
-    const { code, body } = await ask("patch", at, { type: MERGE, body: { data: { a: "9", b: null, c: "3" } } });
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("map", { a: "1", b: "2" }));
+    const { code, body } = await request("patch", at, { type: MERGE, body: { data: { a: "9", b: null, c: "3" } } });
     expect([code, body.data]).toEqual([200, { a: "9", c: "3" }]);
     expect(
-      (await ask("patch", at, { type: `${MERGE}; charset=utf-8`, body: { data: null } })).body.data,
+      (await request("patch", at, { type: `${MERGE}; charset=utf-8`, body: { data: null } })).body.data,
     ).toBeUndefined();
   });
 
   it("applies all six JSON patch operations atomically", async () => {
-    await ask("put", at, { body: config("map", { a: "1" }, { annotations: { "example.org/note": "n" } }) });
+    await request("put", at, { body: configMap("map", { a: "1" }, { annotations: { "example.org/note": "n" } }) });
     const operations = [
       { op: "test", path: "/data/a", value: "1" },
       { op: "add", path: "/data/b", value: "2" },
@@ -38,12 +38,12 @@ describe("PATCH", () => {
       { op: "move", from: "/metadata/annotations/example.org~1note", path: "/data/d" },
       { op: "remove", path: "/data/b" },
     ];
-    const { code, body } = await ask("patch", at, { type: JSON_PATCH, body: operations });
+    const { code, body } = await request("patch", at, { type: JSON_PATCH, body: operations });
     expect([code, body.data, body.metadata.annotations]).toEqual([200, { a: "3", c: "2", d: "n" }, undefined]);
     // the last operation fails: none has happened
     expect(
       (
-        await ask("patch", at, {
+        await request("patch", at, {
           type: JSON_PATCH,
           body: [
             { op: "remove", path: "/data/a" },
@@ -56,10 +56,10 @@ describe("PATCH", () => {
   });
 
   it("merges containers by name and honours directives in a strategic merge patch", async () => {
-    await make(`${APPS}/deployments`, deployment("strategic"));
-    const path = `${APPS}/deployments/strategic`;
+    await create(`${APPS_DEFAULT}/deployments`, deployment("strategic"));
+    const path = `${APPS_DEFAULT}/deployments/strategic`;
     const containers = async (patch: object) => {
-      const { code, body, text } = await ask("patch", path, {
+      const { code, body, text } = await request("patch", path, {
         type: STRATEGIC,
         body: { spec: { template: { spec: patch } } },
       });
@@ -85,9 +85,9 @@ describe("PATCH", () => {
   });
 
   it("creates, detects conflicts, forces ownership and prunes with server-side apply", async () => {
-    const path = `${HOME}/configmaps/applied`;
+    const path = `${CORE_DEFAULT}/configmaps/applied`;
     const apply = (manager: string, data: object, more = "") =>
-      ask("patch", `${path}?fieldManager=${manager}${more}`, {
+      request("patch", `${path}?fieldManager=${manager}${more}`, {
         type: APPLY,
         body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "applied" }, data },
       });
@@ -120,24 +120,24 @@ describe("PATCH", () => {
   });
 
   it("keeps the resourceVersion for a no-op patch", async () => {
-    const before = await make(`${HOME}/configmaps`, config("same", { a: "1" }));
+    const before = await create(`${CORE_DEFAULT}/configmaps`, configMap("same", { a: "1" }));
     for (const [type, body] of [
       [MERGE, { data: { a: "1" } }],
       [STRATEGIC, { data: { a: "1" } }],
       [JSON_PATCH, [{ op: "replace", path: "/data/a", value: "1" }]],
     ] as const)
-      expect((await ask("patch", `${HOME}/configmaps/same`, { type, body })).body.metadata.resourceVersion).toBe(
-        before.metadata.resourceVersion,
-      );
+      expect(
+        (await request("patch", `${CORE_DEFAULT}/configmaps/same`, { type, body })).body.metadata.resourceVersion,
+      ).toBe(before.metadata.resourceVersion);
   });
 
   const rejected = failure(422, "Invalid", "the server rejected our request due to an error in our request", {});
   const service = "/api/v1/namespaces/default/services/kubernetes";
-  refusals(server, [
+  itRejects(server, [
     [
       "a missing object",
       "patch",
-      `${HOME}/secrets/nobody`,
+      `${CORE_DEFAULT}/secrets/nobody`,
       failure(404, "NotFound", 'secrets "nobody" not found', { name: "nobody", kind: "secrets" }),
       { type: MERGE, body: {} },
     ],

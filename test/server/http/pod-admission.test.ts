@@ -1,11 +1,11 @@
 /** The ServiceAccount and RuntimeClass admission plugins, on pods with invalid references. */
 import { describe, expect, it } from "vitest";
-import { HOME, STRATEGIC, wired } from "./support.js";
+import { CORE_DEFAULT, STRATEGIC, useTestServer } from "./support.js";
 
-const { ask, make } = wired();
+const { request, create: createObject } = useTestServer();
 const main = { name: "main", image: "shop/api:3" };
 const create = (spec: object, metadata: object = {}) =>
-  ask("post", `${HOME}/pods?dryRun=All`, {
+  request("post", `${CORE_DEFAULT}/pods?dryRun=All`, {
     body: { metadata: { name: "web", ...metadata }, spec: { containers: [main], ...spec } },
   });
 
@@ -56,19 +56,22 @@ it.each([
     `invalid resource name "..": [may not be '..']`,
   ],
 ])("rejects a pod with %s, with client-go's message", async (_name, spec, code, message) => {
-  await ask("post", `${HOME}/serviceaccounts`, { body: { metadata: { name: "robot" } } });
+  await request("post", `${CORE_DEFAULT}/serviceaccounts`, { body: { metadata: { name: "robot" } } });
   expect((await create(spec)).body).toMatchObject({ code, message: expect.stringContaining(message) });
 });
 
 it("an ephemeral container may only use the mountable Secrets of the service account", async () => {
-  await make(`${HOME}/serviceaccounts`, {
+  await createObject(`${CORE_DEFAULT}/serviceaccounts`, {
     metadata: { name: "strict", annotations: { "kubernetes.io/enforce-mountable-secrets": "true" } },
     secrets: [{ name: "own" }],
   });
-  await make(`${HOME}/pods`, { metadata: { name: "app" }, spec: { serviceAccountName: "strict", containers: [main] } });
+  await createObject(`${CORE_DEFAULT}/pods`, {
+    metadata: { name: "app" },
+    spec: { serviceAccountName: "strict", containers: [main] },
+  });
   const debug = async (name: string) => {
     const body = { spec: { ephemeralContainers: [{ ...main, name, envFrom: [{ secretRef: { name } }] }] } };
-    return (await ask("patch", `${HOME}/pods/app/ephemeralcontainers`, { body, type: STRATEGIC })).code;
+    return (await request("patch", `${CORE_DEFAULT}/pods/app/ephemeralcontainers`, { body, type: STRATEGIC })).code;
   };
   expect([await debug("other"), await debug("own")]).toEqual([403, 200]);
 });

@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { type CpuProfile, toPprof } from "../../../server/http/pprof/profile.js";
-import { appOf, world } from "../pipeline/world.js";
+import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 
 const frame = (functionName: string) => ({ functionName, url: "file:///x.js", lineNumber: 9 });
 const PROFILE: CpuProfile = {
@@ -60,7 +60,7 @@ describe("/debug/pprof", () => {
 
   it("serves one CPU profile at a time, and returns 404 for other profile types", async () => {
     let finish = (_: CpuProfile): void => {};
-    const { app } = appOf(await world(), { recorder: () => new Promise((resolve) => (finish = resolve)) });
+    const { app } = createApp(await createPipeline(), { recorder: () => new Promise((resolve) => (finish = resolve)) });
     // inject sends nothing before somebody waits for it
     const first = app.inject("/debug/pprof/profile?seconds=5").then((response) => response);
     const second = await app.inject("/debug/pprof/profile");

@@ -9,14 +9,14 @@ import { decodeValue } from "../../../server/codec/decode.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { unwrapEnvelope, wrapInEnvelope } from "../../../server/codec/protobuf/envelope.js";
 import { encodeProtobuf } from "../../../server/codec/protobuf/response.js";
-import type { Doc } from "../../support/http.js";
-import { HOME, wired } from "./support.js";
+import type { Json } from "../../support/http.js";
+import { CORE_DEFAULT, useTestServer } from "./support.js";
 
 const PROTOBUF = "application/vnd.kubernetes.protobuf";
 /** client-go's default Accept header. */
 const CLIENT_GO = `${PROTOBUF},application/json`;
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
-const server = wired();
+const server = useTestServer();
 
 interface Reply {
   readonly code: number;
@@ -25,7 +25,7 @@ interface Reply {
 }
 
 /** Sends a request and returns the raw response. `stop` ends a stream, given the bytes so far. */
-const ask = (
+const request = (
   method: string,
   path: string,
   body?: Buffer,
@@ -55,11 +55,11 @@ const ask = (
   });
 
 /** An envelope's object in the shape JSON has it. */
-function opened(bytes: Buffer, schema: string): Doc {
+function opened(bytes: Buffer, schema: string): Json {
   const { apiVersion, kind, raw } = unwrapEnvelope(bytes);
-  return decodeValue(builtInSchema(schema), { kind, apiVersion, ...decodeMessage(schema, raw) }).object as Doc;
+  return decodeValue(builtInSchema(schema), { kind, apiVersion, ...decodeMessage(schema, raw) }).object as Json;
 }
-const status = (reply: Reply): Doc => {
+const status = (reply: Reply): Json => {
   expect(reply.type).toBe(PROTOBUF);
   return opened(reply.bytes, `${META}.Status`);
 };
@@ -87,7 +87,7 @@ const pathOf = ({ group, version, namespaced, resource }: Kind): string =>
 interface Sample {
   readonly resource: string;
   readonly group?: string;
-  readonly object: Doc;
+  readonly object: Json;
 }
 const pod = { containers: [{ name: "c", image: "registry.local/c:1", resources: { limits: { cpu: "1500m" } } }] };
 const SAMPLES: readonly Sample[] = [
@@ -146,18 +146,18 @@ describe("protobuf with client-go's default Accept header", () => {
     "creates, gets, lists, watches and deletes a %s with the same results as JSON",
     async (_, kind, object) => {
       const path = pathOf(kind);
-      const made = await ask("POST", path, encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
-      expect([made.code, made.type]).toEqual([201, PROTOBUF]);
+      const created = await request("POST", path, encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
+      expect([created.code, created.type]).toEqual([201, PROTOBUF]);
       const json = await server.get200(`${path}/sample`);
-      expect(opened(made.bytes, kind.schema.name)).toEqual(json);
-      expect(opened((await ask("GET", `${path}/sample`)).bytes, kind.schema.name)).toEqual(json);
+      expect(opened(created.bytes, kind.schema.name)).toEqual(json);
+      expect(opened((await request("GET", `${path}/sample`)).bytes, kind.schema.name)).toEqual(json);
 
       const query = "fieldSelector=metadata.name%3Dsample";
       const list = await server.get200(`${path}?${query}`);
-      const listed = opened((await ask("GET", `${path}?${query}`)).bytes, schemaOfList(kind));
+      const listed = opened((await request("GET", `${path}?${query}`)).bytes, schemaOfList(kind));
       expect({ ...listed, metadata: {} }).toEqual({ ...list, metadata: {} });
 
-      const watched = await ask(
+      const watched = await request(
         "GET",
         `${path}?watch=1&${query}&resourceVersion=0`,
         undefined,
@@ -167,9 +167,9 @@ describe("protobuf with client-go's default Accept header", () => {
       const [first] = frames(watched.bytes).map(event);
       expect([first?.type, opened(first?.object as Buffer, kind.schema.name)]).toEqual(["ADDED", json]);
 
-      const gone = await ask("DELETE", `${path}/sample?gracePeriodSeconds=0`);
+      const gone = await request("DELETE", `${path}/sample?gracePeriodSeconds=0`);
       expect([gone.code, gone.type]).toEqual([200, PROTOBUF]);
-      expect(status(await ask("GET", `${path}/sample`))).toMatchObject({
+      expect(status(await request("GET", `${path}/sample`))).toMatchObject({
         code: 404,
         reason: "NotFound",
         message: expect.stringContaining('"sample" not found'),
@@ -181,20 +181,20 @@ describe("protobuf with client-go's default Accept header", () => {
     for (const kind of getBuiltInKinds(DEFAULT_RELEASE)) {
       if (!(kind.verbs ?? ALL_VERBS).includes("list")) continue;
       expect(structFact(schemaOfList(kind)), kind.kind).toBeDefined();
-      const { code, type, bytes } = await ask("GET", pathOf(kind));
+      const { code, type, bytes } = await request("GET", pathOf(kind));
       expect([kind.kind, code, type]).toEqual([kind.kind, 200, PROTOBUF]);
       const list = opened(bytes, schemaOfList(kind));
       const json = await server.get200(pathOf(kind));
       expect([list.kind, list.apiVersion]).toEqual([json.kind, json.apiVersion]);
       expect(
-        (list.items ?? []).map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)),
-      ).toEqual(json.items.map((item: Doc) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)));
+        (list.items ?? []).map((item: Json) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)),
+      ).toEqual(json.items.map((item: Json) => storageKey(kind, item.metadata.namespace ?? "", item.metadata.name)));
     }
   });
 
   it("serves Tables in JSON and PartialObjectMetadata in protobuf", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
-    const rows = await ask(
+    const rows = await request(
       "GET",
       "/api/v1/namespaces",
       undefined,
@@ -203,10 +203,10 @@ describe("protobuf with client-go's default Accept header", () => {
     );
     expect([rows.code, rows.type]).toEqual([200, "application/json"]);
     expect(JSON.parse(rows.bytes.toString()).kind).toBe("Table");
-    const refused = await ask("GET", "/api/v1/namespaces", undefined, undefined, `${PROTOBUF};${table}`);
+    const refused = await request("GET", "/api/v1/namespaces", undefined, undefined, `${PROTOBUF};${table}`);
     expect(refused.code).toBe(406);
     const partial = "as=PartialObjectMetadata;v=v1;g=meta.k8s.io";
-    const single = await ask(
+    const single = await request(
       "GET",
       "/api/v1/namespaces/default",
       undefined,
@@ -222,23 +222,23 @@ describe("protobuf with client-go's default Accept header", () => {
 
   it("serves the scale and eviction subresources", async () => {
     const [, kind, object] = samples.find(([name]) => name === "Deployment") as (typeof samples)[number];
-    await ask("POST", pathOf(kind), encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
+    await request("POST", pathOf(kind), encodeProtobuf(decodeValue(kind.schema, object).object) as Buffer);
     const scale = {
       kind: "Scale",
       apiVersion: "autoscaling/v1",
       metadata: { name: "sample", namespace: "default" },
       spec: { replicas: 3 },
     };
-    const scaled = await ask("PUT", `${pathOf(kind)}/sample/scale`, encodeProtobuf(scale) as Buffer);
+    const scaled = await request("PUT", `${pathOf(kind)}/sample/scale`, encodeProtobuf(scale) as Buffer);
     expect([scaled.code, opened(scaled.bytes, "io.k8s.api.autoscaling.v1.Scale").spec]).toEqual([200, { replicas: 3 }]);
     const eviction = { kind: "Eviction", apiVersion: "policy/v1", metadata: { name: "nobody", namespace: "default" } };
-    expect(status(await ask("POST", `${HOME}/pods/nobody/eviction`, encodeProtobuf(eviction) as Buffer))).toMatchObject(
-      {
-        code: 404,
-        details: { name: "nobody" },
-      },
-    );
-    await ask("DELETE", `${pathOf(kind)}/sample`);
+    expect(
+      status(await request("POST", `${CORE_DEFAULT}/pods/nobody/eviction`, encodeProtobuf(eviction) as Buffer)),
+    ).toMatchObject({
+      code: 404,
+      details: { name: "nobody" },
+    });
+    await request("DELETE", `${pathOf(kind)}/sample`);
   });
 });
 
@@ -270,7 +270,7 @@ describe("malformed protobuf bodies", () => {
       `${unhandled}proto: ConfigMap: illegal tag 0 (wire type 2)`,
     ],
   ])("returns a descriptive 400 for %s", async (_, body, message) => {
-    const reply = await ask("POST", `${HOME}/configmaps`, body);
+    const reply = await request("POST", `${CORE_DEFAULT}/configmaps`, body);
     expect([reply.code, status(reply)]).toEqual([
       400,
       { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason: "BadRequest", code: 400 },
@@ -279,9 +279,9 @@ describe("malformed protobuf bodies", () => {
 
   it("ignores unknown fields even with fieldValidation=Strict", async () => {
     const later = Buffer.concat([raw, Buffer.from([0xfa, 0x07, 0x02, 0x68, 0x69])]);
-    const reply = await ask(
+    const reply = await request(
       "POST",
-      `${HOME}/configmaps?fieldValidation=Strict`,
+      `${CORE_DEFAULT}/configmaps?fieldValidation=Strict`,
       wrapInEnvelope("v1", "ConfigMap", later),
     );
     expect([reply.code, opened(reply.bytes, "io.k8s.api.core.v1.ConfigMap").data]).toEqual([201, { k: "v" }]);

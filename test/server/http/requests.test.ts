@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { APPS, config, deployment, failure, HOME, refusals, wired } from "./support.js";
+import { APPS_DEFAULT, CORE_DEFAULT, configMap, deployment, failure, itRejects, useTestServer } from "./support.js";
 
-const server = wired();
-const { ask, get200 } = server;
+const server = useTestServer();
+const { request, get200 } = server;
 const NOT_THERE = failure(404, "NotFound", "the server could not find the requested resource", {});
 const NOT_ALLOWED = failure(
   405,
@@ -14,14 +14,14 @@ const NOT_ALLOWED = failure(
 const MEDIA = "application/json, application/yaml, application/vnd.kubernetes.protobuf";
 
 describe("request paths", () => {
-  refusals(server, [
+  itRejects(server, [
     ["an unknown version", "get", "/apis/storage.k8s.io/v7", NOT_THERE],
-    ["an unknown resource", "get", `${HOME}/gadgets`, NOT_THERE],
-    ["a kind instead of a resource", "get", `${HOME}/Secret`, NOT_THERE],
-    ["a singular resource name", "get", `${HOME}/secret/x`, NOT_THERE],
-    ["a cluster-scoped resource in a namespace", "get", `${HOME}/storageclasses`, NOT_THERE],
+    ["an unknown resource", "get", `${CORE_DEFAULT}/gadgets`, NOT_THERE],
+    ["a kind instead of a resource", "get", `${CORE_DEFAULT}/Secret`, NOT_THERE],
+    ["a singular resource name", "get", `${CORE_DEFAULT}/secret/x`, NOT_THERE],
+    ["a cluster-scoped resource in a namespace", "get", `${CORE_DEFAULT}/storageclasses`, NOT_THERE],
     ["a namespaced object without a namespace", "get", "/api/v1/secrets/x", NOT_THERE],
-    ["an unsupported subresource", "get", `${HOME}/secrets/x/scale`, NOT_THERE],
+    ["an unsupported subresource", "get", `${CORE_DEFAULT}/secrets/x/scale`, NOT_THERE],
     [
       "an empty namespace",
       "get",
@@ -37,7 +37,7 @@ describe("request paths", () => {
     "//api/v1/nodes",
     "/healthz/teapot",
   ])("returns a plain-text 404 for %s", async (path) => {
-    const { code, text, headers } = await ask("get", path);
+    const { code, text, headers } = await request("get", path);
     expect([code, headers["content-type"], headers["x-content-type-options"], text]).toEqual([
       404,
       "text/plain; charset=utf-8",
@@ -54,18 +54,20 @@ describe("request paths", () => {
 
   it("lists all namespaces but rejects a create when the namespace segment is empty", async () => {
     expect((await get200("/api/v1/namespaces//configmaps")).items).not.toEqual([]);
-    const { code, body } = await ask("post", "/api/v1/namespaces//configmaps", { body: { metadata: { name: "x" } } });
+    const { code, body } = await request("post", "/api/v1/namespaces//configmaps", {
+      body: { metadata: { name: "x" } },
+    });
     expect([code, body.message]).toEqual([422, 'ConfigMap "x" is invalid: metadata.namespace: Required value']);
   });
 });
 
 describe("methods and media types", () => {
-  refusals(server, [
-    ["POST to an object", "post", `${HOME}/secrets/x`, NOT_ALLOWED, { body: {} }],
-    ["PUT to a collection", "put", `${HOME}/secrets`, NOT_ALLOWED, { body: {} }],
+  itRejects(server, [
+    ["POST to an object", "post", `${CORE_DEFAULT}/secrets/x`, NOT_ALLOWED, { body: {} }],
+    ["PUT to a collection", "put", `${CORE_DEFAULT}/secrets`, NOT_ALLOWED, { body: {} }],
     ["POST across all namespaces", "post", "/api/v1/secrets", NOT_ALLOWED, { body: {} }],
-    ["DELETE on status", "delete", `${APPS}/statefulsets/x/status`, NOT_ALLOWED],
-    ["OPTIONS", "options", `${HOME}/secrets`, NOT_ALLOWED],
+    ["DELETE on status", "delete", `${APPS_DEFAULT}/statefulsets/x/status`, NOT_ALLOWED],
+    ["OPTIONS", "options", `${CORE_DEFAULT}/secrets`, NOT_ALLOWED],
     [
       "an unsupported Accept type on a get",
       "get",
@@ -95,7 +97,7 @@ describe("methods and media types", () => {
     [
       "an unsupported Content-Type",
       "post",
-      `${HOME}/secrets`,
+      `${CORE_DEFAULT}/secrets`,
       failure(
         415,
         "UnsupportedMediaType",
@@ -113,17 +115,17 @@ describe("methods and media types", () => {
   ]);
 
   it("answers HEAD with 405 and no body", async () => {
-    const { code, text } = await ask("head", `${HOME}/secrets`);
+    const { code, text } = await request("head", `${CORE_DEFAULT}/secrets`);
     expect([code, text ?? ""]).toEqual([405, ""]);
   });
 
   it("accepts and returns YAML", async () => {
-    const made = await ask("post", `${HOME}/configmaps`, {
+    const created = await request("post", `${CORE_DEFAULT}/configmaps`, {
       type: "application/yaml",
       body: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: yaml\ndata:\n  when: 'on'\n",
     });
-    expect([made.code, made.body.data]).toEqual([201, { when: "on" }]);
-    const { headers, text } = await ask("get", `${HOME}/configmaps/yaml`, { accept: "application/yaml" });
+    expect([created.code, created.body.data]).toEqual([201, { when: "on" }]);
+    const { headers, text } = await request("get", `${CORE_DEFAULT}/configmaps/yaml`, { accept: "application/yaml" });
     expect(headers["content-type"]).toBe("application/yaml");
     expect(text).toMatch(
       /^apiVersion: v1\ndata:\n {2}when: "on"\nkind: ConfigMap\nmetadata:\n {2}creationTimestamp: "/,
@@ -133,13 +135,19 @@ describe("methods and media types", () => {
 
 describe("unauthenticated requests", () => {
   const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
-  refusals(server, [
-    ["an invalid token", "get", `${HOME}/secrets`, failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
+  itRejects(server, [
+    [
+      "an invalid token",
+      "get",
+      `${CORE_DEFAULT}/secrets`,
+      failure(401, "Unauthorized", "Unauthorized"),
+      bearer("wrong"),
+    ],
     ["an invalid token on /healthz", "get", "/healthz", failure(401, "Unauthorized", "Unauthorized"), bearer("wrong")],
     [
       "an anonymous list",
       "get",
-      `${HOME}/secrets`,
+      `${CORE_DEFAULT}/secrets`,
       failure(
         403,
         "Forbidden",
@@ -167,7 +175,7 @@ describe("unauthenticated requests", () => {
     [
       "an anonymous update",
       "put",
-      `${APPS}/statefulsets/db`,
+      `${APPS_DEFAULT}/statefulsets/db`,
       failure(
         403,
         "Forbidden",
@@ -179,7 +187,7 @@ describe("unauthenticated requests", () => {
     [
       "an anonymous request for an unknown resource with 403",
       "get",
-      `${HOME}/gadgets`,
+      `${CORE_DEFAULT}/gadgets`,
       failure(
         403,
         "Forbidden",
@@ -200,7 +208,7 @@ describe("unauthenticated requests", () => {
   ]);
 
   it.each(["/healthz", "/livez", "/readyz", "/version"])("allows anonymous access to %s", async (path) => {
-    expect((await ask("get", path, { headers: { authorization: "" } })).code).toBe(200);
+    expect((await request("get", path, { headers: { authorization: "" } })).code).toBe(200);
   });
 });
 
@@ -211,8 +219,8 @@ describe("request bodies", () => {
       "BadRequest",
       `the object provided is unrecognized (must be of type ConfigMap): couldn't get version/kind; json parse error: ${what}`,
     );
-  const at = `${HOME}/configmaps`;
-  refusals(server, [
+  const at = `${CORE_DEFAULT}/configmaps`;
+  itRejects(server, [
     ["an empty body", "post", at, odd("unexpected end of JSON input (<empty>)")],
     [
       "invalid JSON",
@@ -233,7 +241,7 @@ describe("request bodies", () => {
     [
       "the wrong apiVersion",
       "post",
-      `${APPS}/deployments`,
+      `${APPS_DEFAULT}/deployments`,
       failure(
         400,
         "BadRequest",
@@ -244,7 +252,7 @@ describe("request bodies", () => {
     [
       "a string in a numeric field",
       "post",
-      `${APPS}/deployments`,
+      `${APPS_DEFAULT}/deployments`,
       failure(
         400,
         "BadRequest",
@@ -261,13 +269,15 @@ describe("request bodies", () => {
         "BadRequest",
         'ConfigMap in version "v1" cannot be handled as a ConfigMap: json: cannot unmarshal number into Go struct field ConfigMap.data of type string',
       ),
-      { body: config("x", { a: 7 }) },
+      { body: configMap("x", { a: 7 }) },
     ],
   ]);
 
   it("returns 413 above 3 MiB", async () => {
     const at = 3 * 1024 * 1024;
-    const { code, body } = await ask("post", `${HOME}/configmaps`, { body: config("big", { v: "x".repeat(at) }) });
+    const { code, body } = await request("post", `${CORE_DEFAULT}/configmaps`, {
+      body: configMap("big", { v: "x".repeat(at) }),
+    });
     expect([code, body]).toEqual([
       413,
       failure(413, "RequestEntityTooLarge", `Request entity too large: limit is ${at}`),
@@ -275,8 +285,8 @@ describe("request bodies", () => {
   });
 
   it("rejects ConfigMap data above 1 MiB", async () => {
-    const { code, body } = await ask("post", `${HOME}/configmaps`, {
-      body: config("big", { v: "x".repeat(1024 * 1024 + 1) }),
+    const { code, body } = await request("post", `${CORE_DEFAULT}/configmaps`, {
+      body: configMap("big", { v: "x".repeat(1024 * 1024 + 1) }),
     });
     expect([code, body.message]).toEqual([
       422,
@@ -293,12 +303,14 @@ describe("request bodies", () => {
       "/api/v1/pods?limit=%zz",
       "/api/v1/pods?labelSelector=%00",
     ];
-    for (const path of paths) expect((await ask("get", path)).code).toBeLessThan(500);
+    for (const path of paths) expect((await request("get", path)).code).toBeLessThan(500);
     for (let i = 0; i < 30; i++) {
-      const { code } = await ask("post", `${HOME}/configmaps`, { body: randomBytes(i * 7).toString("latin1") || " " });
+      const { code } = await request("post", `${CORE_DEFAULT}/configmaps`, {
+        body: randomBytes(i * 7).toString("latin1") || " ",
+      });
       expect([400, 415]).toContain(code);
     }
-    expect((await ask("get", "/readyz")).text).toBe("ok");
+    expect((await request("get", "/readyz")).text).toBe("ok");
   });
 });
 
@@ -314,11 +326,11 @@ describe("fieldValidation", () => {
   // in the order of the document
   const found = ['unknown field "spec.template.metadata.lables"', 'unknown field "spec.replicsa"'];
 
-  refusals(server, [
+  itRejects(server, [
     [
       "unknown fields with Strict",
       "post",
-      `${APPS}/deployments?fieldValidation=Strict`,
+      `${APPS_DEFAULT}/deployments?fieldValidation=Strict`,
       failure(
         400,
         "BadRequest",
@@ -329,7 +341,7 @@ describe("fieldValidation", () => {
     [
       "duplicate fields with Strict",
       "post",
-      `${HOME}/configmaps?fieldValidation=Strict`,
+      `${CORE_DEFAULT}/configmaps?fieldValidation=Strict`,
       failure(
         400,
         "BadRequest",
@@ -340,7 +352,7 @@ describe("fieldValidation", () => {
     [
       "an unknown mode",
       "post",
-      `${HOME}/configmaps?fieldValidation=Relaxed`,
+      `${CORE_DEFAULT}/configmaps?fieldValidation=Relaxed`,
       failure(
         422,
         "Invalid",
@@ -357,19 +369,19 @@ describe("fieldValidation", () => {
           ],
         },
       ),
-      { body: config("x") },
+      { body: configMap("x") },
     ],
   ]);
 
   it("drops unknown fields, with warnings by default and silently with Ignore", async () => {
     for (const mode of ["", "?fieldValidation=Warn", "?fieldValidation=Ignore"]) {
-      const { code, body, headers } = await ask("post", `${APPS}/deployments${mode}`, { body: typo });
+      const { code, body, headers } = await request("post", `${APPS_DEFAULT}/deployments${mode}`, { body: typo });
       expect([code, body.spec.replicsa]).toEqual([201, undefined]);
-      const said = headers.warning as string | undefined;
-      expect(said).toBe(
+      const warning = headers.warning as string | undefined;
+      expect(warning).toBe(
         mode.endsWith("Ignore") ? undefined : found.map((f) => `299 - "${f.replaceAll('"', '\\"')}"`).join(", "),
       );
-      await ask("delete", `${APPS}/deployments/typo`);
+      await request("delete", `${APPS_DEFAULT}/deployments/typo`);
     }
   });
 });
@@ -417,7 +429,7 @@ describe("discovery, version and health endpoints", () => {
 
   it("serves aggregated discovery with an ETag", async () => {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
-    const { body, headers } = await ask("get", "/apis", { accept });
+    const { body, headers } = await request("get", "/apis", { accept });
     expect([body.kind, body.apiVersion, headers["content-type"]]).toEqual([
       "APIGroupDiscoveryList",
       "apidiscovery.k8s.io/v2",
@@ -434,7 +446,7 @@ describe("discovery, version and health endpoints", () => {
     });
     expect(sets.subresources.map((s: { subresource: string }) => s.subresource).sort()).toEqual(["scale", "status"]);
     expect(headers.etag).toMatch(/^"[0-9A-F]{128}"$/);
-    const again = await ask("get", "/apis", { accept, headers: { "if-none-match": String(headers.etag) } });
+    const again = await request("get", "/apis", { accept, headers: { "if-none-match": String(headers.etag) } });
     expect([again.code, again.text]).toEqual([304, ""]);
   });
 
@@ -446,7 +458,7 @@ describe("discovery, version and health endpoints", () => {
       platform: "linux/amd64",
     });
     for (const path of ["/healthz", "/livez", "/readyz", "/healthz/ping", "/livez?exclude=etcd"]) {
-      const { code, text, headers } = await ask("get", path);
+      const { code, text, headers } = await request("get", path);
       expect([code, text, headers["content-type"]]).toEqual([200, "ok", "text/plain; charset=utf-8"]);
     }
   });

@@ -1,16 +1,16 @@
 /** What subresources do with the fields of a request that they cannot change. */
 import { beforeAll, describe, expect, it } from "vitest";
-import type { Doc } from "../../support/http.js";
-import { APPLY, APPS, deployment, HOME, MERGE, STRATEGIC, wired } from "./support.js";
+import type { Json } from "../../support/http.js";
+import { APPLY, APPS_DEFAULT, CORE_DEFAULT, deployment, MERGE, STRATEGIC, useTestServer } from "./support.js";
 
-const { ask, make } = wired();
+const { request, create } = useTestServer();
 const containers = [{ name: "main", image: "shop/api:3" }];
-const patch = (path: string, body: object, type = MERGE) => ask("patch", path, { body, type });
+const patch = (path: string, body: object, type = MERGE) => request("patch", path, { body, type });
 
 describe("/scale", () => {
-  const SCALE = `${APPS}/deployments/web/scale`;
+  const SCALE = `${APPS_DEFAULT}/deployments/web/scale`;
   beforeAll(async () => {
-    await make(`${APPS}/deployments`, deployment("web"));
+    await create(`${APPS_DEFAULT}/deployments`, deployment("web"));
   });
 
   it.each([
@@ -34,10 +34,13 @@ describe("/scale", () => {
 });
 
 describe.each(["resize", "ephemeralcontainers"])("pods/%s", (subresource) => {
-  const path = `${HOME}/pods/${subresource}/${subresource}`;
+  const path = `${CORE_DEFAULT}/pods/${subresource}/${subresource}`;
   beforeAll(async () => {
-    await ask("post", `${HOME}/serviceaccounts`, { body: { metadata: { name: "default" } } });
-    await make(`${HOME}/pods`, { metadata: { name: subresource, labels: { tier: "web" } }, spec: { containers } });
+    await request("post", `${CORE_DEFAULT}/serviceaccounts`, { body: { metadata: { name: "default" } } });
+    await create(`${CORE_DEFAULT}/pods`, {
+      metadata: { name: subresource, labels: { tier: "web" } },
+      spec: { containers },
+    });
   });
   const apply = (labels: object) =>
     patch(`${path}?fieldManager=tuner`, { apiVersion: "v1", kind: "Pod", metadata: { labels } }, APPLY);
@@ -49,7 +52,7 @@ describe.each(["resize", "ephemeralcontainers"])("pods/%s", (subresource) => {
 
   it("records ownership of applied fields that it does not change", async () => {
     const { metadata } = (await apply({ tier: "web" })).body;
-    expect(metadata.managedFields.find((entry: Doc) => entry.manager === "tuner")).toMatchObject({
+    expect(metadata.managedFields.find((entry: Json) => entry.manager === "tuner")).toMatchObject({
       subresource,
       fieldsV1: { "f:metadata": { "f:labels": { "f:tier": {} } } },
     });
@@ -69,10 +72,10 @@ describe("/status applies the defaults that depend on the stored spec", () => {
 
   it.each([
     ["/apis/batch/v1/namespaces/default/jobs", "Never"],
-    [`${HOME}/replicationcontrollers`, "Always"],
+    [`${CORE_DEFAULT}/replicationcontrollers`, "Always"],
   ])("keeps the template's labels on %s", async (collection, restartPolicy) => {
-    await make(collection, { metadata: { name: "task" }, spec: { template: template(restartPolicy) } });
-    const { body } = await ask("put", `${collection}/task/status`, { body: { metadata: { name: "task" } } });
+    await create(collection, { metadata: { name: "task" }, spec: { template: template(restartPolicy) } });
+    const { body } = await request("put", `${collection}/task/status`, { body: { metadata: { name: "task" } } });
     expect(body.metadata.labels).toMatchObject({ app: "work" });
   });
 });
@@ -81,7 +84,7 @@ describe("fields that a write drops", () => {
   it("increments an EndpointSlice's generation when deprecatedTopology changes", async () => {
     const slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
     const addresses = ["192.0.2.4"];
-    await make(slices, { metadata: { name: "web" }, addressType: "IPv4", endpoints: [{ addresses }] });
+    await create(slices, { metadata: { name: "web" }, addressType: "IPv4", endpoints: [{ addresses }] });
     const change = async (deprecatedTopology: object) =>
       (await patch(`${slices}/web`, { endpoints: [{ addresses, deprecatedTopology }] })).body.metadata.generation;
     expect([await change({}), await change({ rack: "a" })]).toEqual([1, 2]);
@@ -89,13 +92,13 @@ describe("fields that a write drops", () => {
 
   it("validates and then drops internalTrafficPolicy of an ExternalName Service", async () => {
     const spec = { type: "ExternalName", externalName: "db.example.com", internalTrafficPolicy: "Local" };
-    const service = await make(`${HOME}/services`, { metadata: { name: "db" }, spec });
+    const service = await create(`${CORE_DEFAULT}/services`, { metadata: { name: "db" }, spec });
     expect(service.spec.internalTrafficPolicy).toBeUndefined();
-    expect((await patch(`${HOME}/services/db`, { spec: { internalTrafficPolicy: "Near" } })).code).toBe(422);
+    expect((await patch(`${CORE_DEFAULT}/services/db`, { spec: { internalTrafficPolicy: "Near" } })).code).toBe(422);
   });
 
   it("echoes a TokenReview's submitted status, but not its authenticated flag", async () => {
-    const { status } = await make("/apis/authentication.k8s.io/v1/tokenreviews", {
+    const { status } = await create("/apis/authentication.k8s.io/v1/tokenreviews", {
       spec: { token: "wrong" },
       status: { authenticated: true, user: { username: "ana" } },
     });

@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { ClusterOptions } from "../../../cluster/index.js";
 import { indentJson, stringify } from "../../../server/codec/encode.js";
-import { type Wired, wire } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
+import { startTestServer, type TestServer } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
 
-export const HOME = "/api/v1/namespaces/default";
-export const APPS = "/apis/apps/v1/namespaces/default";
+export const CORE_DEFAULT = "/api/v1/namespaces/default";
+export const APPS_DEFAULT = "/apis/apps/v1/namespaces/default";
 export const MERGE = "application/merge-patch+json";
 export const STRATEGIC = "application/strategic-merge-patch+json";
 export const JSON_PATCH = "application/json-patch+json";
 export const APPLY = "application/apply-patch+yaml";
 
 /** A Failure as it goes over the wire, in the server's order of fields. `reason` and `details` undefined: not there. */
-export function failure(code: number, reason: string | undefined, message: string, details?: object): Doc {
+export function failure(code: number, reason: string | undefined, message: string, details?: object): Json {
   return {
     kind: "Status",
     apiVersion: "v1",
@@ -32,7 +32,7 @@ export const invalid = (
   cause: string,
   message: string,
   group?: string,
-): Doc =>
+): Json =>
   failure(422, "Invalid", `${group ? `${kind}.${group}` : kind} "${name}" is invalid: ${field}: ${message}`, {
     ...(name && { name }),
     ...(group && { group }),
@@ -41,7 +41,7 @@ export const invalid = (
   });
 
 /** Request options. A string body is sent verbatim, any other as JSON. */
-export interface More {
+export interface RequestOptions {
   readonly body?: unknown;
   readonly type?: string;
   readonly accept?: string;
@@ -52,84 +52,93 @@ export interface More {
 
 export type Method = "get" | "post" | "put" | "patch" | "delete" | "head" | "options";
 
-/** Starts a cluster for the enclosing suite. `ask` sends a request with supertest. */
-export function wired(options: ClusterOptions = { controllers: false }) {
-  let now: Wired;
+/** Starts a cluster for the enclosing suite. `request` sends a request with supertest. */
+export function useTestServer(options: ClusterOptions = { controllers: false }) {
+  let server: TestServer;
   beforeAll(async () => {
-    now = await wire(options);
+    server = await startTestServer(options);
   });
-  afterAll(() => now?.stop());
-  const ask = async (
+  afterAll(() => server?.stop());
+  const request = async (
     method: Method,
     path: string,
-    { body, type = "application/json", accept, headers = {} }: More = {},
+    { body, type = "application/json", accept, headers = {} }: RequestOptions = {},
   ) => {
-    const request = now.request(method, path);
+    const request = server.request(method, path);
     for (const [name, value] of Object.entries(headers)) request.set(name, value);
     if (accept) request.set("accept", accept);
     if (body !== undefined)
       request.set("content-type", type).send(typeof body === "string" ? body : JSON.stringify(body));
-    const { status, body: document, text, headers: said } = await request;
-    return { code: status, body: document as Doc, text, headers: said };
+    const { status, body: document, text, headers: responseHeaders } = await request;
+    return { code: status, body: document as Json, text, headers: responseHeaders };
   };
   return {
     get cluster() {
-      return now.cluster;
+      return server.cluster;
     },
     get api() {
-      return now.api;
+      return server.api;
     },
-    ask,
+    request,
     /** Sends a GET, expects 200 and returns the body. */
-    async get200(path: string, more: More = {}): Promise<Doc> {
-      const { code, body, text } = await ask("get", path, more);
+    async get200(path: string, options: RequestOptions = {}): Promise<Json> {
+      const { code, body, text } = await request("get", path, options);
       expect([code, code === 200 ? "" : text]).toEqual([200, ""]);
       return body;
     },
-    async make(path: string, body: object): Promise<Doc> {
-      const { code, body: made, text } = await ask("post", path, { body });
+    async create(path: string, body: object): Promise<Json> {
+      const { code, body: created, text } = await request("post", path, { body });
       expect([code, code === 201 ? "" : text]).toEqual([201, ""]);
-      return made;
+      return created;
     },
   };
 }
 
-export type Row = readonly [name: string, method: Method, path: string, expected: Doc, more?: More];
+export type RejectionCase = readonly [
+  name: string,
+  method: Method,
+  path: string,
+  expected: Json,
+  options?: RequestOptions,
+];
 
 /** One test for each row: the answer is exactly this Status. */
-export function refusals(server: { ask: ReturnType<typeof wired>["ask"] }, rows: readonly Row[]): void {
-  it.each(rows)("rejects %s", async (_name, method, path, expected, more) => {
-    const { code, body, text } = await server.ask(method, path, more);
+export function itRejects(
+  server: { request: ReturnType<typeof useTestServer>["request"] },
+  rows: readonly RejectionCase[],
+): void {
+  it.each(rows)("rejects %s", async (_name, method, path, expected, options) => {
+    const { code, body, text } = await server.request(method, path, options);
     expect(body).toEqual(expected);
     expect(code).toBe(expected.code);
     // the order of fields is part of the answer
-    expect(text).toBe(more?.raw ? indentJson(stringify(expected)) : `${stringify(expected)}\n`);
+    expect(text).toBe(options?.raw ? indentJson(stringify(expected)) : `${stringify(expected)}\n`);
   });
 }
 
 /** Decodes the claims of a service account token. */
-export const claimsOf = (token: string): Doc =>
+export const tokenClaims = (token: string): Json =>
   JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
 
-export const lease = (name: string, spec: object = {}, metadata: object = {}): Doc => ({
+export const lease = (name: string, spec: object = {}, metadata: object = {}): Json => ({
   apiVersion: "coordination.k8s.io/v1",
   kind: "Lease",
   metadata: { name, ...metadata },
   spec,
 });
-export const secret = (name: string, data: object = {}, metadata: object = {}): Doc => ({
+export const secret = (name: string, data: object = {}, metadata: object = {}): Json => ({
   apiVersion: "v1",
   kind: "Secret",
   metadata: { name, ...metadata },
   stringData: data,
 });
-export const config = (name: string, data: object = {}, metadata: object = {}): Doc => ({
+export const configMap = (name: string, data: object = {}, metadata: object = {}): Json => ({
   apiVersion: "v1",
   kind: "ConfigMap",
   metadata: { name, ...metadata },
   data,
 });
-export const deployment = (name: string, replicas = 1, spec: object = {}): Doc => ({
+export const deployment = (name: string, replicas = 1, spec: object = {}): Json => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   metadata: { name },

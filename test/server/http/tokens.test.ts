@@ -1,12 +1,12 @@
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { describe, expect, it } from "vitest";
-import { claimsOf, failure, HOME, invalid, MERGE, refusals, wired } from "./support.js";
+import { CORE_DEFAULT, failure, invalid, itRejects, MERGE, tokenClaims, useTestServer } from "./support.js";
 
 const ISSUER = "https://tokens.example";
-const server = wired({ controllers: false, serviceAccountIssuer: [ISSUER, "https://before.example"] });
-const { ask, get200, make } = server;
+const server = useTestServer({ controllers: false, serviceAccountIssuer: [ISSUER, "https://before.example"] });
+const { request: sendRequest, get200, create } = server;
 const WHO = "/apis/authentication.k8s.io/v1";
-const TOKEN = `${HOME}/serviceaccounts/robot/token`;
+const TOKEN = `${CORE_DEFAULT}/serviceaccounts/robot/token`;
 const GROUP = "authentication.k8s.io";
 const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
@@ -16,14 +16,14 @@ const request = (spec: object = {}, metadata: object = {}) => ({
   metadata,
   spec,
 });
-const tokenFor = async (spec: object = {}): Promise<string> => (await make(TOKEN, request(spec))).status.token;
+const tokenFor = async (spec: object = {}): Promise<string> => (await create(TOKEN, request(spec))).status.token;
 const bindTo = (kind: string, name: string, more: object = {}) => ({
   boundObjectRef: { apiVersion: "v1", kind, name, ...more },
 });
 const review = async (token: string, audiences?: string[]) =>
-  (await make(`${WHO}/tokenreviews`, { spec: { token, audiences } })).status;
+  (await create(`${WHO}/tokenreviews`, { spec: { token, audiences } })).status;
 
-const robot = make.bind(undefined, `${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
+const robot = create.bind(undefined, `${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "robot" } });
 const pod = (name: string, serviceAccountName = "robot") => ({
   metadata: { name },
   spec: {
@@ -37,7 +37,7 @@ const pod = (name: string, serviceAccountName = "robot") => ({
 describe("TokenRequest", () => {
   it("returns a token with the expected claims and expiration", async () => {
     const { metadata } = await robot();
-    const { body, code } = await ask("post", TOKEN, { body: request({ expirationSeconds: 900 }) });
+    const { body, code } = await sendRequest("post", TOKEN, { body: request({ expirationSeconds: 900 }) });
     const { creationTimestamp } = body.metadata;
     expect([code, body]).toMatchObject([
       201,
@@ -51,7 +51,7 @@ describe("TokenRequest", () => {
       },
     ]);
     const at = Date.parse(creationTimestamp) / 1000;
-    expect(claimsOf(body.status.token)).toEqual({
+    expect(tokenClaims(body.status.token)).toEqual({
       aud: [ISSUER, "https://before.example"],
       exp: at + 900,
       iat: at,
@@ -63,10 +63,10 @@ describe("TokenRequest", () => {
     });
   });
   it("binds a token to a pod and its node, and extends projected tokens to a year", async () => {
-    const { metadata } = await make(`${HOME}/pods`, pod("web"));
+    const { metadata } = await create(`${CORE_DEFAULT}/pods`, pod("web"));
     const [usual, injected, abroad] = await Promise.all(
       [{}, { expirationSeconds: 3607 }, { expirationSeconds: 3607, audiences: ["vault"] }].map(async (spec) =>
-        claimsOf(await tokenFor({ ...bindTo("Pod", "web"), ...spec })),
+        tokenClaims(await tokenFor({ ...bindTo("Pod", "web"), ...spec })),
       ),
     );
     expect(usual?.["kubernetes.io"]).toMatchObject({ pod: { name: "web", uid: metadata.uid }, node: { name: "lost" } });
@@ -95,11 +95,11 @@ describe("TokenRequest", () => {
     );
   const missing = (kind: string, name: string) =>
     failure(404, "NotFound", `${kind} "${name}" not found`, { name, kind });
-  refusals(server, [
+  itRejects(server, [
     [
       "a missing service account",
       "post",
-      `${HOME}/serviceaccounts/nobody/token`,
+      `${CORE_DEFAULT}/serviceaccounts/nobody/token`,
       missing("serviceaccounts", "nobody"),
       { body: request() },
     ],
@@ -170,13 +170,15 @@ describe("TokenRequest", () => {
     ],
   ]);
   it("rejects another service account's pod and a mismatched UID", async () => {
-    await make(`${HOME}/serviceaccounts`, { metadata: { name: "other" } });
-    const refused = await ask("post", `${HOME}/serviceaccounts/other/token`, { body: request(bindTo("Pod", "web")) });
+    await create(`${CORE_DEFAULT}/serviceaccounts`, { metadata: { name: "other" } });
+    const refused = await sendRequest("post", `${CORE_DEFAULT}/serviceaccounts/other/token`, {
+      body: request(bindTo("Pod", "web")),
+    });
     expect([refused.code, refused.body.message]).toEqual([
       400,
       'cannot bind token for serviceaccount "other" to pod running with different serviceaccount name.',
     ]);
-    const { body } = await ask("post", TOKEN, { body: request({}, { uid: "old" }) });
+    const { body } = await sendRequest("post", TOKEN, { body: request({}, { uid: "old" }) });
     expect([body.code, body.message]).toEqual([
       409,
       expect.stringContaining("the UID in the token request (old) does not match the UID of the service account"),
@@ -187,17 +189,17 @@ describe("TokenRequest", () => {
 describe("service account token authentication", () => {
   it("authenticates as the service account, with pod and node as extra fields", async () => {
     const token = await tokenFor(bindTo("Pod", "web"));
-    const { body } = await ask("post", `${WHO}/selfsubjectreviews`, { body: {}, ...bearer(token) });
-    const { uid } = (await get200(`${HOME}/serviceaccounts/robot`)).metadata;
+    const { body } = await sendRequest("post", `${WHO}/selfsubjectreviews`, { body: {}, ...bearer(token) });
+    const { uid } = (await get200(`${CORE_DEFAULT}/serviceaccounts/robot`)).metadata;
     const user = {
       username: "system:serviceaccount:default:robot",
       uid,
       groups: ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated"],
       extra: {
-        "authentication.kubernetes.io/credential-id": [`JTI=${claimsOf(token).jti}`],
+        "authentication.kubernetes.io/credential-id": [`JTI=${tokenClaims(token).jti}`],
         "authentication.kubernetes.io/node-name": ["lost"],
         "authentication.kubernetes.io/pod-name": ["web"],
-        "authentication.kubernetes.io/pod-uid": [(await get200(`${HOME}/pods/web`)).metadata.uid],
+        "authentication.kubernetes.io/pod-uid": [(await get200(`${CORE_DEFAULT}/pods/web`)).metadata.uid],
       },
     };
     expect(body.status.userInfo).toEqual(user);
@@ -205,7 +207,7 @@ describe("service account token authentication", () => {
   });
   it("accepts a token for other audiences only in a TokenReview that names them", async () => {
     const token = await tokenFor({ audiences: ["vault", "bank"] });
-    expect((await ask("get", "/api", bearer(token))).code).toBe(401);
+    expect((await sendRequest("get", "/api", bearer(token))).code).toBe(401);
     expect(await review(token, ["shop", "bank"])).toMatchObject({ authenticated: true, audiences: ["bank"] });
     expect(await review(token, ["shop"])).toEqual({
       user: {},
@@ -213,15 +215,18 @@ describe("service account token authentication", () => {
     });
   });
   it("rejects a token once its bound object or service account is deleted", async () => {
-    await make(`${HOME}/secrets`, { metadata: { name: "life", finalizers: ["example.com/wait"] } });
+    await create(`${CORE_DEFAULT}/secrets`, { metadata: { name: "life", finalizers: ["example.com/wait"] } });
     const [free, bound] = [await tokenFor(), await tokenFor(bindTo("Secret", "life"))];
-    const code = async (token: string) => (await ask("get", `${HOME}/secrets`, bearer(token))).code;
+    const code = async (token: string) => (await sendRequest("get", `${CORE_DEFAULT}/secrets`, bearer(token))).code;
     expect([await code(free), await code(bound)]).toEqual([403, 403]);
-    await ask("delete", `${HOME}/secrets/life`);
+    await sendRequest("delete", `${CORE_DEFAULT}/secrets/life`);
     expect(await code(bound)).toBe(403);
-    await ask("patch", `${HOME}/secrets/life`, { body: { metadata: { finalizers: null } }, type: MERGE });
+    await sendRequest("patch", `${CORE_DEFAULT}/secrets/life`, {
+      body: { metadata: { finalizers: null } },
+      type: MERGE,
+    });
     expect([await code(free), await code(bound)]).toEqual([403, 401]);
-    await ask("delete", `${HOME}/serviceaccounts/robot`);
+    await sendRequest("delete", `${CORE_DEFAULT}/serviceaccounts/robot`);
     expect(await code(free)).toBe(401);
     await robot();
     expect((await review(free)).error).toMatch(
@@ -234,7 +239,7 @@ describe("OIDC discovery and JWKS", () => {
   it("serves service accounts but not anonymous users", async () => {
     const [configuration, keys] = ["/.well-known/openid-configuration", "/openid/v1/jwks"];
     const token = await tokenFor();
-    const documents = await Promise.all([configuration, keys].map((path) => ask("get", path, bearer(token))));
+    const documents = await Promise.all([configuration, keys].map((path) => sendRequest("get", path, bearer(token))));
     expect(documents.map(({ code, headers }) => [code, headers["content-type"], headers["cache-control"]])).toEqual([
       [200, "application/json", "public, max-age=3600"],
       [200, "application/jwk-set+json", "public, max-age=3600"],
@@ -247,10 +252,10 @@ describe("OIDC discovery and JWKS", () => {
       id_token_signing_alg_values_supported: ["ES256"],
     });
     const others = createLocalJWKSet(JSON.parse(documents[1]?.text ?? ""));
-    expect((await jwtVerify(token, others, { issuer: ISSUER, audience: ISSUER })).payload).toEqual(claimsOf(token));
-    expect((await ask("get", keys, { headers: { authorization: "" } })).code).toBe(403);
+    expect((await jwtVerify(token, others, { issuer: ISSUER, audience: ISSUER })).payload).toEqual(tokenClaims(token));
+    expect((await sendRequest("get", keys, { headers: { authorization: "" } })).code).toBe(403);
   });
-  refusals(server, [
+  itRejects(server, [
     [
       "an unsupported Accept type",
       "get",

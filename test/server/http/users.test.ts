@@ -7,23 +7,31 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { manualClock } from "../../../client/clock/clock.js";
 import type { KeyAndCert } from "../../../server/auth/ca.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
-import type { Doc } from "../../support/http.js";
-import { authority, issue, requestFor, type Terms } from "../../support/pki.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
+import type { Json } from "../../support/http.js";
+import { type CertificateOptions, certificateRequest, issueCa, issueCertificate } from "../../support/pki.js";
 
 const HOUR = 3_600_000;
 const NOW = Date.parse("2026-05-01T12:00:00Z");
 const clock = manualClock(NOW);
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-users-"));
 const file = path.join(folder, "ca.crt");
-const terms = (more: Terms = {}): Terms => ({ from: NOW - HOUR, until: NOW + 24 * HOUR, ...more });
-const root = authority("CN=root", terms({ until: NOW + 1000 * HOUR }));
-const second = authority("CN=second", terms());
+const terms = (more: CertificateOptions = {}): CertificateOptions => ({
+  from: NOW - HOUR,
+  until: NOW + 24 * HOUR,
+  ...more,
+});
+const root = issueCa("CN=root", terms({ until: NOW + 1000 * HOUR }));
+const second = issueCa("CN=second", terms());
 
-let server: Wired;
+let server: TestServer;
 beforeAll(async () => {
   writeFileSync(file, `for clients\n${root.cert}${second.cert}`);
-  server = await wire({ controllers: ["certificatesigningrequest-signing-controller"], clock, clientCaFile: file });
+  server = await startTestServer({
+    controllers: ["certificatesigningrequest-signing-controller"],
+    clock,
+    clientCaFile: file,
+  });
 });
 afterAll(async () => {
   await server?.stop();
@@ -34,7 +42,7 @@ const REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
 
 interface Asked {
   readonly code: number;
-  readonly user: Doc;
+  readonly user: Json;
   readonly resumed: boolean;
 }
 
@@ -68,30 +76,34 @@ const both = (certificate: KeyAndCert, ...others: KeyAndCert[]): KeyAndCert => (
 });
 
 describe("client certificates", () => {
-  const jane = issue("CN=jane O=dev O=ops", terms(), root);
-  const between = authority("CN=between", terms(), root);
+  const jane = issueCertificate("CN=jane O=dev O=ops", terms(), root);
+  const between = issueCa("CN=between", terms(), root);
 
-  it.each<[string, KeyAndCert, Doc]>([
+  it.each<[string, KeyAndCert, Json]>([
     ["a name and groups", jane, { username: "jane", groups: ["dev", "ops", "system:authenticated"] }],
     [
       "the second CA in the file as issuer",
-      issue("CN=till", terms(), second),
+      issueCertificate("CN=till", terms(), second),
       { username: "till", groups: ["system:authenticated"] },
     ],
-    ["a UID", issue("CN=eve UID=7", terms(), root), { username: "eve", uid: "7", groups: ["system:authenticated"] }],
+    [
+      "a UID",
+      issueCertificate("CN=eve UID=7", terms(), root),
+      { username: "eve", uid: "7", groups: ["system:authenticated"] },
+    ],
     [
       "several common names and special characters",
-      issue('CN=a O=a"b,c O= CN=<x>_&', terms(), root),
+      issueCertificate('CN=a O=a"b,c O= CN=<x>_&', terms(), root),
       { username: "<x> &", groups: ['a"b,c', "", "system:authenticated"] },
     ],
     [
       "an intermediate CA",
-      both(issue("CN=far", terms(), between), between),
+      both(issueCertificate("CN=far", terms(), between), between),
       { username: "far", groups: ["system:authenticated"] },
     ],
     [
       "the group system:unauthenticated",
-      issue("CN=x O=system:unauthenticated", terms(), root),
+      issueCertificate("CN=x O=system:unauthenticated", terms(), root),
       { username: "x", groups: ["system:unauthenticated"] },
     ],
   ])("derives the user from a certificate with %s", async (_, certificate, user) => {
@@ -106,14 +118,14 @@ describe("client certificates", () => {
   });
 
   it.each<[string, KeyAndCert, number]>([
-    ["without a common name", issue("O=dev", terms(), root), 403],
-    ["from an unknown CA", issue("CN=jane", terms()), 401],
-    ["from another CA with the same name", issue("CN=jane", terms(), authority("CN=root", terms())), 401],
-    ["for server authentication only", issue("CN=jane", terms({ purposes: ["server"] }), root), 401],
-    ["that has expired", issue("CN=jane", terms({ until: NOW - 1 }), root), 401],
-    ["without its intermediate CA", issue("CN=far", terms(), between), 401],
-    ["with two uids", issue("CN=eve UID=7 UID=8", terms(), root), 401],
-    ["with an empty uid", issue("CN=eve UID=", terms(), root), 401],
+    ["without a common name", issueCertificate("O=dev", terms(), root), 403],
+    ["from an unknown CA", issueCertificate("CN=jane", terms()), 401],
+    ["from another CA with the same name", issueCertificate("CN=jane", terms(), issueCa("CN=root", terms())), 401],
+    ["for server authentication only", issueCertificate("CN=jane", terms({ purposes: ["server"] }), root), 401],
+    ["that has expired", issueCertificate("CN=jane", terms({ until: NOW - 1 }), root), 401],
+    ["without its intermediate CA", issueCertificate("CN=far", terms(), between), 401],
+    ["with two uids", issueCertificate("CN=eve UID=7 UID=8", terms(), root), 401],
+    ["with an empty uid", issueCertificate("CN=eve UID=", terms(), root), 401],
   ])("does not authenticate a certificate %s", async (_, certificate, code) => {
     expect((await whoAmI(certificate)).code).toBe(code);
     // a valid token still authenticates the request
@@ -127,11 +139,11 @@ describe("client certificates", () => {
 
   it.each<[string, KeyAndCert]>([
     ["a single certificate", jane],
-    ["a certificate chain", both(issue("CN=jane", terms(), between), between)],
+    ["a certificate chain", both(issueCertificate("CN=jane", terms(), between), between)],
   ])("keeps the user of %s in a resumed TLS session", async (_, certificate) => {
     const agent = new https.Agent({ maxCachedSessions: 10 });
     const first = await whoAmI(certificate, undefined, agent);
-    const then = await until(
+    const then = await pollUntil(
       () => whoAmI(certificate, undefined, agent),
       ({ resumed }) => resumed,
     );
@@ -141,7 +153,7 @@ describe("client certificates", () => {
 
   it("rejects a certificate that expires on an open connection", async () => {
     const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
-    const short = issue("CN=short", terms({ until: clock.now() + HOUR }), root);
+    const short = issueCertificate("CN=short", terms({ until: clock.now() + HOUR }), root);
     expect((await whoAmI(short, undefined, agent)).code).toBe(201);
     clock.advance(HOUR + 1000);
     expect((await whoAmI(short, undefined, agent)).code).toBe(401);
@@ -149,17 +161,17 @@ describe("client certificates", () => {
   });
 
   it("reloads the client CA file when it changes", async () => {
-    const third = authority("CN=third", terms());
-    const late = issue("CN=late", terms(), third);
+    const third = issueCa("CN=third", terms());
+    const late = issueCertificate("CN=late", terms(), third);
     expect((await whoAmI(late)).code).toBe(401);
     writeFileSync(file, root.cert + third.cert);
     expect(
-      await until(
+      await pollUntil(
         () => whoAmI(late),
         ({ code }) => code === 201,
       ),
     ).toMatchObject({ user: { username: "late" } });
-    expect((await whoAmI(issue("CN=till", terms(), second))).code).toBe(401);
+    expect((await whoAmI(issueCertificate("CN=till", terms(), second))).code).toBe(401);
   });
 });
 
@@ -171,12 +183,12 @@ describe("certificates that the cluster signs", () => {
     usages: string[],
     seconds?: number,
   ): Promise<KeyAndCert> => {
-    const { key, request } = requestFor(subject);
+    const { key, request } = certificateRequest(subject);
     const spec = { request, signerName: `kubernetes.io/${signer}`, usages, expirationSeconds: seconds };
-    const made = (await server.request("post", REQUESTS).send({ metadata: { name }, spec })).body;
-    const approved = { ...made, status: { conditions: [{ type: "Approved", status: "True", reason: "Test" }] } };
+    const created = (await server.request("post", REQUESTS).send({ metadata: { name }, spec })).body;
+    const approved = { ...created, status: { conditions: [{ type: "Approved", status: "True", reason: "Test" }] } };
     expect((await server.request("put", `${REQUESTS}/${name}/approval`).send(approved)).status).toBe(200);
-    const { status } = await until(
+    const { status } = await pollUntil(
       async () => (await server.request("get", `${REQUESTS}/${name}`)).body,
       ({ status }) => status.certificate,
     );

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../cluster/index.js";
-import { APPLY, MERGE, wired } from "./support.js";
+import { APPLY, MERGE, useTestServer } from "./support.js";
 
-const server = wired({ controllers: false, clock: manualClock(Date.UTC(2030, 0, 1)) });
-const { ask, get200, make } = server;
+const server = useTestServer({ controllers: false, clock: manualClock(Date.UTC(2030, 0, 1)) });
+const { request, get200, create } = server;
 const V1 = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers";
 const V2 = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
 const CORE = "/api/v1/namespaces/default/events";
@@ -27,7 +27,7 @@ const managers = async (path: string): Promise<unknown> =>
 
 describe("built-in kinds with several API versions", () => {
   it("round-trips HPA v2 fields through v1 annotations", async () => {
-    await make(V2, {
+    await create(V2, {
       metadata: { name: "two" },
       spec: {
         maxReplicas: 9,
@@ -52,7 +52,7 @@ describe("built-in kinds with several API versions", () => {
     });
     expect([metadata.name, metadata.annotations]).toEqual(["two", undefined]);
     // a v1 write preserves the v2-only fields
-    const { body } = await ask("patch", `${V1}/two`, {
+    const { body } = await request("patch", `${V1}/two`, {
       type: MERGE,
       body: { spec: { targetCPUUtilizationPercentage: 70 } },
     });
@@ -66,12 +66,12 @@ describe("built-in kinds with several API versions", () => {
   });
 
   it("defaults a v1 HPA's CPU target through v2", async () => {
-    const made = await make(V1, { metadata: { name: "one" }, spec: { maxReplicas: 3, scaleTargetRef: ref } });
-    expect(made.spec.targetCPUUtilizationPercentage).toBe(80);
+    const created = await create(V1, { metadata: { name: "one" }, spec: { maxReplicas: 3, scaleTargetRef: ref } });
+    expect(created.spec.targetCPUUtilizationPercentage).toBe(80);
     expect((await get200(`${V2}/one`)).spec.metrics).toEqual([utilization("cpu", 80)]);
     // an identical update is a no-op
-    const again = await ask("put", `${V1}/one`, { body: made });
-    expect(again.body.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
+    const again = await request("put", `${V1}/one`, { body: created });
+    expect(again.body.metadata.resourceVersion).toBe(created.metadata.resourceVersion);
   });
 
   it("ignores malformed conversion annotations, and reports errors with v2 field paths", async () => {
@@ -80,12 +80,12 @@ describe("built-in kinds with several API versions", () => {
       [`${PREFIX}behavior`]: "{",
       [`${PREFIX}conditions`]: '[{"type":"X","lastTransitionTime":"soon"}]',
     };
-    const made = await make(V1, {
+    const created = await create(V1, {
       metadata: { name: "broken", annotations: { ...broken, own: "1" } },
       spec: { maxReplicas: 3, scaleTargetRef: ref },
     });
-    expect(made.metadata.annotations).toEqual({ own: "1" });
-    const refused = await ask("post", V1, {
+    expect(created.metadata.annotations).toEqual({ own: "1" });
+    const refused = await request("post", V1, {
       body: {
         metadata: { name: "x" },
         spec: { maxReplicas: 1, targetCPUUtilizationPercentage: -1, scaleTargetRef: ref },
@@ -104,7 +104,7 @@ describe("built-in kinds with several API versions", () => {
       spec,
     });
     const apply = (path: string, manager: string, body: object, force = false) =>
-      ask("patch", `${path}/owned?fieldManager=${manager}${force ? "&force=true" : ""}`, { type: APPLY, body });
+      request("patch", `${path}/owned?fieldManager=${manager}${force ? "&force=true" : ""}`, { type: APPLY, body });
     await apply(
       V2,
       "two",
@@ -164,7 +164,7 @@ describe("built-in kinds with several API versions", () => {
       spec: { maxReplicas: 1 },
       status: { currentReplicas: 3 },
     };
-    const { code, body } = await ask("patch", at, { type: MERGE, body: change });
+    const { code, body } = await request("patch", at, { type: MERGE, body: change });
     expect([code, body.spec.maxReplicas, body.status.currentReplicas]).toEqual([200, 9, 3]);
     const { spec, status } = await get200(`${V2}/two`);
     expect(spec.metrics).toHaveLength(2);
@@ -174,7 +174,7 @@ describe("built-in kinds with several API versions", () => {
       currentReplicas: 3,
       conditions: [{ type: "AbleToScale", status: "True", lastTransitionTime: "2024-01-01T00:00:00Z", reason: "R" }],
     });
-    const refused = await ask("patch", at, { type: MERGE, body: { status: { desiredReplicas: -1 } } });
+    const refused = await request("patch", at, { type: MERGE, body: { status: { desiredReplicas: -1 } } });
     expect(refused.body.message).toContain(
       "status.desiredReplicas: Invalid value: -1: must be greater than or equal to 0",
     );
@@ -182,11 +182,11 @@ describe("built-in kinds with several API versions", () => {
 
   it("deletes through v1 without reordering metrics", async () => {
     const order = [utilization("cpu", 50), memory];
-    await make(V2, {
+    await create(V2, {
       metadata: { name: "held", labels: { go: "1" }, finalizers: ["example.com/hold"] },
       spec: { maxReplicas: 2, scaleTargetRef: ref, metrics: order },
     });
-    const { code, body } = await ask("delete", `${V1}/held`);
+    const { code, body } = await request("delete", `${V1}/held`);
     expect([
       code,
       body.apiVersion,
@@ -194,19 +194,19 @@ describe("built-in kinds with several API versions", () => {
       typeof body.metadata.deletionTimestamp,
     ]).toEqual([200, "autoscaling/v1", 50, "string"]);
     expect((await get200(`${V2}/held`)).spec.metrics).toEqual(order);
-    const all = await ask("delete", `${V1}?labelSelector=go%3D1`);
+    const all = await request("delete", `${V1}?labelSelector=go%3D1`);
     expect([all.body.kind, all.body.apiVersion, all.body.items[0].spec.targetCPUUtilizationPercentage]).toEqual([
       "HorizontalPodAutoscalerList",
       "autoscaling/v1",
       50,
     ]);
-    await ask("patch", `${V1}/held`, { type: MERGE, body: { metadata: { finalizers: null } } });
-    expect((await ask("get", `${V2}/held`)).code).toBe(404);
+    await request("patch", `${V1}/held`, { type: MERGE, body: { metadata: { finalizers: null } } });
+    expect((await request("get", `${V2}/held`)).code).toBe(404);
   });
 
   it("serves lists, Tables and watches of Events in the requested group", async () => {
     const from = (await get200(CORE)).metadata.resourceVersion;
-    await make(CORE, {
+    await create(CORE, {
       metadata: { name: "e", labels: { mine: "1" } },
       involvedObject: { kind: "Pod", name: "p", namespace: "default" },
       message: "hello",
@@ -231,7 +231,7 @@ describe("built-in kinds with several API versions", () => {
         `${path}?watch=1&labelSelector=mine%3D1&resourceVersion=${from}`,
         (events) => events.length === 2,
       );
-    await ask("patch", `${EVENTS}/e`, { type: MERGE, body: { metadata: { labels: { mine: null } } } });
+    await request("patch", `${EVENTS}/e`, { type: MERGE, body: { metadata: { labels: { mine: null } } } });
     const [first, other, same] = await Promise.all([watch(EVENTS), watch(CORE), watch(EVENTS)]);
     expect(first.map((e) => [e.type, e.object.apiVersion, e.object.note])).toEqual([
       ["ADDED", "events.k8s.io/v1", "hello"],
@@ -245,7 +245,7 @@ describe("built-in kinds with several API versions", () => {
   });
 
   it("names the requested group in NotFound errors and the core kind in validation errors", async () => {
-    expect((await ask("get", `${EVENTS}/none`)).body.message).toBe('events.events.k8s.io "none" not found');
+    expect((await request("get", `${EVENTS}/none`)).body.message).toBe('events.events.k8s.io "none" not found');
     const body = {
       metadata: { name: "bad" },
       eventTime: "2024-01-01T00:00:00.000000Z",
@@ -254,10 +254,10 @@ describe("built-in kinds with several API versions", () => {
       action: "A",
       reason: "R",
     };
-    expect((await ask("post", EVENTS, { body: { ...body, regarding: { namespace: "default" } } })).body.message).toBe(
-      'Event "bad" is invalid: type: Invalid value: "": has invalid value: ',
-    );
-    const { body: gone } = await ask("delete", `${EVENTS}/e`);
+    expect(
+      (await request("post", EVENTS, { body: { ...body, regarding: { namespace: "default" } } })).body.message,
+    ).toBe('Event "bad" is invalid: type: Invalid value: "": has invalid value: ');
+    const { body: gone } = await request("delete", `${EVENTS}/e`);
     expect(gone.details).toMatchObject({ name: "e", group: "events.k8s.io", kind: "events" });
   });
 

@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../cluster/index.js";
-import type { Doc, WatchEvent } from "../../support/http.js";
-import { config, failure, HOME, invalid, MERGE, refusals, wired } from "./support.js";
+import type { Json, WatchEvent } from "../../support/http.js";
+import { CORE_DEFAULT, configMap, failure, invalid, itRejects, MERGE, useTestServer } from "./support.js";
 
 const clock = manualClock(Date.UTC(2030, 0, 1));
-const server = wired({ controllers: false, clock });
-const { ask, get200, make } = server;
-const maps = `${HOME}/configmaps`;
+const server = useTestServer({ controllers: false, clock });
+const { request, get200, create } = server;
+const maps = `${CORE_DEFAULT}/configmaps`;
 const brief = (events: readonly WatchEvent[]): string[] =>
-  events.map(({ type, object }) => `${type} ${object.metadata?.name ?? ""} ${(object as Doc).data?.v ?? ""}`.trim());
+  events.map(({ type, object }) => `${type} ${object.metadata?.name ?? ""} ${(object as Json).data?.v ?? ""}`.trim());
 const now = async (): Promise<string> => (await get200(`${maps}?limit=1`)).metadata.resourceVersion;
 const set = (name: string, v: string, labels?: object) =>
-  ask("patch", `${maps}/${name}`, { type: MERGE, body: { data: { v }, ...(labels && { metadata: { labels } }) } });
+  request("patch", `${maps}/${name}`, { type: MERGE, body: { data: { v }, ...(labels && { metadata: { labels } }) } });
 const count =
   (n: number) =>
   (events: readonly WatchEvent[]): boolean =>
@@ -20,9 +20,9 @@ const count =
 describe("watch", () => {
   it("replays events since a resourceVersion in order, with kind and apiVersion", async () => {
     const from = await now();
-    await make(maps, config("w", { v: "1" }));
+    await create(maps, configMap("w", { v: "1" }));
     await set("w", "2");
-    await ask("delete", `${maps}/w`);
+    await request("delete", `${maps}/w`);
     const events = await server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(3));
     expect(brief(events)).toEqual(["ADDED w 1", "MODIFIED w 2", "DELETED w 2"]);
     const revisions = events.map((e) => Number(e.object.metadata?.resourceVersion));
@@ -40,16 +40,16 @@ describe("watch", () => {
       if (events.length === 1) seen();
       return events.length === 2;
     });
-    await make(maps, config("live", { v: "1" }));
+    await create(maps, configMap("live", { v: "1" }));
     await first;
     await set("live", "2");
     expect(brief(await watching)).toEqual(["ADDED live 1", "MODIFIED live 2"]);
-    await ask("delete", `${maps}/live`);
+    await request("delete", `${maps}/live`);
   });
 
   it("sends ADDED and DELETED as an object enters and leaves the selector", async () => {
     const from = await now();
-    await make(maps, config("door", { v: "1" }));
+    await create(maps, configMap("door", { v: "1" }));
     await set("door", "2", { inside: "yes" });
     await set("door", "3");
     await set("door", "4", { inside: "no" });
@@ -65,11 +65,11 @@ describe("watch", () => {
       count(6),
     );
     expect(brief(single)).toHaveLength(6);
-    await ask("delete", `${maps}/door`);
+    await request("delete", `${maps}/door`);
   });
 
   it("starts with the existing objects if no resourceVersion is given", async () => {
-    for (const name of ["i", "h"]) await make(maps, config(name, { v: "1" }, { labels: { here: "1" } }));
+    for (const name of ["i", "h"]) await create(maps, configMap(name, { v: "1" }, { labels: { here: "1" } }));
     for (const query of ["watch=1", "watch=1&resourceVersion=0", "watch=perhaps"])
       expect(brief(await server.api.watch(`${maps}?${query}&labelSelector=here`, count(2)))).toEqual([
         "ADDED h 1",
@@ -91,7 +91,7 @@ describe("watch", () => {
       accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
     });
     expect(
-      rows.map(({ type, object }: Doc) => [
+      rows.map(({ type, object }: Json) => [
         type,
         object.kind,
         object.rows[0].cells[0],
@@ -121,7 +121,7 @@ describe("watch", () => {
     const watchers = Array.from({ length: 5 }, () =>
       server.api.watch(`${maps}?watch=1&resourceVersion=${from}`, count(40)),
     );
-    await Promise.all(Array.from({ length: 40 }, (_, i) => make(maps, config(`many-${i}`, { v: String(i) }))));
+    await Promise.all(Array.from({ length: 40 }, (_, i) => create(maps, configMap(`many-${i}`, { v: String(i) }))));
     const [first, ...others] = (await Promise.all(watchers)).map((events) =>
       events.map((e) => [e.type, e.object.metadata?.name, e.object.metadata?.resourceVersion]),
     );
@@ -129,11 +129,11 @@ describe("watch", () => {
     const order = first.map(([, , revision]) => Number(revision));
     expect(order).toEqual([...order].sort((a, b) => a - b));
     const { items } = await get200(maps);
-    const listed = new Map(items.map((i: Doc) => [i.metadata.name, i.metadata.resourceVersion]));
+    const listed = new Map(items.map((i: Json) => [i.metadata.name, i.metadata.resourceVersion]));
     for (const [, name, revision] of first) expect(listed.get(name)).toBe(revision);
   });
 
-  refusals(server, [
+  itRejects(server, [
     [
       "sendInitialEvents without NotOlderThan",
       "get",

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import WebSocket from "ws";
-import { until } from "../../support/cluster.js";
-import { config, HOME, wired } from "./support.js";
+import { pollUntil } from "../../support/cluster.js";
+import { CORE_DEFAULT, configMap, useTestServer } from "./support.js";
 
-const server = wired();
-const { make } = server;
+const server = useTestServer();
+const { create } = server;
 const ORIGIN = "http://127.0.0.1";
 
 interface Opened {
@@ -40,10 +40,10 @@ const seen = ({ messages }: Opened): string[] =>
 
 describe("watch over WebSocket", () => {
   it("sends each event in a text message", async () => {
-    const watch = await open(`${HOME}/configmaps?watch=1`);
-    await make(`${HOME}/configmaps`, config("one"));
-    await make(`${HOME}/configmaps`, config("two"));
-    await until(
+    const watch = await open(`${CORE_DEFAULT}/configmaps?watch=1`);
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("one"));
+    await create(`${CORE_DEFAULT}/configmaps`, configMap("two"));
+    await pollUntil(
       () => seen(watch),
       (events) => events.includes("ADDED two"),
     );
@@ -56,7 +56,7 @@ describe("watch over WebSocket", () => {
     const token = `base64url.bearer.authorization.k8s.io.${Buffer.from(server.cluster.token).toString("base64url")}`;
     const watch = await open("/api/v1/namespaces?watch=true", [token, "base64.binary.k8s.io"], {});
     expect(watch.socket.protocol).toBe("base64.binary.k8s.io");
-    await until(
+    await pollUntil(
       () => seen(watch),
       (events) => events.includes("ADDED default"),
     );
@@ -79,7 +79,7 @@ describe("watch over WebSocket", () => {
       ...bearer(),
       accept: "application/vnd.kubernetes.protobuf",
     });
-    await until(
+    await pollUntil(
       () => watch.messages.length,
       (count) => count > 0,
     );
@@ -89,12 +89,12 @@ describe("watch over WebSocket", () => {
   });
 
   it("closes normally after timeoutSeconds", async () => {
-    const watch = await open(`${HOME}/configmaps?watch=1&timeoutSeconds=1`);
+    const watch = await open(`${CORE_DEFAULT}/configmaps?watch=1&timeoutSeconds=1`);
     expect(await new Promise((resolve) => watch.socket.on("close", resolve))).toBe(1000);
   });
 
   it("does not upgrade requests other than valid watches", async () => {
-    await expect(open(`${HOME}/configmaps/one`)).rejects.toThrow("200");
+    await expect(open(`${CORE_DEFAULT}/configmaps/one`)).rejects.toThrow("200");
     await expect(open("/api/v1/nothing?watch=1")).rejects.toThrow("404");
   });
 });

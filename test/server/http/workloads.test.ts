@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { APPLY, APPS, failure, HOME, MERGE, STRATEGIC, wired } from "./support.js";
+import { APPLY, APPS_DEFAULT, CORE_DEFAULT, failure, MERGE, STRATEGIC, useTestServer } from "./support.js";
 
-const { ask, make } = wired({ controllers: false });
+const { request, create } = useTestServer({ controllers: false });
 const KEY = "deprecated.daemonset.template.generation";
 const PARTIAL = "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io";
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
@@ -18,22 +18,22 @@ const workload = (kind: string, name: string, annotations?: object) => ({
 
 describe("annotations that upstream converts to fields", () => {
   it("appear in the object and its managedFields, but not in PartialObjectMetadata", async () => {
-    const made = await make(`${APPS}/daemonsets`, workload("DaemonSet", "ds", { own: "1" }));
-    expect(made.metadata.annotations).toEqual({ own: "1", [KEY]: "1" });
-    expect(made.metadata.managedFields[0].fieldsV1["f:metadata"]).toEqual({
+    const created = await create(`${APPS_DEFAULT}/daemonsets`, workload("DaemonSet", "ds", { own: "1" }));
+    expect(created.metadata.annotations).toEqual({ own: "1", [KEY]: "1" });
+    expect(created.metadata.managedFields[0].fieldsV1["f:metadata"]).toEqual({
       "f:annotations": { ".": {}, "f:own": {}, [`f:${KEY}`]: {} },
     });
     const as = async (accept: string, query = "") =>
-      (await ask("get", `${APPS}/daemonsets/ds${query}`, { accept })).body;
+      (await request("get", `${APPS_DEFAULT}/daemonsets/ds${query}`, { accept })).body;
     expect((await as(PARTIAL)).metadata.annotations).toEqual({ own: "1" });
     expect((await as(TABLE)).rows[0].object.metadata.annotations).toEqual({ own: "1" });
     expect((await as(TABLE, "?includeObject=Object")).rows[0].object.metadata.annotations).toEqual({
       own: "1",
       [KEY]: "1",
     });
-    await make(`${APPS}/daemonsets`, workload("DaemonSet", "bare"));
+    await create(`${APPS_DEFAULT}/daemonsets`, workload("DaemonSet", "bare"));
     expect(
-      (await ask("get", `${APPS}/daemonsets/bare`, { accept: PARTIAL })).body.metadata.annotations,
+      (await request("get", `${APPS_DEFAULT}/daemonsets/bare`, { accept: PARTIAL })).body.metadata.annotations,
     ).toBeUndefined();
   });
 
@@ -48,7 +48,7 @@ describe("annotations that upstream converts to fields", () => {
       'failed to parse annotation[deprecated.deployment.rollback.to]=1.0 as int64: strconv.ParseInt: parsing "1.0": invalid syntax',
     ],
   ])("rejects a %s with %s='%s'", async (kind, key, value, why) => {
-    const { code, body } = await ask("post", `${APPS}/${kind.toLowerCase()}s`, {
+    const { code, body } = await request("post", `${APPS_DEFAULT}/${kind.toLowerCase()}s`, {
       body: workload(kind, "odd", { [key]: value }),
     });
     expect([code, body]).toEqual([
@@ -61,11 +61,11 @@ describe("annotations that upstream converts to fields", () => {
 describe("parsing of converted annotations", () => {
   const why = 'strconv.ParseInt: parsing "x": invalid syntax';
   const patch = (type: string, body: unknown, path = "patched") =>
-    ask("patch", `${APPS}/daemonsets/${path}?fieldManager=m`, { type, body });
+    request("patch", `${APPS_DEFAULT}/daemonsets/${path}?fieldManager=m`, { type, body });
   const annotated = { metadata: { annotations: { [KEY]: "x" } } };
 
   it("returns upstream's error for each patch type", async () => {
-    await make(`${APPS}/daemonsets`, workload("DaemonSet", "patched"));
+    await create(`${APPS_DEFAULT}/daemonsets`, workload("DaemonSet", "patched"));
     const merged = (await patch(MERGE, annotated)).body;
     expect([merged.code, merged.details.causes[0].field]).toEqual([422, "patch"]);
     expect(merged.message.endsWith(`: ${why}`)).toBe(true);
@@ -81,25 +81,26 @@ describe("parsing of converted annotations", () => {
 
   it("normalizes a Deployment's rollback annotation, and drops it if empty", async () => {
     const key = "deprecated.deployment.rollback.to";
-    const made = async (name: string, value: string) =>
-      (await make(`${APPS}/deployments`, workload("Deployment", name, { [key]: value }))).metadata.annotations;
-    expect([await made("seven", "+007"), await made("none", "")]).toEqual([{ [key]: "7" }, undefined]);
+    const createWith = async (name: string, value: string) =>
+      (await create(`${APPS_DEFAULT}/deployments`, workload("Deployment", name, { [key]: value }))).metadata
+        .annotations;
+    expect([await createWith("seven", "+007"), await createWith("none", "")]).toEqual([{ [key]: "7" }, undefined]);
   });
 });
 
 describe("an empty list without omitempty", () => {
   it("is stored as null but owned by its field manager", async () => {
-    const made = await make(`${HOME}/limitranges`, {
+    const created = await create(`${CORE_DEFAULT}/limitranges`, {
       apiVersion: "v1",
       kind: "LimitRange",
       metadata: { name: "empty" },
       spec: { limits: [] },
     });
-    expect([made.spec, made.metadata.managedFields[0].fieldsV1]).toEqual([
+    expect([created.spec, created.metadata.managedFields[0].fieldsV1]).toEqual([
       { limits: null },
       { "f:spec": { "f:limits": {} } },
     ]);
-    const bare = await make(`${HOME}/limitranges`, {
+    const bare = await create(`${CORE_DEFAULT}/limitranges`, {
       apiVersion: "v1",
       kind: "LimitRange",
       metadata: { name: "bare" },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { appOf, world } from "../pipeline/world.js";
+import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 import { APPLY, JSON_PATCH, MERGE, STRATEGIC } from "./support.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
@@ -9,9 +9,9 @@ type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
 /** Returns a request function for a server that has a ConfigMap `a`. */
 async function furnished() {
-  const made = await world();
-  await made.create("configmaps/a", { data: { k: "v" } });
-  const { app } = appOf(made);
+  const pipeline = await createPipeline();
+  await pipeline.create("configmaps/a", { data: { k: "v" } });
+  const { app } = createApp(pipeline);
   return async (method: Method, url: string, body?: unknown, type = "application/json") => {
     const payload = body === undefined ? undefined : typeof body === "string" ? body : JSON.stringify(body);
     const answer = await app.inject({
@@ -46,8 +46,8 @@ describe("client-supplied metadata", () => {
   };
 
   it("discards system fields on POST and leaves them out of managedFields", async () => {
-    const ask = await furnished();
-    const { code, json } = await ask("POST", MAPS, { metadata: sent, data: { a: "1" } });
+    const request = await furnished();
+    const { code, json } = await request("POST", MAPS, { metadata: sent, data: { a: "1" } });
     expect([
       code,
       json.metadata.deletionTimestamp,
@@ -59,11 +59,11 @@ describe("client-supplied metadata", () => {
   });
 
   it("keeps deletionTimestamp when a PUT or apply creates the object", async () => {
-    const ask = await furnished();
+    const request = await furnished();
     const { uid: _, ...metadata } = sent;
-    const put = await ask("PUT", `${LEASES}/b`, { metadata, spec: {} });
+    const put = await request("PUT", `${LEASES}/b`, { metadata, spec: {} });
     expect([put.code, put.json.metadata.deletionTimestamp]).toEqual([201, LONG_AGO]);
-    const applied = await ask(
+    const applied = await request(
       "PATCH",
       `${MAPS}/b?fieldManager=m`,
       { apiVersion: "v1", kind: "ConfigMap", metadata },
@@ -122,11 +122,11 @@ describe("client-supplied metadata", () => {
     ["drops managedFields of another group", "apps/v1", []],
     ["keeps managedFields of the object's version", "v1", ["x"]],
   ])("%s", async (_what, apiVersion, managers) => {
-    const ask = await furnished();
+    const request = await furnished();
     const managedFields = [
       { manager: "x", operation: "Update", apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:k": {} } } },
     ];
-    const { code, json } = await ask("PATCH", `${MAPS}/a`, { metadata: { managedFields } }, MERGE);
+    const { code, json } = await request("PATCH", `${MAPS}/a`, { metadata: { managedFields } }, MERGE);
     expect([code, (json.metadata.managedFields ?? []).map((m: { manager: string }) => m.manager)]).toEqual([
       200,
       managers,
@@ -134,9 +134,9 @@ describe("client-supplied metadata", () => {
   });
 
   it("keeps managedFields of a version that is no longer served", async () => {
-    const made = await world();
+    const pipeline = await createPipeline();
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-    await made.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
+    await pipeline.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
     const managedFields = [
       {
         manager: "x",
@@ -146,7 +146,7 @@ describe("client-supplied metadata", () => {
         fieldsV1: { "f:spec": { "f:replicas": {} } },
       },
     ];
-    const { app } = appOf(made);
+    const { app } = createApp(pipeline);
     const payload = JSON.stringify({ metadata: { managedFields } });
     const answer = await app.inject({
       method: "PATCH",
@@ -222,19 +222,19 @@ describe("DeleteOptions", () => {
     ],
     ["resourceVersion=1", /the ResourceVersion in the precondition \(1\) does not match the ResourceVersion in record/],
   ])("treats ?%s as a precondition only if there is no body", async (query, message) => {
-    const ask = await furnished();
-    const refused = await ask("DELETE", `${MAPS}/a?${query}`);
+    const request = await furnished();
+    const refused = await request("DELETE", `${MAPS}/a?${query}`);
     expect([refused.code, refused.message]).toEqual([409, expect.stringMatching(message)]);
-    expect((await ask("DELETE", `${MAPS}/a?${query}`, { kind: "DeleteOptions", apiVersion: "v1" })).code).toBe(200);
+    expect((await request("DELETE", `${MAPS}/a?${query}`, { kind: "DeleteOptions", apiVersion: "v1" })).code).toBe(200);
   });
 
   it("stops a deletecollection at the first failed precondition", async () => {
-    const ask = await furnished();
-    await ask("POST", MAPS, { metadata: { name: "b" } });
-    expect((await ask("DELETE", `${MAPS}?resourceVersion=0`)).code).toBe(409);
-    expect((await ask("GET", MAPS)).json.items.length).toBe(2);
-    expect((await ask("DELETE", MAPS)).json.items.length).toBe(2);
-    expect((await ask("GET", MAPS)).json.items.length).toBe(0);
+    const request = await furnished();
+    await request("POST", MAPS, { metadata: { name: "b" } });
+    expect((await request("DELETE", `${MAPS}?resourceVersion=0`)).code).toBe(409);
+    expect((await request("GET", MAPS)).json.items.length).toBe(2);
+    expect((await request("DELETE", MAPS)).json.items.length).toBe(2);
+    expect((await request("GET", MAPS)).json.items.length).toBe(0);
   });
 
   it.each([
@@ -334,11 +334,11 @@ describe("number literals in patches", () => {
   );
 
   it("distinguishes 1.0 from 1 in a JSON patch test", async () => {
-    const ask = await furnished();
+    const request = await furnished();
     const test = (value: string): string =>
       `[{"op":"add","path":"/x","value":1.0},{"op":"test","path":"/x","value":${value}},{"op":"remove","path":"/x"}]`;
-    expect((await ask("PATCH", `${MAPS}/a`, test("1.0"), JSON_PATCH)).code).toBe(200);
-    expect((await ask("PATCH", `${MAPS}/a`, test("1"), JSON_PATCH)).code).toBe(422);
+    expect((await request("PATCH", `${MAPS}/a`, test("1.0"), JSON_PATCH)).code).toBe(200);
+    expect((await request("PATCH", `${MAPS}/a`, test("1"), JSON_PATCH)).code).toBe(422);
   });
 
   it("preserves integers beyond 2^53 on create", async () => {
@@ -382,9 +382,9 @@ describe("object identity checks", () => {
       'on deployments/scale.apps "d": Precondition failed: UID in precondition: x, ',
     ],
   ])("rejects %s on /scale", async (_what, method, metadata, code, message) => {
-    const ask = await furnished();
-    expect((await ask("POST", "/apis/apps/v1/namespaces/default/deployments", deployment)).code).toBe(201);
-    const answer = await ask(
+    const request = await furnished();
+    expect((await request("POST", "/apis/apps/v1/namespaces/default/deployments", deployment)).code).toBe(201);
+    const answer = await request(
       method,
       SCALE,
       { metadata, spec: { replicas: 1 } },
@@ -394,16 +394,16 @@ describe("object identity checks", () => {
   });
 
   it("omits /registry from the key in a dry run's precondition error", async () => {
-    const ask = await furnished();
-    await ask("POST", "/apis/apps/v1/namespaces/default/deployments", deployment);
-    const answer = await ask("PUT", `${SCALE}?dryRun=All`, { metadata: { name: "d", uid: "x" }, spec: {} });
+    const request = await furnished();
+    await request("POST", "/apis/apps/v1/namespaces/default/deployments", deployment);
+    const answer = await request("PUT", `${SCALE}?dryRun=All`, { metadata: { name: "d", uid: "x" }, spec: {} });
     expect(answer.message).toContain("Key: /deployments/default/d, ");
   });
 
   it("fails to allocate a cluster IP for a Service with an empty or invalid name", async () => {
-    const ask = await furnished();
+    const request = await furnished();
     const service = (name: string, spec: object) =>
-      ask("POST", "/api/v1/namespaces/default/services", { metadata: { name }, spec });
+      request("POST", "/api/v1/namespaces/default/services", { metadata: { name }, spec });
     const { code, message } = await service("", { ports: [{ port: 80 }] });
     expect([code, message]).toEqual([
       422,

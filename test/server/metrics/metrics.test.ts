@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 import { waitFor } from "../../support/wait-for.js";
 
 let cluster: Cluster;
-let api: Api;
+let api: HttpClient;
 beforeAll(async () => {
   cluster = await startCluster({ dnsPort: false, nodes: 1, environment: "none" });
-  api = new Api(cluster.url, cluster);
+  api = new HttpClient(cluster.url, cluster);
 });
 afterAll(async () => {
   api.close();
   await cluster.stop();
 });
 
-const metrics = async (): Promise<string[]> => (await api.ask("GET", "/metrics")).text.split("\n");
+const metrics = async (): Promise<string[]> => (await api.request("GET", "/metrics")).text.split("\n");
 /** The value of a series; its labels in the order of the alphabet. */
 const readingOf = (lines: readonly string[], series: string): number | undefined => {
   const line = lines.find((candidate) => candidate.startsWith(`${series} `));
@@ -29,12 +29,12 @@ const total = (code: number, verb: string, scope: string, dryRun = ""): string =
 describe("/metrics", () => {
   it("exposes the series that kube-apiserver dashboards and alerts use", async () => {
     const metadata = { name: "a" };
-    await api.ask("POST", MAPS, { body: { metadata } });
-    await api.ask("POST", MAPS, { body: { metadata } });
-    await api.ask("POST", `${MAPS}?dryRun=All`, { body: { metadata: { name: "b" } } });
-    await api.ask("GET", `${MAPS}/a`);
-    await api.ask("GET", MAPS);
-    await api.ask("PATCH", `${MAPS}/a?fieldManager=x`, {
+    await api.request("POST", MAPS, { body: { metadata } });
+    await api.request("POST", MAPS, { body: { metadata } });
+    await api.request("POST", `${MAPS}?dryRun=All`, { body: { metadata: { name: "b" } } });
+    await api.request("GET", `${MAPS}/a`);
+    await api.request("GET", MAPS);
+    await api.request("PATCH", `${MAPS}/a?fieldManager=x`, {
       body: { apiVersion: "v1", kind: "ConfigMap", metadata },
       type: "application/apply-patch+yaml",
     });
@@ -90,7 +90,7 @@ describe("/metrics", () => {
     const open = `apiserver_longrunning_requests{component="apiserver",group="",${about("WATCH", "cluster", "secrets")}}`;
     const ended = api.watch("/api/v1/secrets?watch=1", (events) => events.length > 0);
     await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(1));
-    await api.ask("POST", "/api/v1/namespaces/default/secrets", { body: { metadata: { name: "a" } } });
+    await api.request("POST", "/api/v1/namespaces/default/secrets", { body: { metadata: { name: "a" } } });
     await ended;
     expect(readingOf(await metrics(), 'apiserver_watch_events_total{group="",resource="secrets",version="v1"}')).toBe(
       1,
@@ -107,8 +107,8 @@ describe("/metrics", () => {
       `${MAPS}?dryRun=none`,
       "/none",
     ]) {
-      await api.ask("GET", path);
-      await api.ask("GET", path.replace("none", "other"));
+      await api.request("GET", path);
+      await api.request("GET", path.replace("none", "other"));
     }
     const names = (await metrics()).filter(
       (line) => /none|other"/.test(line) && !line.startsWith("authenticated_user"),

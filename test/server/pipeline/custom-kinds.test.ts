@@ -12,7 +12,7 @@ import { createNamespaceController } from "../../../controllers/namespace/index.
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { decodeEntry, encodeAtRevision } from "../../../server/pipeline/objects.js";
 import type { Fixture } from "../../support/fixture.js";
-import { appOf, world } from "./world.js";
+import { createApp, createPipeline } from "./test-pipeline.js";
 
 const wheels = {
   type: "array",
@@ -79,10 +79,10 @@ describe("custom resource storage", () => {
 
 describe("a custom kind registered at run time", () => {
   const begin = async () => {
-    const made = await world();
-    await made.server.start();
-    const { app, internal } = appOf(made);
-    const ask = async (
+    const pipeline = await createPipeline();
+    await pipeline.server.start();
+    const { app, internal } = createApp(pipeline);
+    const request = async (
       method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE",
       url: string,
       payload?: object,
@@ -102,24 +102,24 @@ describe("a custom kind registered at run time", () => {
           : response.body,
       };
     };
-    return { made, kinds: made.services.kinds, ask };
+    return { pipeline, kinds: pipeline.services.kinds, request };
   };
 
   it("serves every verb", async () => {
-    const { kinds, ask } = await begin();
-    expect(await ask("GET", BUSES)).toEqual({ code: 404, body: "404 page not found\n" });
+    const { kinds, request } = await begin();
+    expect(await request("GET", BUSES)).toEqual({ code: 404, body: "404 page not found\n" });
     kinds.change({ added: [bus] });
-    const made = await ask(
+    const created = await request(
       "POST",
       `${BUSES}?fieldManager=maker`,
       newBus("red", { spec: { wheels: [{ at: "front", size: 2 }] } }),
     );
-    expect([made.code, made.body]).toMatchObject([
+    expect([created.code, created.body]).toMatchObject([
       201,
       { kind: "Bus", metadata: { name: "red", generation: 1 }, spec: { wheels: [{ at: "front", size: 2 }] } },
     ]);
     const applied = (manager: string, at: string) =>
-      ask("PATCH", `${BUSES}/red?fieldManager=${manager}`, newBus("red", { spec: { wheels: [{ at, size: 4 }] } }), {
+      request("PATCH", `${BUSES}/red?fieldManager=${manager}`, newBus("red", { spec: { wheels: [{ at, size: 4 }] } }), {
         "content-type": "application/apply-patch+yaml",
       });
     // items are merged by the key that the schema names
@@ -127,7 +127,7 @@ describe("a custom kind registered at run time", () => {
     expect((await applied("ann", "front")).body.message).toContain(
       'conflict with "maker" using traffic.example.com/v1: .spec.wheels[at="front"].size',
     );
-    const merged = await ask(
+    const merged = await request(
       "PATCH",
       `${BUSES}/red`,
       { metadata: { labels: { a: "b" } } },
@@ -135,7 +135,7 @@ describe("a custom kind registered at run time", () => {
     );
     expect([merged.code, merged.body.metadata.generation]).toEqual([200, 2]);
     expect(
-      await ask("PATCH", `${BUSES}/red`, {}, { "content-type": "application/strategic-merge-patch+json" }),
+      await request("PATCH", `${BUSES}/red`, {}, { "content-type": "application/strategic-merge-patch+json" }),
     ).toMatchObject({
       code: 415,
       body: {
@@ -143,12 +143,12 @@ describe("a custom kind registered at run time", () => {
           "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml",
       },
     });
-    const table = await ask("GET", `${ROOT}/buses`, undefined, {
+    const table = await request("GET", `${ROOT}/buses`, undefined, {
       accept: "application/json;as=Table;v=v1;g=meta.k8s.io",
     });
     expect([table.body.kind, table.body.rows[0].cells]).toEqual(["Table", ["red", 2]]);
-    expect((await ask("GET", BUSES, undefined, { accept: "application/vnd.kubernetes.protobuf" })).code).toBe(406);
-    const strict = await ask("POST", `${BUSES}?fieldValidation=Strict`, {
+    expect((await request("GET", BUSES, undefined, { accept: "application/vnd.kubernetes.protobuf" })).code).toBe(406);
+    const strict = await request("POST", `${BUSES}?fieldValidation=Strict`, {
       ...newBus("odd"),
       metadata: { name: "odd", size: 1 },
     });
@@ -156,12 +156,12 @@ describe("a custom kind registered at run time", () => {
       400,
       'Bus in version "v1" cannot be handled as a Bus: strict decoding error: unknown field "metadata.size"',
     ]);
-    expect((await ask("GET", BUSES)).body).toMatchObject({
+    expect((await request("GET", BUSES)).body).toMatchObject({
       kind: "BusList",
       metadata: { continue: "" },
       items: [{ kind: "Bus", apiVersion: "traffic.example.com/v1" }],
     });
-    expect((await ask("DELETE", `${BUSES}/red`)).body).toMatchObject({
+    expect((await request("DELETE", `${BUSES}/red`)).body).toMatchObject({
       kind: "Status",
       status: "Success",
       details: { group: "traffic.example.com", kind: "buses" },
@@ -169,66 +169,66 @@ describe("a custom kind registered at run time", () => {
   });
 
   it("returns the errors specific to custom resources", async () => {
-    const { kinds, ask } = await begin();
+    const { kinds, request } = await begin();
     kinds.change({ added: [bus, { ...bus, kind: "Depot", resource: "depots", namespaced: false }] });
-    const said = async (method: "GET" | "POST", url: string, body?: object): Promise<unknown[]> => {
-      const answer = await ask(method, url, body);
+    const summarize = async (method: "GET" | "POST", url: string, body?: object): Promise<unknown[]> => {
+      const answer = await request(method, url, body);
       return [answer.code, answer.body.message ?? answer.body];
     };
     const nothing = [404, "404 page not found\n"];
     for (const path of ["cars", "namespaces/default/cars/a", "namespaces/default/depots", "buses/red"])
-      expect(await said("GET", `${ROOT}/${path}`)).toEqual(nothing);
-    expect(await said("GET", "/apis/traffic.example.com/v9")).toEqual(nothing);
-    expect(await said("POST", `${ROOT}/buses`, newBus("a"))).toEqual(nothing);
-    expect(await said("GET", `${BUSES}/a/scale`)).toEqual([404, 'buses.traffic.example.com "a" not found']);
-    expect(await said("POST", BUSES, { ...newBus("a"), kind: "Car" })).toEqual([
+      expect(await summarize("GET", `${ROOT}/${path}`)).toEqual(nothing);
+    expect(await summarize("GET", "/apis/traffic.example.com/v9")).toEqual(nothing);
+    expect(await summarize("POST", `${ROOT}/buses`, newBus("a"))).toEqual(nothing);
+    expect(await summarize("GET", `${BUSES}/a/scale`)).toEqual([404, 'buses.traffic.example.com "a" not found']);
+    expect(await summarize("POST", BUSES, { ...newBus("a"), kind: "Car" })).toEqual([
       422,
       'Car.traffic.example.com "a" is invalid: kind: Invalid value: "Car": must be Bus',
     ]);
-    expect(await said("POST", BUSES, { ...newBus("a"), apiVersion: "traffic.example.com/v2" })).toEqual([
+    expect(await summarize("POST", BUSES, { ...newBus("a"), apiVersion: "traffic.example.com/v2" })).toEqual([
       400,
       "the API version in the data (traffic.example.com/v2) does not match the expected API version (traffic.example.com/v1)",
     ]);
-    expect(await said("POST", BUSES, { metadata: { name: "a" } })).toEqual([
+    expect(await summarize("POST", BUSES, { metadata: { name: "a" } })).toEqual([
       400,
       `the object provided is unrecognized (must be of type Bus): Object 'Kind' is missing in '{"metadata":{"name":"a"}}' ({"metadata":{"name":"a"}})`,
     ]);
   });
 
   it("is added to and removed from discovery, OpenAPI and APIServices", async () => {
-    const { made, kinds, ask } = await begin();
+    const { pipeline, kinds, request } = await begin();
     const seen = async () => {
-      const groups = (await ask("GET", "/apis")).body.groups.map((g: { name: string }) => g.name);
-      const aggregated = await ask("GET", "/apis", undefined, {
+      const groups = (await request("GET", "/apis")).body.groups.map((g: { name: string }) => g.name);
+      const aggregated = await request("GET", "/apis", undefined, {
         accept: "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
       });
       const items = aggregated.body.items.map((g: { metadata: { name: string } }) => g.metadata.name);
-      const documents = Object.keys(JSON.parse((await ask("GET", "/openapi/v3")).body).paths);
-      return [groups.at(-1), items.at(-1), documents.includes(ROOT.slice(1)), (await ask("GET", ROOT)).code];
+      const documents = Object.keys(JSON.parse((await request("GET", "/openapi/v3")).body).paths);
+      return [groups.at(-1), items.at(-1), documents.includes(ROOT.slice(1)), (await request("GET", ROOT)).code];
     };
     const before = await seen();
     expect(before).toEqual(["flowcontrol.apiserver.k8s.io", "flowcontrol.apiserver.k8s.io", false, 404]);
     kinds.change({ added: [bus] });
     expect(await seen()).toEqual(["traffic.example.com", "traffic.example.com", true, 200]);
-    const registered = (): boolean => made.has("apiservices/v1.traffic.example.com");
+    const registered = (): boolean => pipeline.has("apiservices/v1.traffic.example.com");
     await expect.poll(registered).toBe(true);
-    const service = made.get("apiservices/v1.traffic.example.com");
+    const service = pipeline.get("apiservices/v1.traffic.example.com");
     expect([service.metadata.labels, service.spec]).toEqual([
       { "kube-aggregator.kubernetes.io/automanaged": "true" },
       { group: "traffic.example.com", version: "v1", groupPriorityMinimum: 1000, versionPriority: 100 },
     ]);
     // a deleted APIService is recreated
-    await made.remove("apiservices/v1.traffic.example.com");
+    await pipeline.remove("apiservices/v1.traffic.example.com");
     await expect.poll(registered).toBe(true);
     kinds.change({ removed: [bus] });
     await expect.poll(registered).toBe(false);
     expect(await seen()).toEqual(before);
-    await made.server.stop();
+    await pipeline.server.stop();
   });
 
   it("is handled by quotas, garbage collection and namespace deletion", async () => {
-    const { made, kinds } = await begin();
-    const { services, clock } = made;
+    const { pipeline, kinds } = await begin();
+    const { services, clock } = pipeline;
     const client = createClient(services);
     const informers = createInformers(services);
     const context = createControllerContext({ client, informers, clock, log: silentLog, random: services.random });
@@ -245,52 +245,52 @@ describe("a custom kind registered at run time", () => {
       }
       await context.activity.whenIdle();
     };
-    await made.create("resourcequotas/few", { spec: { hard: { "count/buses.traffic.example.com": "2" } } });
-    await made.create("configmaps/garage", {});
+    await pipeline.create("resourcequotas/few", { spec: { hard: { "count/buses.traffic.example.com": "2" } } });
+    await pipeline.create("configmaps/garage", {});
     await settled();
     kinds.change({ added: [bus] });
     await settled();
-    const garage = made.get("configmaps/garage").metadata.uid as string;
-    await made.create(
+    const garage = pipeline.get("configmaps/garage").metadata.uid as string;
+    await pipeline.create(
       "buses/red",
       newBus("red", {
         metadata: { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "garage", uid: garage }] },
       }),
     );
-    await made.create("buses/blue", newBus("blue"));
-    await expect(made.create("buses/green", newBus("green"))).rejects.toThrow(
+    await pipeline.create("buses/blue", newBus("blue"));
+    await expect(pipeline.create("buses/green", newBus("green"))).rejects.toThrow(
       "exceeded quota: few, requested: count/buses.traffic.example.com=1, used: ",
     );
-    await made.remove("configmaps/garage");
+    await pipeline.remove("configmaps/garage");
     await settled();
-    const used = (): unknown => (made.get("resourcequotas/few") as KubeObject).status.used;
-    expect([made.has("buses/red"), made.has("buses/blue"), used()]).toEqual([
+    const used = (): unknown => (pipeline.get("resourcequotas/few") as KubeObject).status.used;
+    expect([pipeline.has("buses/red"), pipeline.has("buses/blue"), used()]).toEqual([
       false,
       true,
       { "count/buses.traffic.example.com": "1" },
     ]);
-    await made.create("namespaces/away", {});
-    await made.create("away:buses/one", newBus("one"));
-    await made.remove("namespaces/away");
+    await pipeline.create("namespaces/away", {});
+    await pipeline.create("away:buses/one", newBus("one"));
+    await pipeline.remove("namespaces/away");
     await settled();
-    expect([made.has("away:buses/one"), made.has("namespaces/away")]).toEqual([false, false]);
+    expect([pipeline.has("away:buses/one"), pipeline.has("namespaces/away")]).toEqual([false, false]);
     // the controllers also pick up the same resource when it is registered again
-    await made.remove("buses/blue");
+    await pipeline.remove("buses/blue");
     kinds.change({ removed: [bus] });
     expect(() => informers.informer<Fixture>(bus)).toThrow("not served");
     kinds.change({ added: [{ ...bus, version: "v2" }] });
-    await made.create("buses/late", newBus("late", { apiVersion: "traffic.example.com/v2" }));
+    await pipeline.create("buses/late", newBus("late", { apiVersion: "traffic.example.com/v2" }));
     await settled();
-    await made.remove("buses/late");
+    await pipeline.remove("buses/late");
     await settled();
     expect(used()).toEqual({ "count/buses.traffic.example.com": "0" });
     for (const controller of running) controller.stop();
     informers.stop();
-    await made.server.stop();
+    await pipeline.server.stop();
   });
 
   it("prunes and defaults stored objects on read after a schema change", async () => {
-    const { made, kinds, ask } = await begin();
+    const { pipeline, kinds, request } = await begin();
     const version = (spec: object): Kind =>
       kindOf(
         { spec: { ...definition, versions: [{ ...v1, schema: { openAPIV3Schema: root(spec) } }] } } as never,
@@ -305,20 +305,20 @@ describe("a custom kind registered at run time", () => {
     ];
     const url = `${ROOT}/namespaces/default/trams`;
     kinds.change({ added: [first] });
-    await ask("POST", url, {
+    await request("POST", url, {
       apiVersion: "traffic.example.com/v1",
       kind: "Tram",
       metadata: { name: "t" },
       spec: { old: "a", kept: "b" },
     });
-    expect((await ask("GET", `${url}/t`)).body.spec).toEqual({ old: "a", kept: "b" });
+    expect((await request("GET", `${url}/t`)).body.spec).toEqual({ old: "a", kept: "b" });
     kinds.change({ removed: [first], added: [second] });
     const spec = { kept: "b", doors: 4 };
-    expect((await ask("GET", `${url}/t`)).body.spec).toEqual(spec);
-    expect((await ask("GET", url)).body.items[0].spec).toEqual(spec);
-    expect(createInformers(made.services).informer<Fixture>(second).get("default", "t")?.spec).toEqual(spec);
+    expect((await request("GET", `${url}/t`)).body.spec).toEqual(spec);
+    expect((await request("GET", url)).body.items[0].spec).toEqual(spec);
+    expect(createInformers(pipeline.services).informer<Fixture>(second).get("default", "t")?.spec).toEqual(spec);
     // the next write persists the change
-    const { body } = await ask(
+    const { body } = await request(
       "PATCH",
       `${url}/t`,
       { metadata: { labels: { a: "b" } } },
@@ -326,7 +326,7 @@ describe("a custom kind registered at run time", () => {
     );
     expect([
       body.spec,
-      JSON.parse(made.store.get("/registry/traffic.example.com/trams/default/t")?.bytes.toString() as string).spec,
+      JSON.parse(pipeline.store.get("/registry/traffic.example.com/trams/default/t")?.bytes.toString() as string).spec,
     ]).toEqual([spec, spec]);
   });
 });

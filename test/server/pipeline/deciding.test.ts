@@ -13,39 +13,39 @@ import { putScale } from "../../../server/pipeline/scale.js";
 import type { DecisionServices, Services } from "../../../server/pipeline/types.js";
 import type { Fixture } from "../../support/fixture.js";
 import { committingLater } from "./stores.js";
-import { podSpec, refusal, type World, world } from "./world.js";
+import { createPipeline, podSpec, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
 
-let made: World;
+let pipeline: TestPipeline;
 beforeEach(async () => {
-  made = await world();
+  pipeline = await createPipeline();
 });
-afterEach(() => made.store.close());
+afterEach(() => pipeline.store.close());
 
 describe("writes in the same event loop turn", () => {
   it("lets a pod use a PriorityClass created just before it", async () => {
     const [, pod] = await Promise.all([
-      made.create("priorityclasses/high", { value: 1000 }),
-      made.create("pods/a", { spec: { ...podSpec, priorityClassName: "high" } }),
+      pipeline.create("priorityclasses/high", { value: 1000 }),
+      pipeline.create("pods/a", { spec: { ...podSpec, priorityClassName: "high" } }),
     ]);
     expect(pod.spec.priority).toBe(1000);
   });
 
   it("rejects content for a namespace that has just become Terminating", async () => {
-    await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
-    const removed = made.remove("namespaces/short");
-    expect(await refusal(made.create("short:configmaps/late", {}))).toMatchObject({
+    await pipeline.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
+    const removed = pipeline.remove("namespaces/short");
+    expect(await rejectionStatus(pipeline.create("short:configmaps/late", {}))).toMatchObject({
       code: 403,
       message:
         'configmaps "late" is forbidden: unable to create new content in namespace short because it is being terminated',
     });
     expect((await removed).status.phase).toBe("Terminating");
-    expect(made.has("short:configmaps/late")).toBe(false);
+    expect(pipeline.has("short:configmaps/late")).toBe(false);
   });
 
   it("applies RBAC grants and revocations immediately", async () => {
     const user = { name: "ann", groups: ["system:authenticated"] };
     const apply = (name: string) =>
-      made.patch(
+      pipeline.patch(
         `configmaps/${name}`,
         { apiVersion: "v1", kind: "ConfigMap", metadata: { name } },
         "application/apply-patch+yaml",
@@ -54,16 +54,18 @@ describe("writes in the same event loop turn", () => {
           fieldManager: "test",
         },
       );
-    await made.create("roles/maker", { rules: [{ verbs: ["create"], apiGroups: [""], resources: ["configmaps"] }] });
-    expect(await refusal(apply("early"))).toMatchObject({ code: 403 });
-    const bound = made.create("rolebindings/ann", {
+    await pipeline.create("roles/maker", {
+      rules: [{ verbs: ["create"], apiGroups: [""], resources: ["configmaps"] }],
+    });
+    expect(await rejectionStatus(apply("early"))).toMatchObject({ code: 403 });
+    const bound = pipeline.create("rolebindings/ann", {
       roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "maker" },
       subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name: "ann" }],
     });
     expect((await apply("right")).metadata.name).toBe("right");
     await bound;
-    const unbound = made.remove("rolebindings/ann");
-    expect(await refusal(apply("late"))).toMatchObject({ code: 403 });
+    const unbound = pipeline.remove("rolebindings/ann");
+    expect(await rejectionStatus(apply("late"))).toMatchObject({ code: 403 });
     await unbound;
   });
 });
@@ -84,15 +86,15 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
     name: "Asking",
     validate({ object }, _ctx, services: DecisionServices) {
       if (!concerns(object)) return;
-      const [said] = services.callExternal([question(object)]);
-      if (said !== "yes") throw badRequest(`not admitted: ${said}`);
+      const [output] = services.callExternal([question(object)]);
+      if (output !== "yes") throw badRequest(`not admitted: ${output}`);
     },
   };
-  const services: Services = { ...made.services, admission: createAdmissionChain(allOrderedPlugins([plugin])) };
+  const services: Services = { ...pipeline.services, admission: createAdmissionChain(allOrderedPlugins([plugin])) };
   const make = async (path: string, object: Record<string, unknown>) =>
     (
-      await create(services, made.ctx(), { ...made.target(path), name: "" }, {
-        metadata: { name: made.target(path).name },
+      await create(services, pipeline.ctx(), { ...pipeline.target(path), name: "" }, {
+        metadata: { name: pipeline.target(path).name },
         ...object,
       } as KubeObject)
     ).object;
@@ -123,19 +125,21 @@ describe("request bodies", () => {
     ["configmaps/a", { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } }],
   ])("are not mutated by POST, PUT, patch or apply on %s", async (path, object) => {
     const name = path.split("/")[1];
-    const { services } = made;
-    const target = made.target(path);
+    const { services } = pipeline;
+    const target = pipeline.target(path);
     const body = frozen({ ...object, metadata: { name, uid: "mine", ownerReferences: [owner, owner] } }) as KubeObject;
-    const first = (await create(services, made.ctx(), { ...target, name: "" }, body)).object;
+    const first = (await create(services, pipeline.ctx(), { ...target, name: "" }, body)).object;
     const next = frozen({ ...cloneJson(first), metadata: { ...cloneJson(first.metadata), labels: { a: "b" } } });
-    expect((await put(services, made.ctx(), target, next)).object.metadata.labels).toMatchObject({ a: "b" });
+    expect((await put(services, pipeline.ctx(), target, next)).object.metadata.labels).toMatchObject({ a: "b" });
     const merge = frozen({ metadata: { labels: { a: "c" } } });
     for (const type of ["application/merge-patch+json", "application/strategic-merge-patch+json"] as const)
-      expect((await patch(services, made.ctx(), target, { type, body: merge })).object.metadata.labels).toMatchObject({
+      expect(
+        (await patch(services, pipeline.ctx(), target, { type, body: merge })).object.metadata.labels,
+      ).toMatchObject({
         a: "c",
       });
     const applied = frozen({ ...object, metadata: { name, labels: { b: "d" } } });
-    const answer = await patch(services, made.ctx(), target, {
+    const answer = await patch(services, pipeline.ctx(), target, {
       type: "application/apply-patch+yaml",
       body: applied,
       manager: "test",
@@ -145,23 +149,23 @@ describe("request bodies", () => {
   });
 
   it("are not mutated by PUT on /scale", async () => {
-    await made.create("deployments/a", deployment);
+    await pipeline.create("deployments/a", deployment);
     const scale = frozen({
       apiVersion: "autoscaling/v1",
       kind: "Scale",
       metadata: { name: "a" },
       spec: { replicas: 5 },
     });
-    await putScale(made.services, made.ctx(), made.target("deployments/a/scale"), scale);
-    expect(made.get("deployments/a").spec.replicas).toBe(5);
+    await putScale(pipeline.services, pipeline.ctx(), pipeline.target("deployments/a/scale"), scale);
+    expect(pipeline.get("deployments/a").spec.replicas).toBe(5);
   });
 });
 
 describe("a store with optimistic concurrency", () => {
   const decisions = { count: 0 };
   beforeEach(async () => {
-    await made.store.close();
-    made = await world({ store: (store) => committingLater(store, decisions) });
+    await pipeline.store.close();
+    pipeline = await createPipeline({ store: (store) => committingLater(store, decisions) });
     decisions.count = 0;
   });
 
@@ -169,10 +173,10 @@ describe("a store with optimistic concurrency", () => {
     const ports = [{ port: 80 }];
     const spec = { clusterIP: "10.96.0.77", ports };
     const [first, ...others] = await Promise.allSettled([
-      made.create("services/a", { spec }),
-      made.create("services/b", { spec }),
-      made.create("services/c", { spec: { ports } }),
-      made.create("configmaps/untouched", {}),
+      pipeline.create("services/a", { spec }),
+      pipeline.create("services/b", { spec }),
+      pipeline.create("services/c", { spec: { ports } }),
+      pipeline.create("configmaps/untouched", {}),
     ]);
     expect([first, ...others].map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "fulfilled"]);
     // once each, and b again: the others have read nothing that changed
@@ -182,35 +186,37 @@ describe("a store with optimistic concurrency", () => {
   });
 
   it("charges a quota once per object and never exceeds it", async () => {
-    await made.create("resourcequotas/few", { spec: { hard: { configmaps: "2" } } });
-    await made.patch("resourcequotas/few/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
-    const all = await Promise.allSettled(["a", "b", "c"].map((name) => made.create(`configmaps/${name}`, {})));
+    await pipeline.create("resourcequotas/few", { spec: { hard: { configmaps: "2" } } });
+    await pipeline.patch("resourcequotas/few/status", {
+      status: { hard: { configmaps: "2" }, used: { configmaps: "0" } },
+    });
+    const all = await Promise.allSettled(["a", "b", "c"].map((name) => pipeline.create(`configmaps/${name}`, {})));
     expect(all.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
-    expect(made.get("resourcequotas/few").status.used).toEqual({ configmaps: "2" });
+    expect(pipeline.get("resourcequotas/few").status.used).toEqual({ configmaps: "2" });
   });
 });
 
 describe("external calls during a write", () => {
   it("stores the same generated values that the external call saw", async () => {
     const { asked, make } = asking(async () => {
-      made.clock.advance(5_000);
+      pipeline.clock.advance(5_000);
       return "yes";
     });
     const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
     expect(asked).toHaveLength(1);
     const { resourceVersion: _, ...metadata } = service.metadata;
     expect({ ...service, metadata }).toEqual(asked[0]);
-    expect(made.get(`ipaddresses/${(service as Fixture).spec.clusterIP}`).spec.parentRef.name).toBe("web");
+    expect(pipeline.get(`ipaddresses/${(service as Fixture).spec.clusterIP}`).spec.parentRef.name).toBe("web");
   });
 
   it("retries the write after a conflicting write during the call", async () => {
     const { asked, make } = asking(async (object) => {
       if (asked.length === 1)
-        await made.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
+        await pipeline.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
       return "yes";
     });
     const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
-    const other = made.get("services/other");
+    const other = pipeline.get("services/other");
     expect(asked.map((object) => object.spec.clusterIP)).toEqual([
       other.spec.clusterIP,
       (service as Fixture).spec.clusterIP,
@@ -219,26 +225,26 @@ describe("external calls during a write", () => {
   });
 
   it("rejects the write after a state change, a denial or a failed call", async () => {
-    await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
+    await pipeline.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
     const late = asking(async () => {
-      await made.remove("namespaces/short");
+      await pipeline.remove("namespaces/short");
       return "yes";
     });
-    expect(await refusal(late.make("short:configmaps/a", {}))).toMatchObject({
+    expect(await rejectionStatus(late.make("short:configmaps/a", {}))).toMatchObject({
       code: 403,
       message: expect.stringContaining("is being terminated"),
     });
-    expect(await refusal(asking(async () => "no").make("configmaps/a", {}))).toMatchObject({
+    expect(await rejectionStatus(asking(async () => "no").make("configmaps/a", {}))).toMatchObject({
       code: 400,
       message: "not admitted: no",
     });
     const broken = asking(() => Promise.reject(badRequest("nobody is there")));
-    expect(await refusal(broken.make("configmaps/a", {}))).toMatchObject({ message: "nobody is there" });
-    expect([made.has("configmaps/a"), made.has("short:configmaps/a")]).toEqual([false, false]);
+    expect(await rejectionStatus(broken.make("configmaps/a", {}))).toMatchObject({ message: "nobody is there" });
+    expect([pipeline.has("configmaps/a"), pipeline.has("short:configmaps/a")]).toEqual([false, false]);
   });
 
   it("supports asynchronous conversion to and from the stored version", async () => {
-    const stored = made.target("configmaps").kind;
+    const stored = pipeline.target("configmaps").kind;
     const known = new Map<string, KubeObject>();
     const calls: string[] = [];
     /** Reverses the data asynchronously, like a conversion webhook. */
@@ -252,21 +258,21 @@ describe("external calls during a write", () => {
       });
     };
     const kind: Kind = { ...stored, storedAs: { kind: stored, toStored: convert("to"), fromStored: convert("from") } };
-    const target = { ...made.target("configmaps/a"), kind };
-    const answer = await create(made.services, made.ctx(), target, {
+    const target = { ...pipeline.target("configmaps/a"), kind };
+    const answer = await create(pipeline.services, pipeline.ctx(), target, {
       metadata: { name: "a" },
       data: { text: "abc" },
     } as Fixture);
-    expect([(answer.object as Fixture).data, made.get("configmaps/a").data, calls]).toEqual([
+    expect([(answer.object as Fixture).data, pipeline.get("configmaps/a").data, calls]).toEqual([
       { text: "abc" },
       { text: "cba" },
       ["to", "from"],
     ]);
-    const next = await modify(made.services, made.ctx(), target, (current) => ({
+    const next = await modify(pipeline.services, pipeline.ctx(), target, (current) => ({
       ...current,
       data: { text: `${(current as Fixture).data.text}d` },
     }));
-    expect([(next.object as Fixture).data, made.get("configmaps/a").data]).toEqual([
+    expect([(next.object as Fixture).data, pipeline.get("configmaps/a").data]).toEqual([
       { text: "abcd" },
       { text: "dcba" },
     ]);
@@ -279,9 +285,11 @@ describe("external calls during a write", () => {
       validate: (_attributes, _ctx, services) =>
         void services.callExternal([{ cacheKey: String(n++), run: async () => "yes" }]),
     };
-    const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
+    const services: Services = { ...pipeline.services, admission: createAdmissionChain([restless]) };
     expect(
-      await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } })),
+      await rejectionStatus(
+        create(services, pipeline.ctx(), pipeline.target("configmaps"), { metadata: { name: "a" } }),
+      ),
     ).toMatchObject({ code: 504, reason: "Timeout" });
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { evict } from "../../../server/pipeline/resources/eviction.js";
 import type { Fixture } from "../../support/fixture.js";
-import { podSpec, refusal, type World, world } from "./world.js";
+import { createPipeline, podSpec, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
 
 const CONDITION = {
   type: "DisruptionTarget",
@@ -10,35 +10,38 @@ const CONDITION = {
   reason: "EvictionByEvictionAPI",
   message: "Eviction API: evicting",
 };
-const eviction = (made: World, pod = "a", options?: object, dryRun = false): Promise<unknown> => {
+const eviction = (pipeline: TestPipeline, pod = "a", options?: object, dryRun = false): Promise<unknown> => {
   const body: KubeObject = {
     apiVersion: "policy/v1",
     kind: "Eviction",
     metadata: { name: pod },
     ...(options ? { deleteOptions: options } : {}),
   };
-  return evict(body, made.target(`pods/${pod}/eviction`) as Fixture, made.ctx({ dryRun }), made.services);
+  return evict(body, pipeline.target(`pods/${pod}/eviction`) as Fixture, pipeline.ctx({ dryRun }), pipeline.services);
 };
 
-async function withPod(status: object = {}, name = "a"): Promise<World> {
-  const made = await world();
-  await made.create(`pods/${name}`, { metadata: { labels: { app: "x" } }, spec: { ...podSpec, nodeName: "node-0" } });
-  await made.patch(`pods/${name}/status`, {
+async function withPod(status: object = {}, name = "a"): Promise<TestPipeline> {
+  const pipeline = await createPipeline();
+  await pipeline.create(`pods/${name}`, {
+    metadata: { labels: { app: "x" } },
+    spec: { ...podSpec, nodeName: "node-0" },
+  });
+  await pipeline.patch(`pods/${name}/status`, {
     status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }], ...status },
   });
-  return made;
+  return pipeline;
 }
-async function withBudget(status: object, spec: object = {}, pod: object = {}): Promise<World> {
-  const made = await withPod(pod);
-  await made.create("poddisruptionbudgets/b", {
+async function withBudget(status: object, spec: object = {}, pod: object = {}): Promise<TestPipeline> {
+  const pipeline = await withPod(pod);
+  await pipeline.create("poddisruptionbudgets/b", {
     spec: { selector: { matchLabels: { app: "x" } }, minAvailable: 1, ...spec },
   });
-  await made.patch("poddisruptionbudgets/b/status", { status: { observedGeneration: 1, ...status } });
-  return made;
+  await pipeline.patch("poddisruptionbudgets/b/status", { status: { observedGeneration: 1, ...status } });
+  return pipeline;
 }
 const UNREADY = { conditions: [{ type: "Ready", status: "False" }] };
-const refused = async (made: World) => {
-  const { code, message, details } = await refusal(eviction(made));
+const refused = async (pipeline: TestPipeline) => {
+  const { code, message, details } = await rejectionStatus(eviction(pipeline));
   expect(message).toBe("Cannot evict pod as it would violate the pod's disruption budget.");
   expect(details?.causes?.[0]?.reason).toBe("DisruptionBudget");
   return [code, details?.retryAfterSeconds, details?.causes?.[0]?.message];
@@ -46,16 +49,16 @@ const refused = async (made: World) => {
 
 describe("eviction", () => {
   it("adds DisruptionTarget and deletes gracefully if there is no PodDisruptionBudget", async () => {
-    const made = await withPod();
-    expect(await eviction(made)).toMatchObject({ code: 201, object: { status: "Success" } });
-    const { metadata, status } = made.get("pods/a");
+    const pipeline = await withPod();
+    expect(await eviction(pipeline)).toMatchObject({ code: 201, object: { status: "Success" } });
+    const { metadata, status } = pipeline.get("pods/a");
     expect(metadata.deletionGracePeriodSeconds).toBe(30);
     expect(status.conditions.find((c: { type: string }) => c.type === "DisruptionTarget")).toMatchObject(CONDITION);
   });
   it("decrements disruptionsAllowed and records the pod in disruptedPods", async () => {
-    const made = await withBudget({ disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 });
-    await eviction(made, "a", { gracePeriodSeconds: 3 });
-    const { status, metadata } = made.get("poddisruptionbudgets/b");
+    const pipeline = await withBudget({ disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 });
+    await eviction(pipeline, "a", { gracePeriodSeconds: 3 });
+    const { status, metadata } = pipeline.get("poddisruptionbudgets/b");
     expect(status).toMatchObject({
       disruptionsAllowed: 0,
       disruptedPods: { a: "2026-01-02T03:04:05Z" },
@@ -64,7 +67,7 @@ describe("eviction", () => {
     expect(metadata.managedFields?.map((m) => `${m.manager}/${m.subresource ?? ""}`)).toContain(
       "kube-apiserver/status",
     );
-    expect(made.get("pods/a").metadata.deletionGracePeriodSeconds).toBe(3);
+    expect(pipeline.get("pods/a").metadata.deletionGracePeriodSeconds).toBe(3);
   });
   it.each<[string, object, unknown[]]>([
     [
@@ -115,9 +118,9 @@ describe("eviction", () => {
       [429, undefined, "The disruption budget b does not allow evicting pods currently"],
     ],
   ])("returns 429 if the budget %s", async (_, status, want) => {
-    const made = await withBudget(status);
-    expect(await refused(made)).toEqual(want);
-    expect(made.get("pods/a").metadata.deletionTimestamp).toBeUndefined();
+    const pipeline = await withBudget(status);
+    expect(await refused(pipeline)).toEqual(want);
+    expect(pipeline.get("pods/a").metadata.deletionTimestamp).toBeUndefined();
   });
   it.each<[string, object, object, boolean]>([
     ["evicts an unready pod while the budget is met", {}, { currentHealthy: 1, desiredHealthy: 1 }, true],
@@ -130,22 +133,22 @@ describe("eviction", () => {
       true,
     ],
   ])("%s", async (_, spec, status, goes) => {
-    const made = await withBudget(status, spec, UNREADY);
+    const pipeline = await withBudget(status, spec, UNREADY);
     if (goes) {
-      await eviction(made);
-      expect(made.get("pods/a").metadata.deletionTimestamp).toBeDefined();
-      expect(made.get("poddisruptionbudgets/b").status.disruptedPods).toBeUndefined();
-    } else expect((await refusal(eviction(made))).code).toBe(429);
+      await eviction(pipeline);
+      expect(pipeline.get("pods/a").metadata.deletionTimestamp).toBeDefined();
+      expect(pipeline.get("poddisruptionbudgets/b").status.disruptedPods).toBeUndefined();
+    } else expect((await rejectionStatus(eviction(pipeline))).code).toBe(429);
   });
   it.each(["Pending", "Succeeded", "Failed"])("ignores the budget for a %s pod", async (phase) => {
-    const made = await withBudget({}, {}, { phase });
-    await eviction(made);
-    expect(!made.has("pods/a") || made.get("pods/a").metadata.deletionTimestamp !== undefined).toBe(true);
+    const pipeline = await withBudget({}, {}, { phase });
+    await eviction(pipeline);
+    expect(!pipeline.has("pods/a") || pipeline.get("pods/a").metadata.deletionTimestamp !== undefined).toBe(true);
   });
   it("returns 500 if two budgets select the pod", async () => {
-    const made = await withBudget({ disruptionsAllowed: 1 });
-    await made.create("poddisruptionbudgets/c", { spec: { selector: {} } });
-    expect(await refusal(eviction(made))).toEqual({
+    const pipeline = await withBudget({ disruptionsAllowed: 1 });
+    await pipeline.create("poddisruptionbudgets/c", { spec: { selector: {} } });
+    expect(await rejectionStatus(eviction(pipeline))).toEqual({
       kind: "Status",
       apiVersion: "v1",
       metadata: {},
@@ -155,51 +158,58 @@ describe("eviction", () => {
     });
   });
   it("checks the budget but writes nothing in a dry run", async () => {
-    const made = await withBudget({ disruptionsAllowed: 1 });
-    const before = made.store.revision;
-    await eviction(made, "a", { dryRun: ["All"] });
-    await eviction(made, "a", undefined, true);
-    expect(made.store.revision).toBe(before);
-    await made.patch("poddisruptionbudgets/b/status", { status: { disruptionsAllowed: 0 } });
-    expect((await refusal(eviction(made, "a", { dryRun: ["All"] }))).code).toBe(429);
+    const pipeline = await withBudget({ disruptionsAllowed: 1 });
+    const before = pipeline.store.revision;
+    await eviction(pipeline, "a", { dryRun: ["All"] });
+    await eviction(pipeline, "a", undefined, true);
+    expect(pipeline.store.revision).toBe(before);
+    await pipeline.patch("poddisruptionbudgets/b/status", { status: { disruptionsAllowed: 0 } });
+    expect((await rejectionStatus(eviction(pipeline, "a", { dryRun: ["All"] }))).code).toBe(429);
   });
   it("rejects a wrong name, failed preconditions and invalid options", async () => {
-    const made = await withPod();
+    const pipeline = await withPod();
     expect(
-      await refusal(
-        evict({ metadata: { name: "other" } }, made.target("pods/a/eviction") as Fixture, made.ctx(), made.services),
+      await rejectionStatus(
+        evict(
+          { metadata: { name: "other" } },
+          pipeline.target("pods/a/eviction") as Fixture,
+          pipeline.ctx(),
+          pipeline.services,
+        ),
       ),
     ).toMatchObject({
       code: 400,
       message: "name in URL does not match name in Eviction object",
     });
-    expect((await refusal(eviction(made, "none"))).code).toBe(404);
-    expect((await refusal(eviction(made, "a", { preconditions: { uid: "x" } }))).message).toMatch(
+    expect((await rejectionStatus(eviction(pipeline, "none"))).code).toBe(404);
+    expect((await rejectionStatus(eviction(pipeline, "a", { preconditions: { uid: "x" } }))).message).toMatch(
       /^Operation cannot be fulfilled on Pod "a": the UID in the precondition \(x\) does not match the UID in record/,
     );
-    expect((await refusal(eviction(made, "a", { preconditions: { resourceVersion: "1" } }))).code).toBe(409);
+    expect((await rejectionStatus(eviction(pipeline, "a", { preconditions: { resourceVersion: "1" } }))).code).toBe(
+      409,
+    );
     expect(
-      await refusal(eviction(made, "a", { ignoreStoreReadErrorWithClusterBreakingPotential: true })),
+      await rejectionStatus(eviction(pipeline, "a", { ignoreStoreReadErrorWithClusterBreakingPotential: true })),
     ).toMatchObject({
       code: 422,
       message:
         'Eviction.policy "a" is invalid: deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential: Invalid value: true: can not be set for pod eviction, try after removing the option',
     });
-    expect(made.get("pods/a").status.conditions).toHaveLength(1);
+    expect(pipeline.get("pods/a").status.conditions).toHaveLength(1);
     // DeleteOptions are validated last, after the condition was added
-    const bad = await refusal(eviction(made, "a", { propagationPolicy: "Bad" }));
+    const bad = await rejectionStatus(eviction(pipeline, "a", { propagationPolicy: "Bad" }));
     expect(bad.message).toMatch(
       /^DeleteOptions\.meta\.k8s\.io "" is invalid: propagationPolicy: Unsupported value: "Bad"/,
     );
-    expect(made.get("pods/a").status.conditions).toHaveLength(2);
-    expect((await refusal(eviction(made, "a", { dryRun: ["X"] }))).message).toBe(
+    expect(pipeline.get("pods/a").status.conditions).toHaveLength(2);
+    expect((await rejectionStatus(eviction(pipeline, "a", { dryRun: ["X"] }))).message).toBe(
       'DeleteOptions.meta.k8s.io "" is invalid: dryRun: Unsupported value: ["X"]: supported values: "All"',
     );
-    expect((await refusal(eviction(made, "a", { dryRun: ["X"] }, true))).message).toBe(
+    expect((await rejectionStatus(eviction(pipeline, "a", { dryRun: ["X"] }, true))).message).toBe(
       "Non-matching dry-run options in request and content: [All] and [X]",
     );
-    const { resourceVersion = "" } = made.get("pods/a").metadata;
-    await eviction(made, "a", { preconditions: { resourceVersion } });
-    expect(made.get("pods/a").metadata.deletionTimestamp).toBeDefined();
+    const { resourceVersion = "" } = pipeline.get("pods/a").metadata;
+    await eviction(pipeline, "a", { preconditions: { resourceVersion } });
+    expect(pipeline.get("pods/a").metadata.deletionTimestamp).toBeDefined();
   });
 });

@@ -5,7 +5,7 @@ import { dedupOwnerReferences } from "../../../server/pipeline/metadata.js";
 import { applyStrategicMergePatch } from "../../../server/pipeline/patch/strategic.js";
 import { mergeScalars } from "../../../server/pipeline/patch/strategic-lists.js";
 import type { RequestContext } from "../../../server/pipeline/types.js";
-import { growthOf } from "../../support/reads.js";
+import { readGrowthFactor } from "../../support/reads.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
 const deployment = builtInSchema("io.k8s.api.apps.v1.Deployment");
@@ -20,12 +20,12 @@ describe("write complexity", () => {
     const make = (count: number) => ({
       metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) },
     });
-    expect(growthOf(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
+    expect(readGrowthFactor(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
   });
 
   it("computes deletion finalizers in linear time", () => {
     const make = (count: number) => ({ finalizers: list(count, (i) => `a.com/f${i}`) });
-    expect(growthOf(make, (metadata) => deletionFinalizers({}, metadata, {}))).toBeLessThan(5);
+    expect(readGrowthFactor(make, (metadata) => deletionFinalizers({}, metadata, {}))).toBeLessThan(5);
   });
 
   it.each([
@@ -39,7 +39,9 @@ describe("write complexity", () => {
     ["deleted items", (n: number) => withContainers(list(n, (i) => ({ name: `c${i}`, $patch: "delete" })))],
   ])("applies a strategic merge patch of %s in linear time", (_name, patchOf) => {
     const make = (count: number) => [withContainers(list(count + 1, container)), patchOf(count)] as const;
-    expect(growthOf(make, ([object, patch]) => applyStrategicMergePatch(deployment, object, patch))).toBeLessThan(5);
+    expect(
+      readGrowthFactor(make, ([object, patch]) => applyStrategicMergePatch(deployment, object, patch)),
+    ).toBeLessThan(5);
   });
 
   it("merges scalar lists without duplicates, in upstream's order", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { create } from "../../../server/pipeline/create.js";
-import { world } from "./world.js";
+import { createPipeline } from "./test-pipeline.js";
 
 /** Keys that JavaScript objects treat specially, in byte order. */
 const ODD = ["0", "10", "9", "Ab", "__proto__", "a.b", "constructor"];
@@ -16,7 +16,7 @@ describe("pipeline: maps with thousands of keys", () => {
     ["Secret data", "secrets", { data: entries("QQ==") }, '"QQ=="'],
     ["Secret stringData", "secrets", { stringData: entries("A") }, '"QQ=="'],
   ])("stores all keys of %s in order, with their managedFields", async (_name, resource, given, value) => {
-    const { services, ctx, target } = await world();
+    const { services, ctx, target } = await createPipeline();
     const answer = await create(services, ctx(), target(`${resource}/a`), { metadata: { name: "a" }, ...given });
     const stored = answer.entry?.bytes.toString();
     expect(stored).toContain(`"data":${textOf(value)}`);
@@ -24,9 +24,9 @@ describe("pipeline: maps with thousands of keys", () => {
   });
 
   it("supports patch and apply by different managers", async () => {
-    const made = await world();
-    await made.create("configmaps/a", { data: entries("v", KEYS.slice(5)) }, { fieldManager: "first" });
-    await made.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, {
+    const pipeline = await createPipeline();
+    await pipeline.create("configmaps/a", { data: entries("v", KEYS.slice(5)) }, { fieldManager: "first" });
+    await pipeline.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, {
       fieldManager: "second",
     });
     const applied = {
@@ -35,7 +35,7 @@ describe("pipeline: maps with thousands of keys", () => {
       metadata: { name: "a" },
       data: entries("v", KEYS.slice(ODD.length + 1)),
     };
-    const { data, metadata } = await made.patch("configmaps/a", applied, "application/apply-patch+yaml", {
+    const { data, metadata } = await pipeline.patch("configmaps/a", applied, "application/apply-patch+yaml", {
       fieldManager: "third",
     });
     expect(Object.entries(data ?? {})).toEqual(Object.entries({ ...entries("w", ODD), ...applied.data }));

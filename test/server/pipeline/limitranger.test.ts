@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { refusal, type World, world } from "./world.js";
+import { createPipeline, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
 
 type List = Record<string, string>;
 const container = (name: string, resources: object = {}) => ({ name, image: "i", resources });
 const pod = (...containers: object[]) => ({ spec: { containers } });
 const claim = (storage: string) => ({ spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } } });
 
-async function limited(...limits: object[]): Promise<World> {
-  const made = await world();
-  await made.create("limitranges/lr", { spec: { limits } });
-  return made;
+async function limited(...limits: object[]): Promise<TestPipeline> {
+  const pipeline = await createPipeline();
+  await pipeline.create("limitranges/lr", { spec: { limits } });
+  return pipeline;
 }
 
 describe("LimitRanger: defaults", () => {
@@ -20,8 +20,8 @@ describe("LimitRanger: defaults", () => {
   };
 
   it("defaults missing requests and limits, and annotates the pod", async () => {
-    const made = await limited(limits);
-    const made1 = await made.create("pods/a", {
+    const pipeline = await limited(limits);
+    const made1 = await pipeline.create("pods/a", {
       spec: {
         containers: [container("c"), container("d", { limits: { cpu: "400m" } })],
         initContainers: [container("i", { requests: { memory: "1Mi" } })],
@@ -42,14 +42,14 @@ describe("LimitRanger: defaults", () => {
   });
 
   it("does not change fully specified or existing pods", async () => {
-    const made = await world();
-    const old = await made.create("pods/old", pod(container("c")));
-    await made.create("limitranges/lr", {
+    const pipeline = await createPipeline();
+    const old = await pipeline.create("pods/old", pod(container("c")));
+    await pipeline.create("limitranges/lr", {
       spec: { limits: [limits, { type: "Container", min: { cpu: "1" } }].slice(0, 1) },
     });
     const full = { limits: { cpu: "1", memory: "1Gi" }, requests: { cpu: "1", memory: "1Gi" } };
-    expect((await made.create("pods/full", pod(container("c", full)))).metadata.annotations).toBeUndefined();
-    const updated = await made.put("pods/old", { ...old, metadata: { ...old.metadata, labels: { a: "b" } } });
+    expect((await pipeline.create("pods/full", pod(container("c", full)))).metadata.annotations).toBeUndefined();
+    const updated = await pipeline.put("pods/old", { ...old, metadata: { ...old.metadata, labels: { a: "b" } } });
     expect([updated.metadata.annotations, updated.spec.containers[0].resources]).toEqual([undefined, {}]);
   });
 });
@@ -113,8 +113,8 @@ describe("LimitRanger: bounds", () => {
       "[minimum cpu usage per Pod is 1, but request is 1m, maximum cpu usage per Pod is 1, but limit is 2, maximum memory usage per Pod is 1, but limit is 2]",
     ],
   ])("rejects %s", async (_, limits, object, message) => {
-    const made = await limited(limits);
-    const status = await refusal(made.create("pods/x", pod(object)));
+    const pipeline = await limited(limits);
+    const status = await rejectionStatus(pipeline.create("pods/x", pod(object)));
     expect(status).toMatchObject({
       code: 403,
       reason: "Forbidden",
@@ -124,23 +124,23 @@ describe("LimitRanger: bounds", () => {
   });
 
   it("reports an identical violation of two containers once", async () => {
-    const made = await limited({ type: "Container", max: { cpu: "1" } });
+    const pipeline = await limited({ type: "Container", max: { cpu: "1" } });
     const two = { limits: { cpu: "2" } };
-    expect((await refusal(made.create("pods/x", pod(container("c", two), container("d", two))))).message).toBe(
-      'pods "x" is forbidden: maximum cpu usage per Container is 1, but limit is 2',
-    );
+    expect(
+      (await rejectionStatus(pipeline.create("pods/x", pod(container("c", two), container("d", two))))).message,
+    ).toBe('pods "x" is forbidden: maximum cpu usage per Container is 1, but limit is 2');
   });
 
   it("checks pod-level resources instead of the containers' sum", async () => {
-    const made = await limited({ type: "Pod", max: { cpu: "1500m" } });
+    const pipeline = await limited({ type: "Pod", max: { cpu: "1500m" } });
     const half = container("c", { limits: { cpu: "500m" }, requests: { cpu: "100m" } });
-    await made.create("pods/fits", {
+    await pipeline.create("pods/fits", {
       spec: { containers: [half], resources: { limits: { cpu: "1" }, requests: { cpu: "1" } } },
     });
     expect(
       (
-        await refusal(
-          made.create("pods/x", {
+        await rejectionStatus(
+          pipeline.create("pods/x", {
             spec: { containers: [half], resources: { limits: { cpu: "2" }, requests: { cpu: "1" } } },
           }),
         )
@@ -149,23 +149,23 @@ describe("LimitRanger: bounds", () => {
   });
 
   it("checks PVC storage requests on create and update", async () => {
-    const made = await limited({ type: "PersistentVolumeClaim", max: { storage: "5Gi" }, min: { storage: "1Gi" } });
+    const pipeline = await limited({ type: "PersistentVolumeClaim", max: { storage: "5Gi" }, min: { storage: "1Gi" } });
     const refused = async (storage: string) =>
-      (await refusal(made.create("persistentvolumeclaims/c", claim(storage)))).message;
+      (await rejectionStatus(pipeline.create("persistentvolumeclaims/c", claim(storage)))).message;
     expect(await refused("9Gi")).toBe(
       'persistentvolumeclaims "c" is forbidden: maximum storage usage per PersistentVolumeClaim is 5Gi, but request is 9Gi',
     );
     expect(await refused("1Mi")).toBe(
       'persistentvolumeclaims "c" is forbidden: minimum storage usage per PersistentVolumeClaim is 1Gi, but request is 1Mi',
     );
-    const fits = await made.create("persistentvolumeclaims/c", claim("2Gi"));
-    await made.create("limitranges/more", {
+    const fits = await pipeline.create("persistentvolumeclaims/c", claim("2Gi"));
+    await pipeline.create("limitranges/more", {
       spec: { limits: [{ type: "PersistentVolumeClaim", min: { storage: "3Gi" } }] },
     });
     expect(
       (
-        await refusal(
-          made.put("persistentvolumeclaims/c", { ...fits, metadata: { ...fits.metadata, labels: { a: "b" } } }),
+        await rejectionStatus(
+          pipeline.put("persistentvolumeclaims/c", { ...fits, metadata: { ...fits.metadata, labels: { a: "b" } } }),
         )
       ).message,
     ).toContain("minimum storage");
@@ -174,10 +174,12 @@ describe("LimitRanger: bounds", () => {
 
 describe("LimitRange", () => {
   it("gets a UUID as its name if it has none, unlike other kinds", async () => {
-    const made = await world();
-    expect((await made.create("limitranges", { spec: { limits: [] } })).metadata.name).toMatch(
+    const pipeline = await createPipeline();
+    expect((await pipeline.create("limitranges", { spec: { limits: [] } })).metadata.name).toMatch(
       /^[0-9a-f]{8}-[0-9a-f-]{27}$/,
     );
-    expect((await refusal(made.create("configmaps", {}))).message).toContain("name or generateName is required");
+    expect((await rejectionStatus(pipeline.create("configmaps", {}))).message).toContain(
+      "name or generateName is required",
+    );
   });
 });

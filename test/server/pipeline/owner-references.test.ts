@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const RBAC = "rbac.authorization.k8s.io";
@@ -60,8 +60,8 @@ async function refusalOf(
     },
     ...(old ? [child(old)] : []),
   ]);
-  const api = new Api(cluster.url, { ca: cluster.ca, token: "secret" });
-  const { body } = await api.ask(old ? "PUT" : "POST", old ? `${MAPS}/child` : MAPS, {
+  const api = new HttpClient(cluster.url, { ca: cluster.ca, token: "secret" });
+  const { body } = await api.request(old ? "PUT" : "POST", old ? `${MAPS}/child` : MAPS, {
     body: { ...child(owners), data: { changed: "yes" } },
   });
   api.close();

@@ -3,8 +3,8 @@ import type { PodCertificateRequestSpec } from "../../../api/kinds/schema/api/ce
 import { formatTime } from "../../../api/kinds/time.js";
 import { generateKeyAndProof } from "../../../kubelet/certificates/keys.js";
 import { EC, RSA512, turned } from "../../api/kinds/certificates/samples.js";
-import { CA, issuedStatus, LEAF, MINUTE, outcome, SIGNER } from "../../support/pod-signer.js";
-import { START, type World, world } from "./world.js";
+import { CA, issuedStatus, LEAF, MINUTE, SIGNER, statusWithCondition } from "../../support/pod-signer.js";
+import { createPipeline, START, type TestPipeline } from "./test-pipeline.js";
 
 const MERGE = "application/merge-patch+json";
 const AS_JANE = { user: { name: "jane", groups: [] } };
@@ -21,9 +21,9 @@ const SPEC: PodCertificateRequestSpec = {
   stubPKCS10Request: EC,
 };
 
-let w: World;
+let pipeline: TestPipeline;
 beforeAll(async () => {
-  w = await world({ kubernetesVersion: "1.37" });
+  pipeline = await createPipeline({ kubernetesVersion: "1.37" });
 });
 
 async function grantToJane(verb: string, signer: string): Promise<void> {
@@ -31,8 +31,8 @@ async function grantToJane(verb: string, signer: string): Promise<void> {
   const rules = [
     { apiGroups: ["certificates.k8s.io"], resources: ["signers"], resourceNames: [signer], verbs: [verb] },
   ];
-  await w.create("clusterroles", { metadata, rules });
-  await w.create("clusterrolebindings", {
+  await pipeline.create("clusterroles", { metadata, rules });
+  await pipeline.create("clusterrolebindings", {
     metadata,
     roleRef: { kind: "ClusterRole", name: verb },
     subjects: [{ kind: "User", name: "jane" }],
@@ -47,12 +47,12 @@ describe("ClusterTrustBundle", () => {
     ["duplicate trust anchor (indices [0 1])", { trustBundle: CA.cert + CA.cert }],
     ["must be named with prefix example.com:pods:", { trustBundle: CA.cert, signerName: SIGNER }],
   ])("reports %j", async (message, spec) => {
-    await expect(w.create("clustertrustbundles", { metadata: { name: "a" }, spec })).rejects.toThrow(message);
+    await expect(pipeline.create("clustertrustbundles", { metadata: { name: "a" }, spec })).rejects.toThrow(message);
   });
 
   it("requires the attest verb on the signer", async () => {
     const create = () =>
-      w.create(
+      pipeline.create(
         "clustertrustbundles",
         { metadata: { name: "example.com:pods:a" }, spec: { signerName: SIGNER, trustBundle: CA.cert } },
         AS_JANE,
@@ -65,7 +65,7 @@ describe("ClusterTrustBundle", () => {
 
 describe("PodCertificateRequest", () => {
   const create = (spec: object) =>
-    w.create("podcertificaterequests", { metadata: { generateName: "req-" }, spec: { ...SPEC, ...spec } });
+    pipeline.create("podcertificaterequests", { metadata: { generateName: "req-" }, spec: { ...SPEC, ...spec } });
   let statusPath: string;
   beforeEach(async () => {
     statusPath = `podcertificaterequests/${(await create({})).metadata.name}/status`;
@@ -95,18 +95,20 @@ describe("PodCertificateRequest", () => {
     ["lifetime must be <= spec.maxExpirationSeconds (7200)", issuedStatus(SPEC, START, { seconds: 7201 })],
     ["DNSName should not contain '..'", issuedStatus(SPEC, START, { dnsName: "a..b" })],
     ["10 minutes before status.notAfter", { ...issued, beginRefreshAt: formatTime(START + 51 * MINUTE) }],
-    ["non-condition status fields must be empty", { ...issued, ...outcome("Denied") }],
+    ["non-condition status fields must be empty", { ...issued, ...statusWithCondition("Denied") }],
     ["status is immutable unless transitioning", { ...issued, conditions: [] }],
   ])("rejects a status with %j", async (message, status) => {
-    await expect(w.patch(statusPath, { status })).rejects.toThrow(message);
+    await expect(pipeline.patch(statusPath, { status })).rejects.toThrow(message);
   });
 
   it("can be issued only once, and only with the sign verb", async () => {
-    const issue = () => w.patch(statusPath, { status: issued }, MERGE, AS_JANE);
+    const issue = () => pipeline.patch(statusPath, { status: issued }, MERGE, AS_JANE);
     await expect(issue()).rejects.toThrow(`User "jane" is not permitted to "sign" for signer "${SIGNER}"`);
     await grantToJane("sign", SIGNER);
     expect((await issue()).status).toEqual(issued);
-    await expect(w.patch(statusPath, { status: outcome("Failed") }, MERGE)).rejects.toThrow("immutable after");
+    await expect(pipeline.patch(statusPath, { status: statusWithCondition("Failed") }, MERGE)).rejects.toThrow(
+      "immutable after",
+    );
   });
 });
 
@@ -123,6 +125,6 @@ describe("certificate sources of a projected volume", () => {
       containers: [{ name: "c", image: "i" }],
       volumes: [{ name: "v", projected: { sources: [{ podCertificate }, source] } }],
     };
-    await expect(w.create("pods", { metadata: { name: "a" }, spec }, DRY_RUN)).rejects.toThrow(message);
+    await expect(pipeline.create("pods", { metadata: { name: "a" }, spec }, DRY_RUN)).rejects.toThrow(message);
   });
 });

@@ -5,7 +5,7 @@ import { get } from "../../../server/pipeline/get.js";
 import { DEFAULT_LIST_PARAMETERS, list } from "../../../server/pipeline/list.js";
 import { EVERYTHING, parseSelection, type Selection } from "../../../server/pipeline/selection.js";
 import { type WatchParameters, watch } from "../../../server/pipeline/watch.js";
-import { podSpec, type World, world } from "./world.js";
+import { createPipeline, podSpec, type TestPipeline } from "./test-pipeline.js";
 
 /** The Status a synchronous read is refused with. */
 function refused(run: () => unknown): Status {
@@ -18,16 +18,20 @@ function refused(run: () => unknown): Status {
   throw new Error("was not refused");
 }
 
-async function filled(names: readonly string[]): Promise<World> {
-  const made = await world();
+async function filled(names: readonly string[]): Promise<TestPipeline> {
+  const pipeline = await createPipeline();
   for (const name of names)
-    await made.create(`configmaps/${name}`, { metadata: { labels: { odd: String(name.charCodeAt(0) % 2) } } });
-  return made;
+    await pipeline.create(`configmaps/${name}`, { metadata: { labels: { odd: String(name.charCodeAt(0) % 2) } } });
+  return pipeline;
 }
-const page = (made: World, parameters: Partial<typeof DEFAULT_LIST_PARAMETERS>, selection: Selection = EVERYTHING) =>
+const page = (
+  pipeline: TestPipeline,
+  parameters: Partial<typeof DEFAULT_LIST_PARAMETERS>,
+  selection: Selection = EVERYTHING,
+) =>
   list(
-    made.services,
-    made.target("configmaps").kind,
+    pipeline.services,
+    pipeline.target("configmaps").kind,
     "default",
     { ...DEFAULT_LIST_PARAMETERS, ...parameters },
     selection,
@@ -37,26 +41,26 @@ const names = (got: { entries: readonly { key: string }[] }) =>
 
 describe("pipeline: get and list", () => {
   it("rejects future and malformed resourceVersions", async () => {
-    const made = await filled(["a"]);
-    const at = made.target("configmaps/a");
-    expect(get(made.services, at, "0").object.metadata.name).toBe("a");
-    expect(refused(() => get(made.services, at, "999"))).toMatchObject({
+    const pipeline = await filled(["a"]);
+    const at = pipeline.target("configmaps/a");
+    expect(get(pipeline.services, at, "0").object.metadata.name).toBe("a");
+    expect(refused(() => get(pipeline.services, at, "999"))).toMatchObject({
       code: 504,
       details: { retryAfterSeconds: 1 },
     });
-    expect(refused(() => get(made.services, at, "x"))).toMatchObject({ code: 500 });
-    expect(refused(() => page(made, { resourceVersion: "999" }))).toMatchObject({ code: 504 });
-    expect(refused(() => page(made, { resourceVersion: "-1" }))).toMatchObject({ code: 400 });
+    expect(refused(() => get(pipeline.services, at, "x"))).toMatchObject({ code: 500 });
+    expect(refused(() => page(pipeline, { resourceVersion: "999" }))).toMatchObject({ code: 504 });
+    expect(refused(() => page(pipeline, { resourceVersion: "-1" }))).toMatchObject({ code: 400 });
   });
 
   it("paginates a consistent snapshot despite concurrent writes", async () => {
-    const made = await filled(["a", "b", "c"]);
-    const first = page(made, { limit: 1 });
+    const pipeline = await filled(["a", "b", "c"]);
+    const first = page(pipeline, { limit: 1 });
     expect([names(first), first.remainingItemCount]).toEqual(["a", 2]);
-    await made.create("configmaps/bb", {});
-    await made.remove("configmaps/c");
-    const second = page(made, { limit: 1, continue: first.continue });
-    const third = page(made, { limit: 1, continue: second.continue });
+    await pipeline.create("configmaps/bb", {});
+    await pipeline.remove("configmaps/c");
+    const second = page(pipeline, { limit: 1, continue: first.continue });
+    const third = page(pipeline, { limit: 1, continue: second.continue });
     expect([names(second), second.remainingItemCount, names(third), third.continue, third.remainingItemCount]).toEqual([
       "b",
       1,
@@ -68,36 +72,36 @@ describe("pipeline: get and list", () => {
   });
 
   it("returns a new continue token for the current state after compaction", async () => {
-    const made = await filled(["a", "b", "c"]);
-    const first = page(made, { limit: 1 });
-    await made.create("configmaps/bb", {});
-    await made.store.compact(made.store.revision);
-    const status = refused(() => page(made, { limit: 1, continue: first.continue }));
+    const pipeline = await filled(["a", "b", "c"]);
+    const first = page(pipeline, { limit: 1 });
+    await pipeline.create("configmaps/bb", {});
+    await pipeline.store.compact(pipeline.store.revision);
+    const status = refused(() => page(pipeline, { limit: 1, continue: first.continue }));
     expect(status).toMatchObject({ code: 410, reason: "Expired" });
-    const rest = page(made, { continue: status.metadata.continue });
-    expect([names(rest), rest.resourceVersion]).toEqual(["bbbc", String(made.store.revision)]);
-    expect(refused(() => page(made, { resourceVersion: "3", resourceVersionMatch: "Exact" }))).toMatchObject({
+    const rest = page(pipeline, { continue: status.metadata.continue });
+    expect([names(rest), rest.resourceVersion]).toEqual(["bbbc", String(pipeline.store.revision)]);
+    expect(refused(() => page(pipeline, { resourceVersion: "3", resourceVersionMatch: "Exact" }))).toMatchObject({
       code: 410,
       message: "The resourceVersion for the provided list is too old.",
     });
   });
 
   it("honours resourceVersionMatch Exact and NotOlderThan", async () => {
-    const made = await filled(["a", "b"]);
-    const then = String(made.store.revision);
-    await made.create("configmaps/c", {});
-    expect(names(page(made, { resourceVersion: then, resourceVersionMatch: "Exact" }))).toBe("ab");
-    expect(names(page(made, { resourceVersion: then, limit: 5 }))).toBe("ab");
-    expect(names(page(made, { resourceVersion: then, resourceVersionMatch: "NotOlderThan" }))).toBe("abc");
-    expect(names(page(made, { resourceVersion: "0", limit: 1 }))).toBe("abc");
-    expect(names(page(made, { limit: -1 }))).toBe("abc");
+    const pipeline = await filled(["a", "b"]);
+    const then = String(pipeline.store.revision);
+    await pipeline.create("configmaps/c", {});
+    expect(names(page(pipeline, { resourceVersion: then, resourceVersionMatch: "Exact" }))).toBe("ab");
+    expect(names(page(pipeline, { resourceVersion: then, limit: 5 }))).toBe("ab");
+    expect(names(page(pipeline, { resourceVersion: then, resourceVersionMatch: "NotOlderThan" }))).toBe("abc");
+    expect(names(page(pipeline, { resourceVersion: "0", limit: 1 }))).toBe("abc");
+    expect(names(page(pipeline, { limit: -1 }))).toBe("abc");
   });
 
   it("fills a page with matching items and omits remainingItemCount", async () => {
-    const made = await filled(["a", "b", "c", "d", "e"]);
-    const selection = parseSelection(made.target("configmaps").kind, "odd=1", "");
-    const first = page(made, { limit: 2 }, selection);
-    const rest = page(made, { limit: 2, continue: first.continue }, selection);
+    const pipeline = await filled(["a", "b", "c", "d", "e"]);
+    const selection = parseSelection(pipeline.target("configmaps").kind, "odd=1", "");
+    const first = page(pipeline, { limit: 2 }, selection);
+    const rest = page(pipeline, { limit: 2, continue: first.continue }, selection);
     expect([names(first), first.remainingItemCount, names(rest), rest.continue]).toEqual(["ac", undefined, "e", ""]);
   });
 
@@ -115,8 +119,8 @@ describe("pipeline: get and list", () => {
       "../secrets/",
     ],
   ])("rejects a continue token with %s", async (_name, token, why) => {
-    const made = await filled([]);
-    expect(refused(() => page(made, { continue: token })).message).toBe(
+    const pipeline = await filled([]);
+    expect(refused(() => page(pipeline, { continue: token })).message).toBe(
       `invalid continue token: continue key is not valid: ${why}`,
     );
   });
@@ -129,9 +133,9 @@ describe("pipeline: selectors", () => {
     ["pods", "constructor", "", false],
     ["nodes", "", "spec.unschedulable=false", true],
   ])("matches %s against labels '%s' and fields '%s': %s", async (resource, labels, fields, picked) => {
-    const made = await world();
+    const pipeline = await createPipeline();
     const object = { metadata: { name: "p", labels: { app: "a" } }, spec: podSpec, status: { phase: "Pending" } };
-    expect(parseSelection(made.target(resource).kind, labels, fields).matches(object)).toBe(picked);
+    expect(parseSelection(pipeline.target(resource).kind, labels, fields).matches(object)).toBe(picked);
   });
 
   it.each([
@@ -139,16 +143,19 @@ describe("pipeline: selectors", () => {
     ["pods", "__proto__=1", "field label not supported: __proto__"],
     ["configmaps", "data=1", '"data" is not a known field selector: only "metadata.name", "metadata.namespace"'],
   ])("rejects selecting %s by %s", async (resource, fields, message) => {
-    const made = await world();
-    expect(refused(() => parseSelection(made.target(resource).kind, "", fields))).toMatchObject({ code: 400, message });
+    const pipeline = await createPipeline();
+    expect(refused(() => parseSelection(pipeline.target(resource).kind, "", fields))).toMatchObject({
+      code: 400,
+      message,
+    });
   });
 });
 
-function watching(made: World, parameters: Partial<WatchParameters>, selection: Selection = EVERYTHING) {
+function watching(pipeline: TestPipeline, parameters: Partial<WatchParameters>, selection: Selection = EVERYTHING) {
   const seen: string[] = [];
   const watcher = watch(
-    made.services,
-    { kind: made.target("configmaps").kind, namespace: "default", selection },
+    pipeline.services,
+    { kind: pipeline.target("configmaps").kind, namespace: "default", selection },
     { resourceVersion: "", ...parameters },
     {
       onItems: (items) => {
@@ -158,7 +165,7 @@ function watching(made: World, parameters: Partial<WatchParameters>, selection: 
               `${i.type} ${i.entry.key.split("/").at(-1)}@${JSON.parse(String(i.entry.bytes)).metadata.resourceVersion - i.entry.revision}`,
             );
       },
-      onInitialEventsEnd: (revision) => seen.push(`END@${revision - made.store.revision}`),
+      onInitialEventsEnd: (revision) => seen.push(`END@${revision - pipeline.store.revision}`),
     },
   );
   return { seen, watcher };
@@ -166,51 +173,55 @@ function watching(made: World, parameters: Partial<WatchParameters>, selection: 
 
 describe("pipeline: watch", () => {
   it("sends initial events and an end marker, then events as they commit", async () => {
-    const made = await filled(["a", "b"]);
-    const { seen, watcher } = watching(made, { sendInitialEvents: true });
+    const pipeline = await filled(["a", "b"]);
+    const { seen, watcher } = watching(pipeline, { sendInitialEvents: true });
     expect(seen).toEqual(["ADDED a@0", "ADDED b@0", "END@0"]);
-    await made.patch("configmaps/a", { data: { k: "v" } });
+    await pipeline.patch("configmaps/a", { data: { k: "v" } });
     expect(seen.at(-1)).toBe("MODIFIED a@0");
-    await made.remove("configmaps/a");
+    await pipeline.remove("configmaps/a");
     expect(seen.at(-1)).toBe("DELETED a@0");
     watcher.stop();
-    await made.create("configmaps/c", {});
+    await pipeline.create("configmaps/c", {});
     expect(seen).toHaveLength(5);
   });
 
   it("resumes from a resourceVersion without initial events", async () => {
-    const made = await filled(["a"]);
-    const from = String(made.store.revision);
-    await made.create("configmaps/b", {});
-    expect(watching(made, { resourceVersion: from }).seen).toEqual(["ADDED b@0"]);
-    expect(watching(made, { resourceVersion: from, sendInitialEvents: false }).seen).toEqual(["ADDED b@0"]);
-    expect(watching(made, { sendInitialEvents: false }).seen).toEqual([]);
-    expect(watching(made, { resourceVersion: "999" }).seen).toEqual([]);
+    const pipeline = await filled(["a"]);
+    const from = String(pipeline.store.revision);
+    await pipeline.create("configmaps/b", {});
+    expect(watching(pipeline, { resourceVersion: from }).seen).toEqual(["ADDED b@0"]);
+    expect(watching(pipeline, { resourceVersion: from, sendInitialEvents: false }).seen).toEqual(["ADDED b@0"]);
+    expect(watching(pipeline, { sendInitialEvents: false }).seen).toEqual([]);
+    expect(watching(pipeline, { resourceVersion: "999" }).seen).toEqual([]);
   });
 
   it("rejects compacted, malformed and future resourceVersions", async () => {
-    const made = await filled(["a", "b"]);
-    await made.store.compact(made.store.revision);
-    expect(refused(() => watching(made, { resourceVersion: "2" }))).toMatchObject({
+    const pipeline = await filled(["a", "b"]);
+    await pipeline.store.compact(pipeline.store.revision);
+    expect(refused(() => watching(pipeline, { resourceVersion: "2" }))).toMatchObject({
       code: 410,
       message: expect.stringMatching(/^too old resource version: 2 \(\d+\)$/),
     });
-    expect(refused(() => watching(made, { resourceVersion: "x" }))).toMatchObject({ code: 500 });
-    expect(refused(() => watching(made, { resourceVersion: "999", sendInitialEvents: true }))).toMatchObject({
+    expect(refused(() => watching(pipeline, { resourceVersion: "x" }))).toMatchObject({ code: 500 });
+    expect(refused(() => watching(pipeline, { resourceVersion: "999", sendInitialEvents: true }))).toMatchObject({
       code: 504,
     });
   });
 
   it("sends ADDED and DELETED as an object enters and leaves the selector", async () => {
-    const made = await filled(["a"]);
-    const { kind } = made.target("configmaps");
-    const { seen } = watching(made, { resourceVersion: String(made.store.revision) }, parseSelection(kind, "pick", ""));
-    const label = (pick: string | null) => made.patch("configmaps/a", { metadata: { labels: { pick } } });
+    const pipeline = await filled(["a"]);
+    const { kind } = pipeline.target("configmaps");
+    const { seen } = watching(
+      pipeline,
+      { resourceVersion: String(pipeline.store.revision) },
+      parseSelection(kind, "pick", ""),
+    );
+    const label = (pick: string | null) => pipeline.patch("configmaps/a", { metadata: { labels: { pick } } });
     await label("1");
     await label("2");
     await label(null);
     await label(null);
-    await made.remove("configmaps/a");
+    await pipeline.remove("configmaps/a");
     expect(seen).toEqual(["ADDED a@0", "MODIFIED a@0", "DELETED a@0"]);
   });
 });
@@ -227,16 +238,16 @@ describe("pipeline: pagination", () => {
     ["before all items", "/", "abcd"],
     ["after all items", "/zz", ""],
   ])("continues from a start key %s", async (_name, start, expected) => {
-    const made = await filled(["a", "b", "c", "d"]);
-    expect(names(page(made, { continue: at(start) }))).toBe(expected);
+    const pipeline = await filled(["a", "b", "c", "d"]);
+    expect(names(page(pipeline, { continue: at(start) }))).toBe(expected);
   });
 
   it("starts token keys with a slash, as the watch cache does", async () => {
-    const made = await filled(["a", "b"]);
-    const { continue: next } = page(made, { limit: 1 });
+    const pipeline = await filled(["a", "b"]);
+    const { continue: next } = page(pipeline, { limit: 1 });
     expect(JSON.parse(Buffer.from(next, "base64url").toString())).toEqual({
       v: "meta.k8s.io/v1",
-      rv: made.store.revision,
+      rv: pipeline.store.revision,
       start: "/a\0",
     });
   });
@@ -248,19 +259,20 @@ describe("pipeline: pagination", () => {
     ["", "encoded start key empty (version meta.k8s.io/v1)"],
     [5, "json: cannot unmarshal number into Go struct field continueToken.start of type string"],
   ])("rejects a token with the start key '%s'", async (start, message) => {
-    const made = await filled([]);
-    expect(refused(() => page(made, { continue: at(start) }))).toMatchObject({
+    const pipeline = await filled([]);
+    expect(refused(() => page(pipeline, { continue: at(start) }))).toMatchObject({
       code: 400,
       message: expect.stringContaining(message),
     });
   });
 
   it("serves Events with etcd semantics, bypassing the watch cache", async () => {
-    const made = await world();
-    for (const name of ["a", "b"]) await made.create(`events/${name}`, { involvedObject: { namespace: "default" } });
+    const pipeline = await createPipeline();
+    for (const name of ["a", "b"])
+      await pipeline.create(`events/${name}`, { involvedObject: { namespace: "default" } });
     for (const group of ["", "events.k8s.io"]) {
-      const kind = made.services.kinds.find(group, "v1", "events") as Kind;
-      const first = list(made.services, kind, "default", {
+      const kind = pipeline.services.kinds.find(group, "v1", "events") as Kind;
+      const first = list(pipeline.services, kind, "default", {
         ...DEFAULT_LIST_PARAMETERS,
         limit: 1,
         resourceVersion: "0",
@@ -268,14 +280,16 @@ describe("pipeline: pagination", () => {
       expect([names(first), first.remainingItemCount]).toEqual(["a", 1]);
       expect(JSON.parse(Buffer.from(first.continue, "base64url").toString()).start).toBe("a\0");
       expect(
-        names(list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue })),
+        names(
+          list(pipeline.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue }),
+        ),
       ).toBe("b");
-      await made.store.compact(made.store.revision);
+      await pipeline.store.compact(pipeline.store.revision);
       const sink = { onItems() {}, onInitialEventsEnd() {} };
       expect(
         refused(() =>
           watch(
-            made.services,
+            pipeline.services,
             { kind, namespace: "default", selection: parseSelection(kind, "", "") },
             { resourceVersion: "1" },
             sink,
@@ -289,27 +303,27 @@ describe("pipeline: pagination", () => {
   });
 
   it("parses token fields case-insensitively", async () => {
-    const made = await filled(["a", "b"]);
-    expect(names(page(made, { continue: token({ V: "meta.k8s.io/v1", RV: -1, Start: "b" }) }))).toBe("b");
+    const pipeline = await filled(["a", "b"]);
+    expect(names(page(pipeline, { continue: token({ V: "meta.k8s.io/v1", RV: -1, Start: "b" }) }))).toBe("b");
   });
 
   it("rejects resourceVersion with continue before parsing the version", async () => {
-    const made = await filled(["a"]);
-    expect(refused(() => page(made, { continue: at("a"), resourceVersion: "x" }))).toMatchObject({
+    const pipeline = await filled(["a"]);
+    expect(refused(() => page(pipeline, { continue: at("a"), resourceVersion: "x" }))).toMatchObject({
       code: 400,
       message: "specifying resource version is not allowed when using continue",
     });
   });
 
   it("returns no continue token when metadata.name selects a single key", async () => {
-    const made = await filled(["a", "b", "c"]);
-    const { kind } = made.target("configmaps");
-    const single = page(made, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
+    const pipeline = await filled(["a", "b", "c"]);
+    const { kind } = pipeline.target("configmaps");
+    const single = page(pipeline, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
     expect([names(single), single.continue, single.remainingItemCount]).toEqual(["b", "", undefined]);
-    expect(names(page(made, { limit: 1 }, parseSelection(kind, "odd=1", "metadata.name=b")))).toBe("");
+    expect(names(page(pipeline, { limit: 1 }, parseSelection(kind, "odd=1", "metadata.name=b")))).toBe("");
     // over all namespaces there is no such key
     const everywhere = list(
-      made.services,
+      pipeline.services,
       kind,
       "",
       { ...DEFAULT_LIST_PARAMETERS, limit: 1 },

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { UserInfo } from "../../../server/pipeline/types.js";
-import { type World, world } from "./world.js";
+import { createPipeline, type TestPipeline } from "./test-pipeline.js";
 
 const LABEL = "resource.kubernetes.io/admin-access";
 const DRIVER = "d.example.com";
@@ -12,9 +12,9 @@ const onNode = (name: string) => ({
   nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }],
 });
 
-let w: World;
+let pipeline: TestPipeline;
 beforeEach(async () => {
-  w = await world();
+  pipeline = await createPipeline();
 });
 
 const causes = (promise: Promise<unknown>): Promise<readonly string[]> =>
@@ -25,26 +25,26 @@ const causes = (promise: Promise<unknown>): Promise<readonly string[]> =>
         error.message,
       ],
   );
-const claim = (spec: object = plain) => w.create("resourceclaims", { metadata: { name: "c" }, spec });
+const claim = (spec: object = plain) => pipeline.create("resourceclaims", { metadata: { name: "c" }, spec });
 const FORBIDDEN = `Forbidden: admin access to devices requires the \`${LABEL}: true\` label on the containing namespace`;
 
 describe("ResourceClaim adminAccess", () => {
   it("requires the admin-access label on the namespace", async () => {
     expect(await causes(claim(asAdmin))).toEqual([`spec.devices.requests[0].adminAccess: ${FORBIDDEN}`]);
     expect(
-      await causes(w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } })),
+      await causes(pipeline.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } })),
     ).toEqual([`spec.devices.requests[0].adminAccess: ${FORBIDDEN}`]);
     await claim();
     const status = { allocation: { devices: { results: [{ ...result, adminAccess: true }] } } };
-    expect(await causes(w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status }))).toEqual([
-      `status.allocation.devices.results[0].adminAccess: ${FORBIDDEN}`,
-    ]);
+    expect(
+      await causes(pipeline.put("resourceclaims/c/status", { ...pipeline.get("resourceclaims/c"), status })),
+    ).toEqual([`status.allocation.devices.results[0].adminAccess: ${FORBIDDEN}`]);
 
-    await w.patch("namespaces/default", { metadata: { labels: { [LABEL]: "true" } } });
-    await w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status });
-    expect(w.get("resourceclaims/c").status.allocation.devices.results[0].adminAccess).toBe(true);
-    await w.create("resourceclaims", { metadata: { name: "a" }, spec: asAdmin });
-    await w.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } });
+    await pipeline.patch("namespaces/default", { metadata: { labels: { [LABEL]: "true" } } });
+    await pipeline.put("resourceclaims/c/status", { ...pipeline.get("resourceclaims/c"), status });
+    expect(pipeline.get("resourceclaims/c").status.allocation.devices.results[0].adminAccess).toBe(true);
+    await pipeline.create("resourceclaims", { metadata: { name: "a" }, spec: asAdmin });
+    await pipeline.create("resourceclaimtemplates", { metadata: { name: "t" }, spec: { spec: asAdmin } });
   });
 
   it("is reported before other validation errors", async () => {
@@ -65,11 +65,11 @@ describe("ResourceClaim status authorization", () => {
   };
   const nobody: UserInfo = { name: "nobody", groups: [] };
   const grant = async (user: UserInfo, rules: object[]) => {
-    await w.create("clusterroles", { metadata: { name: "r" }, rules });
+    await pipeline.create("clusterroles", { metadata: { name: "r" }, rules });
     const subject = user.name.startsWith("system:serviceaccount:")
       ? { kind: "ServiceAccount", namespace: "default", name: "driver" }
       : { kind: "User", apiGroup: "rbac.authorization.k8s.io", name: user.name };
-    await w.create("clusterrolebindings", {
+    await pipeline.create("clusterrolebindings", {
       metadata: { name: "b" },
       roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "r" },
       subjects: [subject],
@@ -77,15 +77,15 @@ describe("ResourceClaim status authorization", () => {
   };
   const write = (user: UserInfo, status: object): Promise<readonly string[]> =>
     causes(
-      w.put("resourceclaims/c/status", { ...w.get("resourceclaims/c"), status } as KubeObject, {
+      pipeline.put("resourceclaims/c/status", { ...pipeline.get("resourceclaims/c"), status } as KubeObject, {
         user,
         verb: "update",
       }),
     );
   const allocate = async (node: string) => {
     await claim();
-    await w.put("resourceclaims/c/status", {
-      ...w.get("resourceclaims/c"),
+    await pipeline.put("resourceclaims/c/status", {
+      ...pipeline.get("resourceclaims/c"),
       status: { allocation: { devices: { results: [result] }, nodeSelector: onNode(node) } },
     });
   };
@@ -100,8 +100,8 @@ describe("ResourceClaim status authorization", () => {
   it("requires resourceclaims/binding permission to change the allocation", async () => {
     await claim();
     const status = { allocation: { devices: { results: [result] } } };
-    const [said] = await write(nobody, status);
-    expect(said).toBe(
+    const [output] = await write(nobody, status);
+    expect(output).toBe(
       'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="update" permission: ' +
         'resourceclaims.resource.k8s.io is forbidden: User "nobody" cannot update resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
     );
@@ -111,13 +111,13 @@ describe("ResourceClaim status authorization", () => {
 
   it("requires resourceclaims/driver permission to change status.devices", async () => {
     await allocate("n1");
-    const { allocation } = w.get("resourceclaims/c").status;
+    const { allocation } = pipeline.get("resourceclaims/c").status;
     const status = { allocation, devices: [device] };
-    const [said] = await write(nobody, status);
-    expect(said).toContain(
+    const [output] = await write(nobody, status);
+    expect(output).toContain(
       'status.devices: Forbidden: changing status.devices requires resource="resourceclaims/driver", verb="[arbitrary-node:update]" permission: ',
     );
-    expect(said).toContain(
+    expect(output).toContain(
       '"d.example.com" is forbidden: User "nobody" cannot arbitrary-node:update resource "resourceclaims/driver"',
     );
     expect((await write(driver, status))[0]).toContain('verb="[associated-node:update arbitrary-node:update]"');
@@ -130,18 +130,18 @@ describe("ResourceClaim status authorization", () => {
   it("requires arbitrary-node permission for a service account on another node", async () => {
     await allocate("n2");
     await grant(driver, [resource("driver", ["associated-node:update"])]);
-    const { allocation } = w.get("resourceclaims/c").status;
+    const { allocation } = pipeline.get("resourceclaims/c").status;
     expect((await write(driver, { allocation, devices: [device] }))[0]).toContain('verb="[arbitrary-node:update]"');
   });
 
   it("requires permission to deallocate, except for in-process clients", async () => {
     await allocate("n1");
     expect((await write(nobody, {})).length).toBe(1);
-    await w.put(
+    await pipeline.put(
       "resourceclaims/c/status",
-      { ...w.get("resourceclaims/c"), status: {} },
+      { ...pipeline.get("resourceclaims/c"), status: {} },
       { user: nobody, trusted: true },
     );
-    expect(w.get("resourceclaims/c").status).toEqual({});
+    expect(pipeline.get("resourceclaims/c").status).toEqual({});
   });
 });

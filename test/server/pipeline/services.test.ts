@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { PortOperation, staticBand } from "../../../server/pipeline/resources/node-ports.js";
 import { addressRanges, pickFreeAddress } from "../../../server/pipeline/resources/service-ips.js";
 import type { Fixture } from "../../support/fixture.js";
-import { refusal, type World, world } from "./world.js";
+import { createPipeline, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
 
 const service = (spec: Record<string, unknown> = {}): Record<string, unknown> => ({
   spec: { ports: [{ port: 80 }], ...spec },
@@ -15,8 +15,8 @@ const applied = (object: Record<string, unknown>): unknown => ({
   ...object,
 });
 const cidr = (...cidrs: string[]): Record<string, unknown> => ({ spec: { cidrs } });
-const setReady = (w: World, name: string, status: string): Promise<KubeObject> =>
-  w.patch(`servicecidrs/${name}/status`, {
+const setReady = (pipeline: TestPipeline, name: string, status: string): Promise<KubeObject> =>
+  pipeline.patch(`servicecidrs/${name}/status`, {
     status: {
       conditions: [
         { type: "Ready", status, reason: "Because", message: "", lastTransitionTime: "2026-01-02T03:04:05Z" },
@@ -28,10 +28,10 @@ const MISMATCH = "the provided network does not match the current range";
 
 describe("IPAddresses of Services", () => {
   it("are created and deleted in the same commit as the Service", async () => {
-    const w = await world();
-    const { events, stop } = record(w);
-    await w.create("services/a", service({ clusterIP: "10.96.0.7" }));
-    expect(w.get("ipaddresses/10.96.0.7")).toMatchObject({
+    const pipeline = await createPipeline();
+    const { events, stop } = record(pipeline);
+    await pipeline.create("services/a", service({ clusterIP: "10.96.0.7" }));
+    expect(pipeline.get("ipaddresses/10.96.0.7")).toMatchObject({
       metadata: {
         labels: {
           "ipaddress.kubernetes.io/ip-family": "IPv4",
@@ -41,16 +41,16 @@ describe("IPAddresses of Services", () => {
       spec: { parentRef: { resource: "services", namespace: "default", name: "a" } },
     });
     // as a client would have made it
-    const { metadata, spec } = w.get("ipaddresses/10.96.0.7");
-    const byHand = await w.create(
+    const { metadata, spec } = pipeline.get("ipaddresses/10.96.0.7");
+    const byHand = await pipeline.create(
       "ipaddresses/10.96.0.8",
       { metadata: { labels: metadata.labels }, spec },
       { fieldManager: "kube-apiserver" },
     );
     const form = (o: KubeObject) =>
       JSON.stringify({ ...o, metadata: { ...o.metadata, name: "", uid: "", resourceVersion: "" } });
-    expect(form(w.get("ipaddresses/10.96.0.7"))).toBe(form(byHand));
-    await w.remove("services/a");
+    expect(form(pipeline.get("ipaddresses/10.96.0.7"))).toBe(form(byHand));
+    await pipeline.remove("services/a");
     stop();
     expect(events).toEqual([
       ["put /registry/ipaddresses/10.96.0.7", "put /registry/services/specs/default/a"],
@@ -60,73 +60,80 @@ describe("IPAddresses of Services", () => {
   });
 
   it("exist only for Services with a cluster IP", async () => {
-    const w = await world();
-    await w.create("services/headless", service({ clusterIP: "None" }));
-    await w.create("services/external", { spec: { type: "ExternalName", externalName: "a.b" } });
-    expect(w.store.count("/registry/ipaddresses/")).toBe(0);
-    await w.patch("services/external", { spec: { type: "ClusterIP", externalName: null, ports: [{ port: 80 }] } });
-    expect(w.store.count("/registry/ipaddresses/")).toBe(1);
-    await w.patch("services/external", { spec: { type: "ExternalName", externalName: "a.b" } });
-    expect(w.store.count("/registry/ipaddresses/")).toBe(0);
+    const pipeline = await createPipeline();
+    await pipeline.create("services/headless", service({ clusterIP: "None" }));
+    await pipeline.create("services/external", { spec: { type: "ExternalName", externalName: "a.b" } });
+    expect(pipeline.store.count("/registry/ipaddresses/")).toBe(0);
+    await pipeline.patch("services/external", {
+      spec: { type: "ClusterIP", externalName: null, ports: [{ port: 80 }] },
+    });
+    expect(pipeline.store.count("/registry/ipaddresses/")).toBe(1);
+    await pipeline.patch("services/external", { spec: { type: "ExternalName", externalName: "a.b" } });
+    expect(pipeline.store.count("/registry/ipaddresses/")).toBe(0);
   });
 
   it("are not changed by rejected requests or dry runs", async () => {
-    const w = await world();
-    await refusal(w.create("services/a", service({ sessionAffinity: "Sometimes" })));
-    await w.create("services/a", service(), { dryRun: true });
-    await w.create("services/a", service());
-    await refusal(w.create("services/a", service()));
-    expect(w.store.count("/registry/ipaddresses/")).toBe(1);
-    await w.remove("services/a", {}, { dryRun: true });
-    expect(w.store.count("/registry/ipaddresses/")).toBe(1);
+    const pipeline = await createPipeline();
+    await rejectionStatus(pipeline.create("services/a", service({ sessionAffinity: "Sometimes" })));
+    await pipeline.create("services/a", service(), { dryRun: true });
+    await pipeline.create("services/a", service());
+    await rejectionStatus(pipeline.create("services/a", service()));
+    expect(pipeline.store.count("/registry/ipaddresses/")).toBe(1);
+    await pipeline.remove("services/a", {}, { dryRun: true });
+    expect(pipeline.store.count("/registry/ipaddresses/")).toBe(1);
   });
 
   it("reserve their address even if a user created them", async () => {
-    const w = await world();
-    await w.create("ipaddresses/10.96.0.9", {
+    const pipeline = await createPipeline();
+    await pipeline.create("ipaddresses/10.96.0.9", {
       spec: { parentRef: { group: "example.com", resource: "things", name: "t" } },
     });
-    expect((await refusal(w.create("services/a", service({ clusterIP: "10.96.0.9" })))).message).toContain(
-      "provided IP is already allocated",
-    );
-    await w.remove("ipaddresses/10.96.0.9");
-    expect((await w.create("services/a", service({ clusterIP: "10.96.0.9" }))).spec.clusterIP).toBe("10.96.0.9");
+    expect(
+      (await rejectionStatus(pipeline.create("services/a", service({ clusterIP: "10.96.0.9" })))).message,
+    ).toContain("provided IP is already allocated");
+    await pipeline.remove("ipaddresses/10.96.0.9");
+    expect((await pipeline.create("services/a", service({ clusterIP: "10.96.0.9" }))).spec.clusterIP).toBe("10.96.0.9");
   });
 
   it("are marked for deletion with their Service if they have a finalizer", async () => {
-    const w = await world();
-    await w.create("services/a", service({ clusterIP: "10.96.0.7" }));
-    await w.patch("ipaddresses/10.96.0.7", { metadata: { finalizers: ["example.com/x"] } });
-    await w.remove("services/a");
-    expect(w.get("ipaddresses/10.96.0.7").metadata.deletionTimestamp).toBeDefined();
+    const pipeline = await createPipeline();
+    await pipeline.create("services/a", service({ clusterIP: "10.96.0.7" }));
+    await pipeline.patch("ipaddresses/10.96.0.7", { metadata: { finalizers: ["example.com/x"] } });
+    await pipeline.remove("services/a");
+    expect(pipeline.get("ipaddresses/10.96.0.7").metadata.deletionTimestamp).toBeDefined();
   });
 
-  it.each<[string, (w: World) => Promise<unknown>]>([
-    ["PUT", (w) => w.put("services/a", { metadata: { name: "a" }, ...service({ clusterIP: "10.96.0.7" }) })],
+  it.each<[string, (pipeline: TestPipeline) => Promise<unknown>]>([
+    [
+      "PUT",
+      (pipeline) => pipeline.put("services/a", { metadata: { name: "a" }, ...service({ clusterIP: "10.96.0.7" }) }),
+    ],
     [
       "server-side apply",
-      (w) =>
-        w.patch("services/a", applied(service({ clusterIP: "10.96.0.7" })), "application/apply-patch+yaml", {
+      (pipeline) =>
+        pipeline.patch("services/a", applied(service({ clusterIP: "10.96.0.7" })), "application/apply-patch+yaml", {
           fieldManager: "x",
         }),
     ],
   ])("are created by a %s and deleted with the Service's last finalizer", async (_, make) => {
-    const w = await world();
-    await make(w);
-    expect(w.get("ipaddresses/10.96.0.7").spec.parentRef.name).toBe("a");
-    await w.patch("services/a", { metadata: { finalizers: ["example.com/x"] } });
-    await w.remove("services/a");
-    expect(w.has("ipaddresses/10.96.0.7")).toBe(true);
-    await w.patch("services/a", { metadata: { finalizers: null } });
-    expect([w.has("services/a"), w.has("ipaddresses/10.96.0.7")]).toEqual([false, false]);
+    const pipeline = await createPipeline();
+    await make(pipeline);
+    expect(pipeline.get("ipaddresses/10.96.0.7").spec.parentRef.name).toBe("a");
+    await pipeline.patch("services/a", { metadata: { finalizers: ["example.com/x"] } });
+    await pipeline.remove("services/a");
+    expect(pipeline.has("ipaddresses/10.96.0.7")).toBe(true);
+    await pipeline.patch("services/a", { metadata: { finalizers: null } });
+    expect([pipeline.has("services/a"), pipeline.has("ipaddresses/10.96.0.7")]).toEqual([false, false]);
   });
 
   it("are distinct for concurrently created Services", async () => {
-    const w = await world({ ranges: NARROW });
-    const made = await Promise.allSettled(["a", "b", "c"].map((name) => w.create(`services/${name}`, service())));
-    expect(made.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
+    const pipeline = await createPipeline({ ranges: NARROW });
+    const results = await Promise.allSettled(
+      ["a", "b", "c"].map((name) => pipeline.create(`services/${name}`, service())),
+    );
+    expect(results.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
     expect(
-      new Set(made.slice(0, 2).map((result) => (result as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP))
+      new Set(results.slice(0, 2).map((result) => (result as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP))
         .size,
     ).toBe(2);
   });
@@ -134,20 +141,22 @@ describe("IPAddresses of Services", () => {
 
 describe("cluster IP allocation", () => {
   it("uses only ServiceCIDRs that are ready and not terminating", async () => {
-    const w = await world({ ranges: NARROW });
-    for (const name of ["a", "b"]) await w.create(`services/${name}`, service());
-    expect(await refusal(w.create("services/c", service()))).toMatchObject({
+    const pipeline = await createPipeline({ ranges: NARROW });
+    for (const name of ["a", "b"]) await pipeline.create(`services/${name}`, service());
+    expect(await rejectionStatus(pipeline.create("services/c", service()))).toMatchObject({
       code: 500,
       message: 'Internal error occurred: failed to allocate a serviceIP for Service "c": range is full',
     });
-    await w.create("servicecidrs/more", { ...cidr("10.1.0.0/28"), metadata: { finalizers: ["example.com/x"] } });
-    expect((await w.create("services/c", service())).spec.clusterIP).toMatch(/^10\.1\.0\./);
-    await setReady(w, "more", "False");
-    expect((await refusal(w.create("services/d", service({ clusterIP: "10.1.0.9" })))).message).toContain(MISMATCH);
-    await setReady(w, "more", "True");
-    expect((await w.create("services/d", service({ clusterIP: "10.1.0.9" }))).spec.clusterIP).toBe("10.1.0.9");
-    await w.remove("servicecidrs/more");
-    expect((await refusal(w.create("services/e", service()))).message).toContain("range is full");
+    await pipeline.create("servicecidrs/more", { ...cidr("10.1.0.0/28"), metadata: { finalizers: ["example.com/x"] } });
+    expect((await pipeline.create("services/c", service())).spec.clusterIP).toMatch(/^10\.1\.0\./);
+    await setReady(pipeline, "more", "False");
+    expect(
+      (await rejectionStatus(pipeline.create("services/d", service({ clusterIP: "10.1.0.9" })))).message,
+    ).toContain(MISMATCH);
+    await setReady(pipeline, "more", "True");
+    expect((await pipeline.create("services/d", service({ clusterIP: "10.1.0.9" }))).spec.clusterIP).toBe("10.1.0.9");
+    await pipeline.remove("servicecidrs/more");
+    expect((await rejectionStatus(pipeline.create("services/e", service()))).message).toContain("range is full");
   });
 
   it.each([
@@ -156,26 +165,30 @@ describe("cluster IP allocation", () => {
     ["rejects an address outside the range", "11.0.0.1", MISMATCH],
     ["accepts the last usable address", "10.96.255.254", undefined],
   ])("%s", async (_name, clusterIP, why) => {
-    const w = await world();
-    const asked = w.create("services/a", service({ clusterIP }));
+    const pipeline = await createPipeline();
+    const asked = pipeline.create("services/a", service({ clusterIP }));
     if (why === undefined) expect((await asked).spec.clusterIP).toBe(clusterIP);
     else
-      expect((await refusal(asked)).message).toBe(
+      expect((await rejectionStatus(asked)).message).toBe(
         `Service "a" is invalid: spec.clusterIPs: Invalid value: ["${clusterIP}"]: failed to allocate IP ${clusterIP}: ${why}`,
       );
   });
 
   it("returns the network address and checks only the range in a dry run", async () => {
-    const w = await world();
+    const pipeline = await createPipeline();
     const dry = { dryRun: true };
-    expect((await w.create("services/a", service(), dry)).spec.clusterIP).toBe("10.96.0.0");
-    await w.create("services/b", service({ clusterIP: "10.96.0.7" }));
-    expect((await w.create("services/c", service({ clusterIP: "10.96.0.7" }), dry)).spec.clusterIP).toBe("10.96.0.7");
-    expect((await refusal(w.create("services/c", service({ clusterIP: "11.0.0.1" }), dry))).message).toContain(
+    expect((await pipeline.create("services/a", service(), dry)).spec.clusterIP).toBe("10.96.0.0");
+    await pipeline.create("services/b", service({ clusterIP: "10.96.0.7" }));
+    expect((await pipeline.create("services/c", service({ clusterIP: "10.96.0.7" }), dry)).spec.clusterIP).toBe(
+      "10.96.0.7",
+    );
+    expect(
+      (await rejectionStatus(pipeline.create("services/c", service({ clusterIP: "11.0.0.1" }), dry))).message,
+    ).toContain(
       "failed to allocate IP 11.0.0.1: the provided IP (11.0.0.1) is not in the valid range. The range of valid IPs is 10.96.0.0/16",
     );
-    await setReady(w, "kubernetes", "False");
-    expect((await refusal(w.create("services/c", service(), dry))).message).toContain(
+    await setReady(pipeline, "kubernetes", "False");
+    expect((await rejectionStatus(pipeline.create("services/c", service(), dry))).message).toContain(
       "failed to allocate IP: allocator not ready",
     );
   });
@@ -236,80 +249,87 @@ describe("node ports", () => {
   });
 
   it("can be shared by TCP and UDP of one port, but not by two ports", async () => {
-    const w = await world();
+    const pipeline = await createPipeline();
     const ports = (...list: object[]) => service({ type: "NodePort", ports: list });
     const twice = ports(
       { name: "t", port: 53, nodePort: 30053 },
       { name: "u", port: 53, protocol: "UDP", nodePort: 30053 },
     );
-    expect((await w.create("services/dns", twice)).spec.ports.map((p: { nodePort: number }) => p.nodePort)).toEqual([
-      30053, 30053,
-    ]);
+    expect(
+      (await pipeline.create("services/dns", twice)).spec.ports.map((p: { nodePort: number }) => p.nodePort),
+    ).toEqual([30053, 30053]);
     const both = ports(
       { name: "a", port: 1, nodePort: 30001 },
       { name: "b", port: 2, protocol: "UDP", nodePort: 30001 },
     );
-    expect((await refusal(w.create("services/b", both))).message).toBe(
+    expect((await rejectionStatus(pipeline.create("services/b", both))).message).toBe(
       'Service "b" is invalid: spec.ports[1].nodePort: Invalid value: 30001: provided port is already allocated',
     );
   });
 
   it("are checked for conflicts and released on update", async () => {
-    const w = await world();
+    const pipeline = await createPipeline();
     const of = (...list: object[]) => ({ metadata: { name: "a" }, spec: { type: "NodePort", ports: list } });
-    await w.create("services/a", of({ name: "a", port: 1, nodePort: 30001 }));
-    await w.create("services/b", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30002 }] } });
-    expect((await refusal(w.put("services/a", of({ name: "a", port: 1, nodePort: 30002 })))).message).toContain(
-      "provided port is already allocated",
-    );
+    await pipeline.create("services/a", of({ name: "a", port: 1, nodePort: 30001 }));
+    await pipeline.create("services/b", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30002 }] } });
     expect(
-      await refusal(
-        w.put("services/a", of({ name: "a", port: 1, nodePort: 30001 }, { name: "b", port: 2, nodePort: 30001 })),
+      (await rejectionStatus(pipeline.put("services/a", of({ name: "a", port: 1, nodePort: 30002 })))).message,
+    ).toContain("provided port is already allocated");
+    expect(
+      await rejectionStatus(
+        pipeline.put(
+          "services/a",
+          of({ name: "a", port: 1, nodePort: 30001 }, { name: "b", port: 2, nodePort: 30001 }),
+        ),
       ),
     ).toMatchObject({
       code: 500,
       message: "duplicate nodePort: {TCP 30001}",
     });
-    expect((await w.put("services/a", of({ name: "a", port: 1, nodePort: 30003 }))).spec.ports[0].nodePort).toBe(30003);
+    expect((await pipeline.put("services/a", of({ name: "a", port: 1, nodePort: 30003 }))).spec.ports[0].nodePort).toBe(
+      30003,
+    );
     expect(
-      (await w.create("services/c", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30001 }] } })).spec
+      (await pipeline.create("services/c", { spec: { type: "NodePort", ports: [{ port: 1, nodePort: 30001 }] } })).spec
         .ports[0].nodePort,
     ).toBe(30001);
   });
 
   it("are distinct for concurrently created Services", async () => {
-    const w = await world({ ranges: { clusterIPs: "10.96.0.0/24", nodePorts: [30000, 30001] } });
+    const pipeline = await createPipeline({ ranges: { clusterIPs: "10.96.0.0/24", nodePorts: [30000, 30001] } });
     const of = (name: string, nodePort?: number) =>
-      w.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
-    const made = await Promise.allSettled([of("a"), of("b"), of("c"), of("d", 30000)]);
-    expect(made.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected", "rejected"]);
-    const [a, b] = made.map((result) => (result as PromiseFulfilledResult<KubeObject>).value?.spec.ports[0].nodePort);
+      pipeline.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+    const results = await Promise.allSettled([of("a"), of("b"), of("c"), of("d", 30000)]);
+    expect(results.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected", "rejected"]);
+    const [a, b] = results.map(
+      (result) => (result as PromiseFulfilledResult<KubeObject>).value?.spec.ports[0].nodePort,
+    );
     expect([a, b].sort()).toEqual([30000, 30001]);
   });
 
   it("are allocated and released for a LoadBalancer's healthCheckNodePort", async () => {
-    const w = await world();
+    const pipeline = await createPipeline();
     const local = (healthCheckNodePort?: number) =>
       service({ type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort });
-    const { healthCheckNodePort } = (await w.create("services/a", local())).spec;
+    const { healthCheckNodePort } = (await pipeline.create("services/a", local())).spec;
     expect(healthCheckNodePort).toBeGreaterThan(30085);
-    expect((await refusal(w.create("services/b", local(healthCheckNodePort)))).message).toBe(
+    expect((await rejectionStatus(pipeline.create("services/b", local(healthCheckNodePort)))).message).toBe(
       `Internal error occurred: failed to allocate requested HealthCheck NodePort ${healthCheckNodePort}: provided port is already allocated`,
     );
-    const cluster = await w.patch("services/a", { spec: { externalTrafficPolicy: "Cluster" } });
+    const cluster = await pipeline.patch("services/a", { spec: { externalTrafficPolicy: "Cluster" } });
     expect(cluster.spec.healthCheckNodePort).toBeUndefined();
-    expect((await w.create("services/b", local(healthCheckNodePort))).spec.healthCheckNodePort).toBe(
+    expect((await pipeline.create("services/b", local(healthCheckNodePort))).spec.healthCheckNodePort).toBe(
       healthCheckNodePort,
     );
   });
 });
 
 /** Commits from now on, each as the changes of one turn. */
-function record(w: World): { events: string[][]; stop(): void } {
+function record(pipeline: TestPipeline): { events: string[][]; stop(): void } {
   const events: string[][] = [];
-  const watcher = w.store.watch({
+  const watcher = pipeline.store.watch({
     prefix: "/registry/",
-    afterRevision: w.store.revision,
+    afterRevision: pipeline.store.revision,
     onEvents: (list) => events.push(list.map((event) => `${event.type} ${event.key}`)),
   });
   return { events, stop: () => watcher.stop() };

@@ -2,13 +2,13 @@ import http from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { WatchEvent } from "../../support/http.js";
-import { appOf, type World, world } from "./world.js";
+import { createApp, createPipeline, type TestPipeline } from "./test-pipeline.js";
 
-let made: World;
-let app: ReturnType<typeof appOf>["app"];
+let pipeline: TestPipeline;
+let app: ReturnType<typeof createApp>["app"];
 beforeAll(async () => {
-  made = await world();
-  ({ app } = appOf(made));
+  pipeline = await createPipeline();
+  ({ app } = createApp(pipeline));
   await app.listen({ host: "127.0.0.1", port: 0 });
 });
 afterAll(async () => {
@@ -46,14 +46,14 @@ function watch(path: string, heard: (count: number) => void): Promise<WatchEvent
 }
 
 it("sends bookmarks after the initial events, every minute and just before timeoutSeconds", async () => {
-  await made.create("default:configmaps/once", { data: { v: "1" } });
+  await pipeline.create("default:configmaps/once", { data: { v: "1" } });
   const steps: Readonly<Record<number, number>> = { 2: 60_000, 3: 38_000, 4: 2000 };
   const events = await watch(
     "/api/v1/namespaces/default/configmaps?watch=1&allowWatchBookmarks=true&timeoutSeconds=100",
     (count) => {
       const step = steps[count];
       // not within the turn in which an event is written
-      if (step) setImmediate(() => made.clock.advance(step));
+      if (step) setImmediate(() => pipeline.clock.advance(step));
     },
   );
   expect(events.map((e) => [e.type, e.object.metadata?.name])).toEqual([
@@ -68,5 +68,5 @@ it("sends bookmarks after the initial events, every minute and just before timeo
     undefined,
     undefined,
   ]);
-  expect(events[3].object.metadata?.resourceVersion).toBe(String(made.services.store.revision));
+  expect(events[3].object.metadata?.resourceVersion).toBe(String(pipeline.services.store.revision));
 });

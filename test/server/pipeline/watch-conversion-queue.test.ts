@@ -18,13 +18,13 @@ function watched() {
   /** A step that needs one answer first. */
   const add = (name: string, answer: () => Promise<void> = async () => {}, bytes = 1): void => {
     let there = false;
-    const ask = async (): Promise<void> => {
+    const convert = async (): Promise<void> => {
       log.push(`ask for ${name}`);
       await answer();
       there = true;
     };
     const run = (): void => {
-      if (!there) throw new PendingDecision(ask);
+      if (!there) throw new PendingDecision(convert);
       log.push(name);
     };
     order.add({ run, bytes });
@@ -51,8 +51,20 @@ describe("WatchConversionQueue", () => {
       resume();
     }
     await turn();
-    const ask = "ask for a";
-    expect(log).toEqual([ask, "pause 200", ask, "pause 400", ask, "pause 800", ask, "pause 1000", ask, "a", "b"]);
+    const conversionRequest = "ask for a";
+    expect(log).toEqual([
+      conversionRequest,
+      "pause 200",
+      conversionRequest,
+      "pause 400",
+      conversionRequest,
+      "pause 800",
+      conversionRequest,
+      "pause 1000",
+      conversionRequest,
+      "a",
+      "b",
+    ]);
   });
 
   it("disconnects a client with too large a backlog, and runs nothing after stop()", async () => {

@@ -9,8 +9,8 @@ const inside = program(server);
 const WEB = `${POD}/web:8080/proxy`;
 
 beforeAll(async () => {
-  const { world } = server;
-  await world.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
+  const { pipeline } = server;
+  await pipeline.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
 });
 
 describe("proxy: upgrades", () => {
@@ -18,7 +18,7 @@ describe("proxy: upgrades", () => {
 
   it("tunnels the connection when the backend switches protocols", async () => {
     inside.says("HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello");
-    const answer = await inside.ask(`GET ${WEB}/talk?a=1 HTTP/1.1\r\n${UPGRADE}`, /hello$/);
+    const answer = await inside.request(`GET ${WEB}/talk?a=1 HTTP/1.1\r\n${UPGRADE}`, /hello$/);
     expect(answer).toBe(
       "HTTP/1.1 101 Switching Protocols\r\nUpgrade: chat\r\nConnection: Upgrade\r\nx-odd: 1\r\n\r\nhello",
     );
@@ -41,11 +41,11 @@ describe("proxy: upgrades", () => {
     ],
   ])("%s", async (_, answer, expected) => {
     inside.says(answer);
-    expect(await inside.ask(`GET ${WEB}/ HTTP/1.1\r\n${UPGRADE}`)).toMatch(expected);
+    expect(await inside.request(`GET ${WEB}/ HTTP/1.1\r\n${UPGRADE}`)).toMatch(expected);
   });
 
   it("reports a refused connection as 'error dialing backend'", async () => {
-    const answer = await inside.ask(`GET ${POD}/web:1/proxy/ HTTP/1.1\r\n${UPGRADE}`);
+    const answer = await inside.request(`GET ${POD}/web:1/proxy/ HTTP/1.1\r\n${UPGRADE}`);
     expect(answer).toContain(
       '"message":"error dialing backend: dial tcp 10.244.0.5:1: connect: connection refused","code":500',
     );
@@ -59,7 +59,7 @@ describe("proxy: large bodies", () => {
     inside.says("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     const body = "y".repeat(5 * 1024 * 1024);
     expect(
-      await inside.ask(
+      await inside.request(
         `POST ${WEB}/ HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
       ),
     ).toMatch(/ok$/);
@@ -67,11 +67,11 @@ describe("proxy: large bodies", () => {
   });
 
   it("applies backpressure to the backend when the client stops reading", async () => {
-    let made = 0;
+    let createdCount = 0;
     const endless: Duplex = new Duplex({
       read() {
-        made += BLOCK.length;
-        endless.push(made === BLOCK.length ? "HTTP/1.1 200 OK\r\n\r\n" : BLOCK);
+        createdCount += BLOCK.length;
+        endless.push(createdCount === BLOCK.length ? "HTTP/1.1 200 OK\r\n\r\n" : BLOCK);
       },
       write: (_bytes, _encoding, done) => done(),
     });
@@ -92,7 +92,7 @@ describe("proxy: large bodies", () => {
       asked.end();
     });
     await gone;
-    expect(made).toBeLessThan(64 * 1024 * 1024);
+    expect(createdCount).toBeLessThan(64 * 1024 * 1024);
     server.pods.connect = connect;
   });
 });

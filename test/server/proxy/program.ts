@@ -46,7 +46,7 @@ export function program(server: ReturnType<typeof served>) {
       answer = text;
     },
     /** What a client gets for these bytes, until the connection ends or `enough` has come. */
-    ask: (text: string, enough: RegExp = /$^/): Promise<string> =>
+    request: (text: string, enough: RegExp = /$^/): Promise<string> =>
       new Promise((resolve) => {
         const client: Socket = connect(server.port, "127.0.0.1", () => void client.write(text, "latin1"));
         let got = "";

@@ -14,8 +14,8 @@ const REST = (uri: string) =>
 const GZIP = "Accept-Encoding: gzip\r\n";
 
 beforeAll(async () => {
-  const { world } = server;
-  await world.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
+  const { pipeline } = server;
+  await pipeline.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
 });
 
 describe("proxy: requests", () => {
@@ -67,7 +67,7 @@ describe("proxy: requests", () => {
     ],
   ])("forwards %s as upstream does", async (_name, line, more, target, rest) => {
     const headers = more.includes("\r\n\r\n") ? more : `${more}\r\n`;
-    expect(await inside.ask(`${line} HTTP/1.1\r\n${HEAD}${headers}`)).toMatch(/^HTTP\/1.1 200 OK/);
+    expect(await inside.request(`${line} HTTP/1.1\r\n${HEAD}${headers}`)).toMatch(/^HTTP\/1.1 200 OK/);
     expect(inside.asked.at(-1)).toBe(`${target} HTTP/1.1\r\nHost: api.example\r\n${rest}`);
   });
 });
@@ -75,7 +75,7 @@ describe("proxy: requests", () => {
 const packed = gzipSync("packed");
 const answered = async (text: string, line = `GET ${PODS}/x`, more = ""): Promise<string> => {
   inside.says(text);
-  const answer = await inside.ask(`${line} HTTP/1.1\r\nHost: api.example\r\n${more}Connection: close\r\n\r\n`);
+  const answer = await inside.request(`${line} HTTP/1.1\r\nHost: api.example\r\n${more}Connection: close\r\n\r\n`);
   return answer.replace(/^audit-id:.*\r\n|^date:.*\r\n/gim, "");
 };
 
@@ -173,6 +173,6 @@ describe("proxy: errors", () => {
     const answer = await answered("HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\n\r\nall of it");
     expect(answer).toMatch(/all of it/);
     inside.says("HTTP/1.1 200 OK\r\nX-Wanted: content\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\nzz");
-    expect(await inside.ask(`GET ${PODS}/x HTTP/1.1\r\nHost: a\r\n\r\n`)).not.toContain("\r\n0\r\n");
+    expect(await inside.request(`GET ${PODS}/x HTTP/1.1\r\nHost: a\r\n\r\n`)).not.toContain("\r\n0\r\n");
   });
 });

@@ -7,16 +7,16 @@ const inside = program(server);
 const SERVICES = "/api/v1/namespaces/default/services";
 
 beforeAll(async () => {
-  const { world } = server;
-  await world.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
+  const { pipeline } = server;
+  await pipeline.patch("pods/web/status", { status: { podIPs: [{ ip: "10.244.0.5" }] } });
   const ports = [
     { name: "http", port: 80, targetPort: 8080 },
     { name: "admin", port: 81 },
   ];
   const target = { kind: "Pod", namespace: "default", name: "web" };
   const add = async (name: string, subsets: object[] | undefined, all: object[] = ports): Promise<void> => {
-    await world.create(`services/${name}`, { spec: { ports: all } });
-    if (subsets) await world.create(`endpoints/${name}`, { subsets });
+    await pipeline.create(`services/${name}`, { spec: { ports: all } });
+    if (subsets) await pipeline.create(`endpoints/${name}`, { subsets });
   };
   const http = [{ name: "http", port: 8080 }];
   await add("web", [

@@ -28,8 +28,9 @@ describe("expensive write detection", () => {
   it("flags a small write to a large object", () => {
     const large = entry(JSON.stringify(Array.from({ length: 5000 }, (_, i) => i)));
     expect([isLargeEntry(large), isLargeEntry(entry("{}")), isLargeEntry(undefined)]).toEqual([true, false, false]);
-    const ask = (method: string): boolean => isExpensiveWrite({ method, body: undefined } as never, () => large);
-    expect(["DELETE", "PATCH", "GET"].map(ask)).toEqual([true, true, false]);
+    const isExpensive = (method: string): boolean =>
+      isExpensiveWrite({ method, body: undefined } as never, () => large);
+    expect(["DELETE", "PATCH", "GET"].map(isExpensive)).toEqual([true, true, false]);
   });
 
   it("counts the values of an already parsed object", () => {

@@ -7,7 +7,7 @@ import {
 } from "../../../server/replica/messages.js";
 import { createOrigin, type OriginOptions } from "../../../server/replica/origin.js";
 import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
-import type { World } from "../pipeline/world.js";
+import type { TestPipeline } from "../pipeline/test-pipeline.js";
 
 type Name = keyof ReplicaOrigin;
 
@@ -25,9 +25,9 @@ function crossing<T>(run: () => T): T {
   }
 }
 
-/** A replica of a world's API server that runs in this thread. Messages are cloned as if they crossed threads. */
+/** A replica of a pipeline's API server that runs in this thread. Messages are cloned as if they crossed threads. */
 export function replicaOf(
-  { server, services, store }: World,
+  { server, services, store }: TestPipeline,
   { before, webhookClient: webhooks, tokens }: Surroundings = {},
 ): ReplicaServer {
   const refused = { post: () => Promise.reject(new Error("there are no webhooks")), close() {} };

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ADMIN } from "../../../server/auth/tokens.js";
 import type { ReplicaRequest } from "../../../server/replica/messages.js";
 import { SimulatedServiceError } from "../../../server/webhooks/errors.js";
-import { appOf, podSpec, type World, world } from "../pipeline/world.js";
+import { createApp, createPipeline, podSpec, type TestPipeline } from "../pipeline/test-pipeline.js";
 import { replicaOf } from "./direct.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
@@ -123,8 +123,8 @@ describe("replica API server", () => {
       ],
     ],
   ])("matches the main server for %s", async (_, requests) => {
-    const [here, there] = await Promise.all([world(), world()]);
-    const { app } = appOf(here);
+    const [here, there] = await Promise.all([createPipeline(), createPipeline()]);
+    const { app } = createApp(here);
     const replica = replicaOf(there);
     for (const [method, url, body, headers] of requests) {
       const expected = await app.inject({
@@ -142,63 +142,69 @@ describe("replica API server", () => {
         expected.payload,
       ]);
     }
-    const stored = ({ store }: World) =>
+    const stored = ({ store }: TestPipeline) =>
       store.list("/registry/").entries.map(({ key, created, bytes }) => [key, created, bytes.toString()]);
     expect(stored(there)).toEqual(stored(here));
     await app.close();
   });
 
   it("retries a write if an object that it read has changed", async () => {
-    const made = await world();
-    await made.create("configmaps/a", { data: { a: "1" } });
+    const pipeline = await createPipeline();
+    await pipeline.create("configmaps/a", { data: { a: "1" } });
     let times = 0;
     const before = async (name: string): Promise<void> => {
-      if (name === "commit" && times++ === 0) await made.patch("configmaps/a", { data: { b: "2" } });
+      if (name === "commit" && times++ === 0) await pipeline.patch("configmaps/a", { data: { b: "2" } });
     };
-    const { code } = await asking(replicaOf(made, { before }), [
+    const { code } = await asking(replicaOf(pipeline, { before }), [
       "PATCH",
       `${MAPS}/a`,
       { data: { c: "3" } },
       { "content-type": MERGE },
     ]);
-    expect([code, times, made.get("configmaps/a").data]).toEqual([200, 2, { a: "1", b: "2", c: "3" }]);
+    expect([code, times, pipeline.get("configmaps/a").data]).toEqual([200, 2, { a: "1", b: "2", c: "3" }]);
   });
 
   it("retries a write if a collection that it listed has grown", async () => {
-    const made = await world();
+    const pipeline = await createPipeline();
     const before = async (name: string): Promise<void> => {
-      if (name !== "commit" || made.has("limitranges/small")) return;
-      await made.create("limitranges/small", { spec: { limits: [{ type: "Container", max: { cpu: "1" } }] } });
+      if (name !== "commit" || pipeline.has("limitranges/small")) return;
+      await pipeline.create("limitranges/small", { spec: { limits: [{ type: "Container", max: { cpu: "1" } }] } });
     };
     const spec = { containers: [{ ...podSpec.containers[0], resources: { limits: { cpu: "2" } } }] };
-    const { code, text } = await asking(replicaOf(made, { before }), ["POST", PODS, { metadata: { name: "a" }, spec }]);
-    expect([code, made.has("pods/a")]).toEqual([403, false]);
+    const { code, text } = await asking(replicaOf(pipeline, { before }), [
+      "POST",
+      PODS,
+      { metadata: { name: "a" }, spec },
+    ]);
+    expect([code, pipeline.has("pods/a")]).toEqual([403, false]);
     expect(text).toContain("maximum cpu usage per Container is 1, but limit is 2");
   });
 
   it("charges a quota in the same commit as the object", async () => {
-    const made = await world();
-    await made.create("resourcequotas/one", { spec: { hard: { configmaps: "1" } } });
-    await made.patch("resourcequotas/one/status", { status: { hard: { configmaps: "1" }, used: { configmaps: "0" } } });
-    const replica = replicaOf(made);
+    const pipeline = await createPipeline();
+    await pipeline.create("resourcequotas/one", { spec: { hard: { configmaps: "1" } } });
+    await pipeline.patch("resourcequotas/one/status", {
+      status: { hard: { configmaps: "1" }, used: { configmaps: "0" } },
+    });
+    const replica = replicaOf(pipeline);
     const codes = [];
     for (const name of ["a", "b"]) codes.push((await asking(replica, ["POST", MAPS, { metadata: { name } }])).code);
-    expect([codes, made.get("resourcequotas/one").status]).toEqual([
+    expect([codes, pipeline.get("resourcequotas/one").status]).toEqual([
       [201, 403],
       { hard: { configmaps: "1" }, used: { configmaps: "1" } },
     ]);
   });
 
   it("picks up new CRDs", async () => {
-    const made = await world();
-    const replica = replicaOf(made);
+    const pipeline = await createPipeline();
+    const replica = replicaOf(pipeline);
     const url = "/apis/a.com/v1/namespaces/default/boxes";
     const box = { apiVersion: "a.com/v1", kind: "Box", metadata: { name: "a" }, size: 1, z: { b: 1, a: 2 } };
     expect((await asking(replica, ["POST", url, box])).code).toBe(404);
     const names = { plural: "boxes", kind: "Box" };
     const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
     const versions = [{ name: "v1", served: true, storage: true, schema }];
-    await made.create("customresourcedefinitions/boxes.a.com", {
+    await pipeline.create("customresourcedefinitions/boxes.a.com", {
       spec: { group: "a.com", scope: "Namespaced", names, versions },
     });
     const accepted = {
@@ -208,16 +214,18 @@ describe("replica API server", () => {
       reason: "Test",
       message: "",
     };
-    await made.patch("customresourcedefinitions/boxes.a.com/status", {
+    await pipeline.patch("customresourcedefinitions/boxes.a.com/status", {
       status: { acceptedNames: names, conditions: [accepted] },
     });
     expect((await asking(replica, ["POST", url, box])).code).toBe(201);
-    expect(made.store.list("/registry/a.com/").entries[0]?.bytes.toString()).toContain('"size":1,"z":{"a":2,"b":1}');
-    expect(made.get("boxes/a")).toMatchObject(box);
+    expect(pipeline.store.list("/registry/a.com/").entries[0]?.bytes.toString()).toContain(
+      '"size":1,"z":{"a":2,"b":1}',
+    );
+    expect(pipeline.get("boxes/a")).toMatchObject(box);
   });
 
   it("calls webhooks through the main server", async () => {
-    const made = await world();
+    const pipeline = await createPipeline();
     const webhook = {
       name: "a.b.c",
       sideEffects: "None",
@@ -225,7 +233,7 @@ describe("replica API server", () => {
       clientConfig: { service: { name: "a", namespace: "default" } },
     };
     const rules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["configmaps"] }];
-    await made.create("validatingwebhookconfigurations/a", {
+    await pipeline.create("validatingwebhookconfigurations/a", {
       webhooks: [{ ...webhook, rules, failurePolicy: "Ignore" }],
     });
     const answers = [
@@ -241,7 +249,7 @@ describe("replica API server", () => {
     ];
     const post = async (_: unknown, body: string): Promise<string> =>
       (answers.shift() as (uid: string) => string)(JSON.parse(body).request.uid);
-    const replica = replicaOf(made, { webhookClient: { post, close() {} } });
+    const replica = replicaOf(pipeline, { webhookClient: { post, close() {} } });
     const create = (name: string) => asking(replica, ["POST", MAPS, { metadata: { name } }]);
     const [refused, simulated] = [await create("a"), await create("b")];
     expect([refused.code, JSON.parse(refused.text).message]).toEqual([
@@ -252,16 +260,16 @@ describe("replica API server", () => {
   });
 
   it("returns only the audit data that the audit level needs", async () => {
-    const made = await world();
-    const replica = replicaOf(made);
-    const told = async (name: string, audit: ReplicaRequest["audit"]) =>
+    const pipeline = await createPipeline();
+    const replica = replicaOf(pipeline);
+    const auditResult = async (name: string, audit: ReplicaRequest["audit"]) =>
       (await asking(replica, ["POST", MAPS, { metadata: { name } }], { audit })).auditMessages;
-    expect(await told("a", undefined)).toEqual([]);
-    expect(await told("b", "Metadata")).toMatchObject([
+    expect(await auditResult("a", undefined)).toEqual([]);
+    expect(await auditResult("b", "Metadata")).toMatchObject([
       { type: "logRequestObject", metadata: { name: "b" }, text: undefined },
       { type: "logResponseObject", text: undefined },
     ]);
-    const [requestObject, responseObject] = await told("c", "RequestResponse");
+    const [requestObject, responseObject] = await auditResult("c", "RequestResponse");
     expect([
       requestObject?.type === "logRequestObject" && requestObject.text,
       responseObject?.type === "logResponseObject" && JSON.parse(responseObject.text ?? "").metadata.name,

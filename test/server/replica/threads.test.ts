@@ -3,17 +3,17 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { buildPackage } from "../../support/built.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 // worker threads need JavaScript files, so this uses the built library
 let cluster: Cluster;
-let api: Api;
+let api: HttpClient;
 beforeAll(async () => {
   const { startCluster }: typeof import("../../../cluster/index.js") = await import(
     pathToFileURL(path.resolve(buildPackage().library)).href
   );
   cluster = await startCluster({ dnsPort: false, pace: "instant" });
-  api = new Api(cluster.url, cluster);
+  api = new HttpClient(cluster.url, cluster);
 }, 180_000);
 afterAll(async () => {
   api.close();
@@ -30,7 +30,7 @@ describe("expensive writes in a worker thread", () => {
     const data = Object.fromEntries(many(60_000, (i) => [`k${i}`, "v"]));
     const answered: string[] = [];
     const long = api
-      .ask("POST", MAPS, { body: { metadata: { name: "long" }, data } })
+      .request("POST", MAPS, { body: { metadata: { name: "long" }, data } })
       .then(({ code }) => answered.push(`long ${code}`));
     for (let i = 0; i < 5; i++)
       await api.get("/api/v1/namespaces/default").then(({ code }) => answered.push(`short ${code}`));
@@ -43,18 +43,20 @@ describe("expensive writes in a worker thread", () => {
     ).toContainEqual(["long", 201]);
     // a patch of a large object is expensive too
     const type = "application/merge-patch+json";
-    const { body } = await api.ask("PATCH", `${MAPS}/long`, { body: { data: { k0: "w" } }, type });
+    const { body } = await api.request("PATCH", `${MAPS}/long`, { body: { data: { k0: "w" } }, type });
     expect([body.data.k0, body.data.k59999]).toEqual(["w", "v"]);
-    expect((await api.ask("DELETE", `${MAPS}/long`)).body.status).toBe("Success");
+    expect((await api.request("DELETE", `${MAPS}/long`)).body.status).toBe("Success");
     expect((await api.get(`${MAPS}/long`)).code).toBe(404);
   });
 
   it("are aborted at the client's timeout, without affecting the next one", async () => {
     const data = Object.fromEntries(many(60_000, (i) => [`k${i}`, "v"]));
-    const { code, body } = await api.ask("POST", `${MAPS}?timeout=1ms`, { body: { metadata: { name: "late" }, data } });
+    const { code, body } = await api.request("POST", `${MAPS}?timeout=1ms`, {
+      body: { metadata: { name: "late" }, data },
+    });
     expect([code, body.message]).toEqual([504, "Timeout: request did not complete within the allotted timeout"]);
     expect((await api.get(`${MAPS}/late`)).code).toBe(404);
-    const next = await api.ask("POST", MAPS, {
+    const next = await api.request("POST", MAPS, {
       body: { metadata: { name: "next" }, data: Object.fromEntries(many(5000, (i) => [`k${i}`, "v"])) },
     });
     expect(next.code).toBe(201);
@@ -79,7 +81,7 @@ describe("expensive writes in a worker thread", () => {
     );
     expect(managers).toEqual(["kube-controller-manager", "kubelet status"]);
     await cluster.get("statefulset/web");
-    expect((await api.ask("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/web")).code).toBe(200);
+    expect((await api.request("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/web")).code).toBe(200);
     await cluster.wait("pod/web-0", "deleted", PATIENTLY);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { heard, POD, served } from "./served.js";
 
 const server = served();
@@ -90,7 +90,7 @@ describe("exec: over WebSocket", () => {
   it("stops the command when the client disconnects", async () => {
     const socket = server.socket(run("web", ["wait"]), [V5]);
     socket.on("message", () => socket.terminate());
-    await until(
+    await pollUntil(
       () => server.pods.left,
       (left) => left.includes("wait"),
     );
@@ -166,11 +166,11 @@ describe("exec and attach: errors", () => {
 
 describe("exec: authorization", () => {
   const grant = async (name: string, ...verbs: string[]): Promise<void> => {
-    await server.world.create(`roles/${name}`, {
+    await server.pipeline.create(`roles/${name}`, {
       rules: [{ apiGroups: [""], resources: ["pods/exec", "pods/log"], verbs }],
     });
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name };
-    await server.world.create(`rolebindings/${name}`, {
+    await server.pipeline.create(`rolebindings/${name}`, {
       roleRef,
       subjects: [{ kind: "User", apiGroup: "rbac.authorization.k8s.io", name }],
     });
@@ -179,11 +179,12 @@ describe("exec: authorization", () => {
   it("requires the create verb even for a GET", async () => {
     await grant("reader", "get");
     await grant("maker", "get", "create");
-    const ask = (user: string) => heard(server.socket(run("web", ["echo"]), [V5], { authorization: `Bearer ${user}` }));
-    expect((await ask("maker")).protocol).toBe(V5);
-    const { refusal } = await ask("reader");
+    const execAs = (user: string) =>
+      heard(server.socket(run("web", ["echo"]), [V5], { authorization: `Bearer ${user}` }));
+    expect((await execAs("maker")).protocol).toBe(V5);
+    const { refusal } = await execAs("reader");
     expect([refusal?.code, JSON.parse(refusal?.text ?? "{}").message]).toEqual([403, 'pods "web" is forbidden: ']);
-    expect(JSON.parse((await ask("stranger")).refusal?.text ?? "{}").message).toContain(
+    expect(JSON.parse((await execAs("stranger")).refusal?.text ?? "{}").message).toContain(
       'User "stranger" cannot get resource "pods/exec"',
     );
     expect((await server.get(`${POD}/web/log`, { authorization: "Bearer reader" })).text).toBe("one\ntwo\n");

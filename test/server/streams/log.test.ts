@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { validateContainerLogStatus } from "../../../server/streams/containers.js";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { heard, POD, served } from "./served.js";
 
 const server = served();
@@ -97,7 +97,7 @@ describe("log: over HTTP", () => {
     expect(Buffer.from(first?.value ?? []).toString()).toBe("one\n");
     const before = server.pods.left.length;
     away.abort();
-    await until(
+    await pollUntil(
       () => server.pods.left.slice(before),
       (left) => left.includes("log"),
     );

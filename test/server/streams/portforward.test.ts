@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createWebSocketStream, WebSocket } from "ws";
-import { until } from "../../support/cluster.js";
+import { pollUntil } from "../../support/cluster.js";
 import { heard, POD, served } from "./served.js";
 import { SpdyClient, upgrade } from "./spdy/client.js";
 
@@ -44,7 +44,7 @@ describe.each([
     const client = await open();
     const all = Array.from({ length: 50 }, (_, i) => connect(client, 7, String(i)));
     for (const [i, { data }] of all.entries()) client.send(data, `message ${i}`, true);
-    await until(
+    await pollUntil(
       () => all.filter(({ data, error }) => client.ended.has(data) && client.ended.has(error)).length,
       (count) => count === all.length,
     );
@@ -58,7 +58,7 @@ describe.each([
     const client = await open();
     const { data } = connect(client, 80, "0");
     client.send(data, "a question");
-    await until(
+    await pollUntil(
       () => client.ended,
       (ended) => ended.has(data),
     );
@@ -70,7 +70,7 @@ describe.each([
     const client = await open();
     const [closed, fine] = [connect(client, 9, "0"), connect(client, 7, "1")];
     client.send(fine.data, "still here", true);
-    await until(
+    await pollUntil(
       () => client.ended,
       (ended) => ended.has(closed.error) && ended.has(fine.data),
     );
@@ -82,13 +82,13 @@ describe.each([
     const client = await open();
     const { data } = connect(client, 7, "0");
     client.send(data, "x");
-    await until(
+    await pollUntil(
       () => client.text(data),
       (text) => text === "x",
     );
     const before = server.pods.left.length;
     client.socket.destroy();
-    await until(
+    await pollUntil(
       () => server.pods.left.slice(before),
       (left) => left.includes("port 7"),
     );
@@ -103,7 +103,7 @@ describe.each([
       ["x", "80"],
     ])
       client.open({ requestid: "0", streamtype, port });
-    await until(
+    await pollUntil(
       () => client.frames,
       (frames) => frames.length === 4,
     );

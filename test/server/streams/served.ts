@@ -4,8 +4,8 @@ import WebSocket from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { type Authenticator, createAuthenticator } from "../../../server/auth/authenticator.js";
 import { ADMIN, ANONYMOUS } from "../../../server/auth/tokens.js";
-import type { Doc } from "../../support/http.js";
-import { appOf, type World, world } from "../pipeline/world.js";
+import type { Json } from "../../support/http.js";
+import { createApp, createPipeline, type TestPipeline } from "../pipeline/test-pipeline.js";
 import { FakePods } from "./pods.js";
 
 export const POD = "/api/v1/namespaces/default/pods";
@@ -21,13 +21,13 @@ const running = (name: string, more: object = {}) => ({
   ...more,
 });
 
-async function fill(made: World): Promise<void> {
-  await made.create("nodes/node-0", {});
-  await made.patch("nodes/node-0/status", { status: { addresses: [{ type: "InternalIP", address: "10.0.0.1" }] } });
+async function fill(pipeline: TestPipeline): Promise<void> {
+  await pipeline.create("nodes/node-0", {});
+  await pipeline.patch("nodes/node-0/status", { status: { addresses: [{ type: "InternalIP", address: "10.0.0.1" }] } });
   const container = (name: string, more: object = {}) => ({ name, image: "nginx", ...more });
   const pod = async (name: string, spec: object, status?: object): Promise<void> => {
-    await made.create(`pods/${name}`, { spec: { nodeName: "node-0", containers: [container("main")], ...spec } });
-    if (status) await made.patch(`pods/${name}/status`, { status });
+    await pipeline.create(`pods/${name}`, { spec: { nodeName: "node-0", containers: [container("main")], ...spec } });
+    if (status) await pipeline.patch(`pods/${name}/status`, { status });
   };
   await pod("web", {}, { phase: "Running", podIP: "10.244.0.5", containerStatuses: [running("main")] });
   await pod(
@@ -53,8 +53,8 @@ async function fill(made: World): Promise<void> {
 /** A listening API server backed by FakePods. The bearer token is the user name, and defaults to the administrator. */
 export function served() {
   const pods = new FakePods();
-  let made: World;
-  let app: ReturnType<typeof appOf>["app"];
+  let pipeline: TestPipeline;
+  let app: ReturnType<typeof createApp>["app"];
   const internal: unknown[] = [];
   const byName = createAuthenticator({
     audiences: ["api"],
@@ -65,9 +65,9 @@ export function served() {
     return user === ANONYMOUS ? ADMIN : user;
   };
   beforeAll(async () => {
-    made = await world({ authenticator: { ...byName, authenticateRequest: request } });
-    await fill(made);
-    ({ app } = appOf(made, {
+    pipeline = await createPipeline({ authenticator: { ...byName, authenticateRequest: request } });
+    await fill(pipeline);
+    ({ app } = createApp(pipeline, {
       clock: systemClock,
       streamingRuntime: pods,
       onInternalError: (error) => internal.push(error),
@@ -77,14 +77,14 @@ export function served() {
   afterAll(async () => {
     app.closeStreams();
     await app.close();
-    await made.store.close();
+    await pipeline.store.close();
   });
   const port = (): number => (app.server.address() as AddressInfo).port;
   return {
     pods,
     internal,
-    get world() {
-      return made;
+    get pipeline() {
+      return pipeline;
     },
     get port() {
       return port();
@@ -95,7 +95,7 @@ export function served() {
     async get(
       path: string,
       headers: Record<string, string> = {},
-    ): Promise<{ code: number; type: string | null; text: string; body: Doc }> {
+    ): Promise<{ code: number; type: string | null; text: string; body: Json }> {
       const answer = await fetch(`http://127.0.0.1:${port()}${path}`, { headers });
       const text = await answer.text();
       return {

@@ -10,8 +10,8 @@ import { SERVED_AT_ANNOTATION } from "../../../server/webhooks/programs.js";
 import { createServiceResolver, type ServiceRouting } from "../../../server/webhooks/services.js";
 import { httpProxy } from "../../support/proxy.js";
 import { waitFor } from "../../support/wait-for.js";
-import { type Hook, type Webhook, webhook } from "../../support/webhook.js";
-import { world } from "../pipeline/world.js";
+import { startWebhook, type Webhook, type WebhookHandler } from "../../support/webhook.js";
+import { createPipeline } from "../pipeline/test-pipeline.js";
 
 const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
 
@@ -21,17 +21,17 @@ describe("webhook client", () => {
     return { host: "127.0.0.1", port: namespace === "own" ? hook.port : 1 };
   });
   let hook: Webhook;
-  let answer: Hook = () => ({});
+  let answer: WebhookHandler = () => ({});
   beforeAll(async () => {
     const certificates = await generateCertificates(["localhost", "hook.own.svc"], ["127.0.0.1"], Date.now());
-    hook = await webhook((body, request, response) => answer(body, request, response), 0, certificates);
+    hook = await startWebhook((body, request, response) => answer(body, request, response), 0, certificates);
   });
   afterAll(async () => {
     client.close();
     await hook.stop();
   });
 
-  const ask = (to: Partial<WebhookAddress> = {}, seconds = 30): Promise<string> =>
+  const post = (to: Partial<WebhookAddress> = {}, seconds = 30): Promise<string> =>
     client
       .post({ url: `https://127.0.0.1:${hook.port}/x`, caBundle: hook.caBundle, ...to }, '{"a":1}', seconds)
       .catch((error: Error) => error.message);
@@ -43,7 +43,7 @@ describe("webhook client", () => {
       seen.push([method, url, headers.accept, headers["content-type"], headers["user-agent"], body, socket.remotePort]);
       return "yes";
     };
-    expect([await ask(), await ask({ url: `https://localhost:${hook.port}` }, 7), await ask()]).toEqual([
+    expect([await post(), await post({ url: `https://localhost:${hook.port}` }, 7), await post()]).toEqual([
       "yes",
       "yes",
       "yes",
@@ -93,15 +93,15 @@ describe("webhook client", () => {
     ],
   ])("%s", async (_, to, expected) => {
     answer = () => "yes";
-    expect(plain(await ask(to.service ? { url: undefined, ...to } : to))).toBe(expected);
+    expect(plain(await post(to.service ? { url: undefined, ...to } : to))).toBe(expected);
   });
 
-  const status = (code: number, body = "", headers: Record<string, string> = {}): Hook => {
+  const status = (code: number, body = "", headers: Record<string, string> = {}): WebhookHandler => {
     return (_, __, response) => void response.writeHead(code, headers).end(body);
   };
   const failed = (message: string): string =>
     JSON.stringify({ kind: "Status", apiVersion: "v1", status: "Failure", message });
-  it.each<[string, Hook, string]>([
+  it.each<[string, WebhookHandler, string]>([
     [
       "500",
       status(500, "went wrong\n"),
@@ -130,14 +130,14 @@ describe("webhook client", () => {
     ],
   ])("reports upstream's error for %s", async (_, how, expected) => {
     answer = how;
-    expect(plain(await ask())).toBe(expected);
+    expect(plain(await post())).toBe(expected);
   });
 
   it("reconnects after an idle connection was closed", async () => {
     answer = () => "yes";
     const got: string[] = [];
     for (let i = 0; i < 5; i++) {
-      got.push(await ask());
+      got.push(await post());
       hook.server.closeIdleConnections();
     }
     expect(got).toEqual(Array(5).fill("yes"));
@@ -147,9 +147,9 @@ describe("webhook client", () => {
     // on a busy machine, these timeouts can expire before the server has seen the request
     await waitFor(async () => {
       answer = () => undefined;
-      expect(plain(await ask({}, 0.05))).toBe('Post "https://127.0.0.1:PORT/x?timeout=1s": context deadline exceeded');
+      expect(plain(await post({}, 0.05))).toBe('Post "https://127.0.0.1:PORT/x?timeout=1s": context deadline exceeded');
       answer = (_, __, response) => void response.writeHead(200).write("{");
-      expect(await ask({}, 0.2)).toBe(
+      expect(await post({}, 0.2)).toBe(
         "unexpected error when reading response body. Please retry. Original error: context deadline exceeded",
       );
     });
@@ -167,7 +167,7 @@ describe("webhook client", () => {
             : [302, { location: "/c" }];
       return url === "/c" ? "there" : void response.writeHead(code as number, headers as Record<string, string>).end();
     };
-    expect(await ask()).toBe("there");
+    expect(await post()).toBe("there");
     expect(ways).toEqual([
       ["POST", "/x?timeout=30s", { a: 1 }],
       ["POST", "/x?timeout=30s", { a: 1 }],
@@ -182,7 +182,7 @@ describe("webhook client", () => {
     );
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;
-    expect(await ask({ url: `https://127.0.0.1:${port}/` })).toBe(
+    expect(await post({ url: `https://127.0.0.1:${port}/` })).toBe(
       `Post "https://127.0.0.1:${port}/?timeout=30s": http: server gave HTTP response to HTTPS client`,
     );
     await new Promise((resolve) => server.close(resolve));
@@ -244,18 +244,18 @@ describe("webhook client", () => {
 });
 
 describe("webhook Service resolution", () => {
-  /** A world with a resolver that returns a Service's address, or the error and its warning. */
+  /** A pipeline with a resolver that returns a Service's address, or the error and its warning. */
   async function finder(reach?: ServiceRouting) {
-    const made = await world();
-    const find = createServiceResolver(made.store, reach);
-    const said = (name: string, port = 443): unknown => {
+    const pipeline = await createPipeline();
+    const find = createServiceResolver(pipeline.store, reach);
+    const resolveOrError = (name: string, port = 443): unknown => {
       try {
         return find("default", name, port);
       } catch (error) {
         return error instanceof SimulatedServiceError ? [error.message, error.warning] : (error as Error).message;
       }
     };
-    return { ...made, said };
+    return { ...pipeline, resolveOrError };
   }
   const ready = (name: string, conditions = {}) => ({
     metadata: { labels: { "kubernetes.io/service-name": name } },
@@ -265,11 +265,17 @@ describe("webhook Service resolution", () => {
   });
 
   it("resolves Services as kube-apiserver does", async () => {
-    const { create, said } = await finder();
+    const { create, resolveOrError } = await finder();
     const { clusterIP } = (await create("services/hook", { spec: { ports: [{ port: 443 }] } })).spec;
     await create("services/headless", { spec: { clusterIP: "None" } });
     await create("services/away", { spec: { type: "ExternalName", externalName: "hook.example.com" } });
-    expect([said("hook"), said("hook", 80), said("headless"), said("nobody"), said("away", 8443)]).toEqual([
+    expect([
+      resolveOrError("hook"),
+      resolveOrError("hook", 80),
+      resolveOrError("headless"),
+      resolveOrError("nobody"),
+      resolveOrError("away", 8443),
+    ]).toEqual([
       `dial tcp ${clusterIP}:443: connect: connection refused`,
       'no service port 80 found for service "hook"',
       'cannot route to service with ClusterIP "None"',
@@ -280,22 +286,22 @@ describe("webhook Service resolution", () => {
 
   it("adds a warning if only simulated pods back the Service, except in strict mode", async () => {
     for (const strict of [false, true]) {
-      const { create, said } = await finder({ refusesSimulatedPods: strict });
+      const { create, resolveOrError } = await finder({ refusesSimulatedPods: strict });
       const { clusterIP } = (await create("services/hook", { spec: { ports: [{ port: 443 }] } })).spec;
       const refused = `dial tcp ${clusterIP}:443: connect: connection refused`;
       await create("endpointslices/other", ready("other"));
       await create("endpointslices/starting", ready("hook", { ready: false }));
-      expect(said("hook")).toBe(refused);
+      expect(resolveOrError("hook")).toBe(refused);
       await create("endpointslices/hook", ready("hook"));
       const warning =
         'the webhook behind service "hook.default" was not asked, because its pods are only simulated; ' +
         "to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT";
-      expect(said("hook")).toEqual(strict ? refused : [refused, warning]);
+      expect(resolveOrError("hook")).toEqual(strict ? refused : [refused, warning]);
     }
   });
 
   it("blocks outbound connections from a closed cluster, except to overrides", async () => {
-    const { create, said } = await finder({
+    const { create, resolveOrError } = await finder({
       blocksExternalAddresses: true,
       externalServices: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }),
     });
@@ -305,7 +311,7 @@ describe("webhook Service resolution", () => {
     ).spec;
     await create("services/away", { spec: { type: "ExternalName", externalName: "hook.example.com" } });
     await create("services/known", { spec });
-    expect([said("near"), said("away"), said("known")]).toEqual([
+    expect([resolveOrError("near"), resolveOrError("away"), resolveOrError("known")]).toEqual([
       `dial tcp ${clusterIP}:443: connect: connection refused`,
       "dial tcp hook.example.com:443: connect: network is unreachable",
       { host: "127.0.0.1", port: 9443 },
@@ -318,16 +324,22 @@ describe("webhook Service resolution", () => {
   });
   it("routes to a --service override or a local served-at address", async () => {
     const programs = parseServiceOverrides({ "hook.default": "127.0.0.1:9443", "hook.default:80": "[::1]:9080" });
-    const { create, said } = await finder({ externalServices: programs });
+    const { create, resolveOrError } = await finder({ externalServices: programs });
     const served = (at: string) => ({
       metadata: { annotations: { [SERVED_AT_ANNOTATION]: at } },
       spec: { ports: [{ port: 80 }, { port: 443 }].map((port) => ({ ...port, name: `p${port.port}` })) },
     });
-    expect(said("hook")).toBe('service "hook" not found');
+    expect(resolveOrError("hook")).toBe('service "hook" not found');
     await create("services/hook", served("127.0.0.1:1"));
     await create("services/other", served("localhost:9444"));
     await create("services/far", served("192.0.2.1:9444"));
-    expect([said("hook"), said("hook", 80), said("hook", 81), said("other"), said("far")]).toEqual([
+    expect([
+      resolveOrError("hook"),
+      resolveOrError("hook", 80),
+      resolveOrError("hook", 81),
+      resolveOrError("other"),
+      resolveOrError("far"),
+    ]).toEqual([
       { host: "127.0.0.1", port: 9443 },
       { host: "::1", port: 9080 },
       'no service port 81 found for service "hook"',
@@ -368,7 +380,7 @@ describe("webhook Service resolution", () => {
 describe("webhooks behind a proxy", () => {
   it("uses the proxy for URL webhooks but not for Service webhooks", async () => {
     const certificates = await generateCertificates(["hook.example", "hook.own.svc"], ["127.0.0.1"], Date.now());
-    const hook = await webhook(() => "yes", 0, certificates);
+    const hook = await startWebhook(() => "yes", 0, certificates);
     const [plain, secure] = [
       await httpProxy(() => hook.port),
       await httpProxy(() => hook.port, { tls: certificates.server }),
@@ -385,20 +397,20 @@ describe("webhooks behind a proxy", () => {
       false,
       ({ port }) => new URL(through[port] ?? ""),
     );
-    const ask = (to: WebhookAddress): Promise<string> =>
+    const post = (to: WebhookAddress): Promise<string> =>
       client.post({ caBundle: hook.caBundle, ...to }, "{}", 30).catch((error: Error) => error.message);
     try {
-      expect(await ask({ url: "https://hook.example/x" })).toBe("yes");
-      expect(await ask({ url: "https://hook.example:444/x" })).toBe("yes");
-      expect(await ask({ service: { namespace: "own", name: "hook" } })).toBe("yes");
-      expect([plain.asked, secure.asked]).toEqual([
+      expect(await post({ url: "https://hook.example/x" })).toBe("yes");
+      expect(await post({ url: "https://hook.example:444/x" })).toBe("yes");
+      expect(await post({ service: { namespace: "own", name: "hook" } })).toBe("yes");
+      expect([plain.requests, secure.requests]).toEqual([
         [`CONNECT hook.example:443 Basic ${Buffer.from("jane:secret").toString("base64")}`],
         ["CONNECT hook.example:444"],
       ]);
-      expect(await ask({ url: "https://hook.example:445" })).toBe(
+      expect(await post({ url: "https://hook.example:445" })).toBe(
         'Post "https://hook.example:445/?timeout=30s": Proxy Authentication Required',
       );
-      expect(await ask({ url: "https://hook.example:446" })).toBe(
+      expect(await post({ url: "https://hook.example:446" })).toBe(
         'Post "https://hook.example:446/?timeout=30s": proxyconnect tcp: dial tcp 127.0.0.1:1: connect: connection refused',
       );
     } finally {

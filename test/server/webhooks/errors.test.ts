@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SUBJECT_ALT_NAME_OID, writeAlternativeNames } from "../../../api/kinds/certificates/names.js";
 import { type Certificates, generateCertificates, type KeyAndCert } from "../../../server/auth/ca.js";
 import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
-import { authority, issue } from "../../support/pki.js";
+import { issueCa, issueCertificate } from "../../support/pki.js";
 
 const YEAR = 365 * 24 * 3600_000;
 const base64 = (...pems: string[]): string => Buffer.from(pems.join("\n")).toString("base64");
@@ -23,7 +23,7 @@ function selfSigned(name: string, isNamed: boolean): KeyAndCert {
     uri: [],
     ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [],
   });
-  return issue(name, {
+  return issueCertificate(name, {
     from: Date.now() - YEAR,
     until: Date.now() + YEAR,
     purposes: [],
@@ -87,10 +87,10 @@ describe("webhook client with a misbehaving server", () => {
   const raw = (answer: (socket: Socket) => unknown): Promise<number> =>
     listen(createServer((socket) => void answer(socket.on("error", () => {}))));
 
-  const ask = async (path: string, to = port, caBundle = base64(good.ca.cert)): Promise<string> => {
+  const callWebhook = async (path: string, to = port, caBundle = base64(good.ca.cert)): Promise<string> => {
     const url = `https://127.0.0.1:${to}/${path}`;
-    const said = await client.post({ url, caBundle }, "{}", 20).catch((error: Error) => error.message);
-    return said.replace(`${url}?timeout=20s`, "URL").replace(/\d{4}-[-\d]+T[\d:]+Z/g, "TIME");
+    const message = await client.post({ url, caBundle }, "{}", 20).catch((error: Error) => error.message);
+    return message.replace(`${url}?timeout=20s`, "URL").replace(/\d{4}-[-\d]+T[\d:]+Z/g, "TIME");
   };
 
   beforeAll(async () => {
@@ -141,7 +141,7 @@ describe("webhook client with a misbehaving server", () => {
     ["strips a byte order mark", "marked", "yes"],
   ])("%s", async (_name, path, expected) => {
     asked.length = 0;
-    expect(await ask(path)).toBe(expected);
+    expect(await callWebhook(path)).toBe(expected);
     expect(asked).toHaveLength(path === "loop" ? 10 : 1);
   });
 
@@ -161,40 +161,42 @@ describe("webhook client with a misbehaving server", () => {
     const young = await generateCertificates([], ["127.0.0.1"], Date.now() + YEAR);
     const [alone, unnamed] = [selfSigned("CN=hook", true), selfSigned("CN=127.0.0.1", false)];
     const aloneAt = await safely(alone);
-    const made = `"x509: ECDSA verification failure" while trying to verify candidate authority certificate "mockube-ca"`;
+    const expected = `"x509: ECDSA verification failure" while trying to verify candidate authority certificate "mockube-ca"`;
     expect([
-      await ask("", await safely(old.server), base64(old.ca.cert)),
-      await ask("", await safely(young.server), base64(young.ca.cert)),
-      await ask("", await safely(other.server), base64(other.ca.cert)),
-      await ask("", await safely(unnamed), base64(unnamed.cert)),
-      await ask("", aloneAt, ""),
-      await ask("", port, base64(other.ca.cert)),
+      await callWebhook("", await safely(old.server), base64(old.ca.cert)),
+      await callWebhook("", await safely(young.server), base64(young.ca.cert)),
+      await callWebhook("", await safely(other.server), base64(other.ca.cert)),
+      await callWebhook("", await safely(unnamed), base64(unnamed.cert)),
+      await callWebhook("", aloneAt, ""),
+      await callWebhook("", port, base64(other.ca.cert)),
     ]).toEqual([
       untrusted("certificate has expired or is not yet valid: current time TIME is after TIME"),
       untrusted("certificate has expired or is not yet valid: current time TIME is before TIME"),
       untrusted("certificate is valid for 10.0.0.1, not 127.0.0.1"),
       untrusted("certificate relies on legacy Common Name field, use SANs instead"),
       untrusted("certificate signed by unknown authority"),
-      untrusted(`certificate signed by unknown authority (possibly because of ${made})`),
+      untrusted(`certificate signed by unknown authority (possibly because of ${expected})`),
     ]);
     // a bundle may hold the certificate itself, and others
-    expect([await ask("", aloneAt, base64(alone.cert)), await ask("", port, base64(good.server.cert))]).toEqual([
-      "yes",
-      "yes",
-    ]);
-    expect(await ask("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
+    expect([
+      await callWebhook("", aloneAt, base64(alone.cert)),
+      await callWebhook("", port, base64(good.server.cert)),
+    ]).toEqual(["yes", "yes"]);
+    expect(await callWebhook("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
   });
 
   it("accepts a certificate with the same subject as its CA, as Knative issues", async () => {
-    const [ca, stranger] = [authority("CN=hook"), authority("CN=hook")];
+    const [ca, stranger] = [issueCa("CN=hook"), issueCa("CN=hook")];
     // subjectAltName with the address 127.0.0.1
     const extensions = [{ type: "2.5.29.17", value: Buffer.from("300687047f000001", "hex") }];
     const [server, ofClient] = await Promise.all(
-      ["server", "client"].map((purpose) => safely(issue("CN=hook", { purposes: [purpose], extensions }, ca))),
+      ["server", "client"].map((purpose) =>
+        safely(issueCertificate("CN=hook", { purposes: [purpose], extensions }, ca)),
+      ),
     );
-    expect(await ask("", server, base64(ca.cert))).toBe("yes");
-    expect(await ask("", server, base64(stranger.cert))).toContain("certificate signed by unknown authority");
-    expect(await ask("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
+    expect(await callWebhook("", server, base64(ca.cert))).toBe("yes");
+    expect(await callWebhook("", server, base64(stranger.cert))).toContain("certificate signed by unknown authority");
+    expect(await callWebhook("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
   });
 
   it("rejects a caBundle without certificates", async () => {
@@ -208,13 +210,16 @@ describe("webhook client with a misbehaving server", () => {
   it("reports failed TLS handshakes with Go's messages", async () => {
     const wantsMore = { requestCert: true, rejectUnauthorized: true, ca: good.ca.cert };
     expect([
-      await ask("", await raw((socket) => socket.resume().end())),
-      await ask("", await raw((socket) => socket.on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")))),
-      (await ask("", await raw((socket) => socket.on("data", () => socket.resetAndDestroy())))).replace(
+      await callWebhook("", await raw((socket) => socket.resume().end())),
+      await callWebhook(
+        "",
+        await raw((socket) => socket.on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"))),
+      ),
+      (await callWebhook("", await raw((socket) => socket.on("data", () => socket.resetAndDestroy())))).replace(
         /:\d+/g,
         ":PORT",
       ),
-      await ask("", await safely(good.server, wantsMore)),
+      await callWebhook("", await safely(good.server, wantsMore)),
     ]).toEqual([
       'Post "URL": EOF',
       'Post "URL": http: server gave HTTP response to HTTPS client',

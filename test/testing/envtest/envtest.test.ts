@@ -56,21 +56,21 @@ describe("mockube envtest-assets", () => {
     expect((await run(["envtest-assets", slow, "--latency", "5"])).stderr).toContain("such as 5ms");
     await run(["envtest-assets", slow, "--latency", "5ms"]);
     const running = await startSuite(slow, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });
-    const hits = async (): Promise<number> => (await running.ask("GET", "/mockube/faults")).body.faults[0].hits;
+    const hits = async (): Promise<number> => (await running.request("GET", "/mockube/faults")).body.faults[0].hits;
     const before = await hits();
-    expect((await running.ask("GET", CONFIG_MAPS)).code).toBe(200);
-    expect((await running.ask("POST", CONFIG_MAPS, { metadata: { name: "slow" } })).code).toBe(201);
+    expect((await running.request("GET", CONFIG_MAPS)).code).toBe(200);
+    expect((await running.request("POST", CONFIG_MAPS, { metadata: { name: "slow" } })).code).toBe(201);
     expect(await hits()).toBe(before + 1);
     await running.stop();
   });
   it("serves the faults that hold a write and lag a watch", async () => {
     const running = await suite();
-    expect((await running.ask("POST", "/mockube/faults?lag=2s")).code).toBe(200);
-    const { id } = (await running.ask("POST", "/mockube/faults?hold=true")).body;
-    const response = running.ask("POST", CONFIG_MAPS, { metadata: { name: "held" } });
-    expect((await running.ask("POST", `/mockube/faults/wait?id=${id}&within=1m`)).body).toEqual({ hits: 1 });
-    expect((await running.ask("GET", `${CONFIG_MAPS}/held`)).code).toBe(200);
-    await running.ask("DELETE", `/mockube/faults?id=${id}`);
+    expect((await running.request("POST", "/mockube/faults?lag=2s")).code).toBe(200);
+    const { id } = (await running.request("POST", "/mockube/faults?hold=true")).body;
+    const response = running.request("POST", CONFIG_MAPS, { metadata: { name: "held" } });
+    expect((await running.request("POST", `/mockube/faults/wait?id=${id}&within=1m`)).body).toEqual({ hits: 1 });
+    expect((await running.request("GET", `${CONFIG_MAPS}/held`)).code).toBe(200);
+    await running.request("DELETE", `/mockube/faults?id=${id}`);
     expect((await response).code).toBe(201);
     await running.stop();
   });
@@ -128,13 +128,13 @@ describe("mockube envtest-assets", () => {
 describe("a control plane for envtest", () => {
   it("starts with envtest's flags, serves requests, and exits with 0", async () => {
     const there = await suite();
-    expect((await there.ask("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe(
+    expect((await there.request("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe(
       "10.0.0.1",
     );
     // pods need no ServiceAccount, and no controller creates one
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "web" }] } };
-    expect((await there.ask("POST", "/api/v1/namespaces/default/pods", pod)).code).toBe(201);
-    expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
+    expect((await there.request("POST", "/api/v1/namespaces/default/pods", pod)).code).toBe(201);
+    expect((await there.request("GET", "/api/v1/nodes")).body.items).toEqual([]);
     expect(await there.stop()).toEqual([0, 0]);
     expect([there.stderr(), there.pids.filter(isAlive)]).toEqual(["", []]);
   });
@@ -145,16 +145,16 @@ describe("a control plane for envtest", () => {
     );
     await run(["envtest-assets", older, "--kubernetes-version", "1.33"]);
     const there = await startSuite(older, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });
-    expect((await there.ask("GET", "/version")).body.minor).toBe("33");
+    expect((await there.request("GET", "/version")).body.minor).toBe("33");
     expect(await there.stop()).toEqual([0, 0]);
   });
   it("keeps its objects after a restart with the same data directory", async () => {
     const env = { DATA_DIR: path.join(dir, "data") };
     const first = await suite([], env);
-    await first.ask("POST", CONFIG_MAPS, { metadata: { name: "kept" } });
+    await first.request("POST", CONFIG_MAPS, { metadata: { name: "kept" } });
     await first.stop();
     const second = await suite([], env);
-    expect((await second.ask("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
+    expect((await second.request("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
     await second.stop();
   });
   it("signs tokens and writes an audit log as configured by flags", async () => {
@@ -164,9 +164,11 @@ describe("a control plane for envtest", () => {
       "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata, users: [admin]}]\n",
     );
     const there = await suite([`--audit-log-path=${dir}/audit.log`, `--audit-policy-file=${policy}`]);
-    await there.ask("GET", `${CONFIG_MAPS}/none`);
-    await there.ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
-    const { body } = await there.ask("POST", "/api/v1/namespaces/default/serviceaccounts/robot/token", { spec: {} });
+    await there.request("GET", `${CONFIG_MAPS}/none`);
+    await there.request("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
+    const { body } = await there.request("POST", "/api/v1/namespaces/default/serviceaccounts/robot/token", {
+      spec: {},
+    });
     expect(JSON.parse(Buffer.from(body.status.token.split(".")[1], "base64url").toString()).iss).toBe(`${there.url}/`);
     await there.stop();
     const events = readFileSync(path.join(dir, "audit.log"), "utf8")
@@ -181,19 +183,19 @@ describe("a control plane for envtest", () => {
   });
   it("starts the controllers listed in MOCKUBE_CONTROLLERS", async () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "gc, namespace" });
-    await there.ask("POST", "/api/v1/namespaces", { metadata: { name: "going" } });
-    await there.ask("DELETE", "/api/v1/namespaces/going");
-    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/going")).code).toBe(404);
+    await there.request("POST", "/api/v1/namespaces", { metadata: { name: "going" } });
+    await there.request("DELETE", "/api/v1/namespaces/going");
+    await expect.poll(async () => (await there.request("GET", "/api/v1/namespaces/going")).code).toBe(404);
     // these controllers need no nodes
-    expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
+    expect((await there.request("GET", "/api/v1/nodes")).body.items).toEqual([]);
     await there.stop();
   });
   it("runs pods with MOCKUBE_CONTROLLERS=all", async () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "all" });
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
-    await there.ask("POST", "/api/v1/namespaces/default/pods", pod);
+    await there.request("POST", "/api/v1/namespaces/default/pods", pod);
     await expect
-      .poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase)
+      .poll(async () => (await there.request("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase)
       .toBe("Running");
     await there.stop();
   });
@@ -244,7 +246,7 @@ describe("the envtest launcher", () => {
       "--service-cluster-ip-range=10.0.0.0/24,fd00::/108",
     ]);
     const create = (name: string, nodePort?: number) =>
-      running.ask("POST", "/api/v1/namespaces/default/services", {
+      running.request("POST", "/api/v1/namespaces/default/services", {
         metadata: { name },
         spec: { type: "NodePort", ports: [{ port: 80, nodePort }] },
       });

@@ -50,10 +50,10 @@ describe("finding envtest's webhook certificate folder", () => {
 describe("removeLeftovers", () => {
   it("removes only envtest's own folders in the temporary directory", async () => {
     const [own, chosen, elsewhere] = [`k8s_test_framework_${process.pid}`, "certificates", "k8s_test_framework_1"];
-    const made = path.join(os.tmpdir(), own);
-    mkdirSync(path.join(made, "below"), { recursive: true });
+    const folder = path.join(os.tmpdir(), own);
+    mkdirSync(path.join(folder, "below"), { recursive: true });
     for (const name of [chosen, elsewhere]) mkdirSync(path.join(dir, name));
-    await removeLeftovers([made, made, path.join(dir, chosen), path.join(dir, elsewhere), path.join(dir, "gone")]);
+    await removeLeftovers([folder, folder, path.join(dir, chosen), path.join(dir, elsewhere), path.join(dir, "gone")]);
     expect(readdirSync(dir).sort()).toEqual([chosen, elsewhere].sort());
     expect(readdirSync(os.tmpdir())).not.toContain(own);
   });

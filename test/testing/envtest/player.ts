@@ -17,7 +17,7 @@ export interface Suite {
   readonly folders: readonly string[];
   /** The stderr output so far. */
   stderr(): string;
-  ask(method: string, route: string, body?: object): Promise<Answer>;
+  request(method: string, route: string, body?: object): Promise<Answer>;
   /** Stops the suite normally, and returns the exit codes of both programs. */
   stop(): Promise<readonly unknown[]>;
 }
@@ -50,12 +50,12 @@ export async function startSuite(
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     stdout += text;
   });
-  const said = await line();
+  const reply = await line();
   return {
     pid: child.pid ?? 0,
-    ...said,
+    ...reply,
     stderr: () => stderr,
-    ask: (method, route, body) => ask(said.url + route, method, body),
+    request: (method, route, body) => request(reply.url + route, method, body),
     async stop() {
       child.stdin.end();
       return (await line()).codes;
@@ -63,7 +63,7 @@ export async function startSuite(
   };
 }
 
-const ask = (url: string, method: string, body?: object): Promise<Answer> =>
+const request = (url: string, method: string, body?: object): Promise<Answer> =>
   new Promise((resolve, reject) => {
     const headers = { authorization: "Bearer secret", "content-type": "application/json" };
     const request = https.request(url, { method, headers, rejectUnauthorized: false, agent: false }, (response) => {

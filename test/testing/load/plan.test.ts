@@ -18,7 +18,7 @@ const DEPLOYMENT = {
 const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [
   ...planLoad(await parseLoadDescription(more, AT), batchSize),
 ];
-const told = ({ sendAtMs: at, verb, name, namespaceNumber: namespace, body }: LoadStep): string =>
+const describeStep = ({ sendAtMs: at, verb, name, namespaceNumber: namespace, body }: LoadStep): string =>
   JSON.stringify([at, verb, name, namespace, body]);
 
 describe("a load plan", () => {
@@ -31,9 +31,9 @@ describe("a load plan", () => {
   };
 
   it("is deterministic for a seed, and differs between seeds", async () => {
-    const first = (await planOf(busy)).map(told);
-    expect((await planOf(busy)).map(told)).toEqual(first);
-    expect((await planOf({ ...busy, seed: 8 })).map(told)).not.toEqual(first);
+    const first = (await planOf(busy)).map(describeStep);
+    expect((await planOf(busy)).map(describeStep)).toEqual(first);
+    expect((await planOf({ ...busy, seed: 8 })).map(describeStep)).not.toEqual(first);
   });
   it.each([undefined, 20, 1])(
     "has exactly the configured percentages in each round (batch size %s)",

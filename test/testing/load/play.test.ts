@@ -153,7 +153,12 @@ describe("mockube load on a cluster", () => {
     events.length = 0;
     const config = { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } };
     const agent = { "content-type": "application/json" };
-    const ask = async (method: string, route: string, body?: object, type = agent["content-type"]): Promise<void> => {
+    const request = async (
+      method: string,
+      route: string,
+      body?: object,
+      type = agent["content-type"],
+    ): Promise<void> => {
       const answer = await server.request(method, route, {
         headers: { "content-type": type },
         body: JSON.stringify(body),
@@ -161,19 +166,19 @@ describe("mockube load on a cluster", () => {
       for await (const _ of answer);
       expect(answer.statusCode).toBeLessThan(300);
     };
-    await ask("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "blog" } });
+    await request("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "blog" } });
     events.length = 0;
     const maps = "/api/v1/namespaces/blog/configmaps";
-    await ask("POST", maps, { ...config, metadata: { generateName: "made-" } });
-    await ask("POST", maps, { ...config, metadata: { name: "gone" } });
-    await ask(
+    await request("POST", maps, { ...config, metadata: { generateName: "made-" } });
+    await request("POST", maps, { ...config, metadata: { name: "gone" } });
+    await request(
       "PATCH",
       `${maps}/applied?fieldManager=me`,
       { ...config, metadata: { name: "applied" } },
       "application/apply-patch+yaml",
     );
-    await ask("PATCH", `${maps}/applied`, { data: { a: "c" } }, "application/merge-patch+json");
-    await ask("DELETE", `${maps}/gone`, { apiVersion: "v1", kind: "DeleteOptions" });
+    await request("PATCH", `${maps}/applied`, { data: { a: "c" } }, "application/merge-patch+json");
+    await request("DELETE", `${maps}/gone`, { apiVersion: "v1", kind: "DeleteOptions" });
     const before = await namesOf("configmaps", "blog");
     const log = path.join(folder, "audit.log");
     await writeFile(log, events.map((event) => `${JSON.stringify(event)}\n`).join(""));

@@ -68,12 +68,12 @@ describe("audit log replay", () => {
       apiVersion: "v1",
       kind: "DeleteOptions",
     });
-    const made = {
+    const createEvent = {
       objectRef: { resource: "deployments", namespace: "shop" },
       responseObject: { metadata: { name: "web-x2" } },
       requestURI: PATH,
     };
-    expect(bodyOf({ ...made, verb: "create", requestObject: { metadata: { generateName: "web-" } } })).toEqual({
+    expect(bodyOf({ ...createEvent, verb: "create", requestObject: { metadata: { generateName: "web-" } } })).toEqual({
       metadata: { generateName: "web-", name: "web-x2" },
     });
   });

@@ -96,7 +96,7 @@ describe("a volume on this machine", () => {
 describe("linkVolumes", () => {
   it("nests one volume in another without changing the outer one", () => {
     const [outer, inner, root] = ["outer", "inner", "root"].map((name) => folder.path(name));
-    for (const made of [`${outer}/server/certs`, inner]) mkdirSync(made, { recursive: true });
+    for (const expected of [`${outer}/server/certs`, inner]) mkdirSync(expected, { recursive: true });
     writeFileSync(`${outer}/server/own`, "outer");
     writeFileSync(`${inner}/tls.crt`, "inner");
     linkVolumes(root, [

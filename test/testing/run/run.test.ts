@@ -8,7 +8,7 @@ import { generateCertificates } from "../../../server/auth/ca.js";
 import { mockube, type Started } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 import { scratch } from "../../storage/helpers.js";
-import { until, type Wired, wire } from "../../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
 import { freePort } from "../../support/ports.js";
 
 const HERE = path.join(ROOT, "test/testing/run");
@@ -16,7 +16,7 @@ const OPERATOR = [process.execPath, path.join(HERE, "operator.mjs")];
 const folder = scratch();
 const kubeconfig = folder.path("kubeconfig");
 const started: Started[] = [];
-let wired: Wired;
+let testServer: TestServer;
 
 function hasNamespaces(): boolean {
   try {
@@ -28,14 +28,14 @@ function hasNamespaces(): boolean {
 }
 
 beforeAll(async () => {
-  wired = await wire({ kubeconfig, dnsPort: 0, nodes: 1 });
+  testServer = await startTestServer({ kubeconfig, dnsPort: 0, nodes: 1 });
 });
 afterEach(async () => {
   for (const child of started) child.kill("SIGTERM");
   await Promise.all(started.splice(0).map(({ ended }) => ended));
 });
 afterAll(async () => {
-  await wired.stop();
+  await testServer.stop();
   folder.remove();
 });
 
@@ -93,7 +93,7 @@ async function install(
     { name: "http", port: 80, targetPort: port },
     { name: "hook", port: 443, targetPort: hookPort },
   ];
-  await wired.cluster.apply([
+  await testServer.cluster.apply([
     object("v1", "ConfigMap", { data: { colour: "green" } }),
     object("v1", "Secret", { stringData: { "tls.crt": server.cert, "tls.key": server.key } }),
     object("v1", "ServiceAccount", {}),
@@ -110,26 +110,26 @@ async function install(
     }),
     object("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", { webhooks: [hook] }),
   ]);
-  const ask = async (route: string): Promise<string> =>
-    (await wired.api.get(`/api/v1/namespaces/default/services/${name}:http/proxy${route}`)).text;
+  const fetchText = async (route: string): Promise<string> =>
+    (await testServer.api.get(`/api/v1/namespaces/default/services/${name}:http/proxy${route}`)).text;
   /** The pod that the process stands for, when it is ready. */
   async function podOf(process: Started, before = "none"): Promise<string> {
     const [, pod] = await process.shows(new RegExp(`^(?!${before})(\\S+) listens`, "m"));
-    await wired.cluster.wait(`pod/${pod}`, "ready");
-    await wired.cluster.wait(`deployment/${name}`, "ready");
-    await until(
-      () => ask("/ready"),
+    await testServer.cluster.wait(`pod/${pod}`, "ready");
+    await testServer.cluster.wait(`deployment/${name}`, "ready");
+    await pollUntil(
+      () => fetchText("/ready"),
       (text) => text === "ok",
     );
     return pod;
   }
   const refusal = async (): Promise<string> =>
     (
-      await wired.api.ask("POST", "/api/v1/namespaces/default/configmaps", {
+      await testServer.api.request("POST", "/api/v1/namespaces/default/configmaps", {
         body: { metadata: { generateName: "a", labels: { ask: name } } },
       })
     ).body.message;
-  return { port, ask, podOf, refusal, self: async () => JSON.parse(await ask("/self")) };
+  return { port, fetchText, podOf, refusal, self: async () => JSON.parse(await fetchText("/self")) };
 }
 
 describe("mockube run", () => {
@@ -144,23 +144,25 @@ describe("mockube run", () => {
       "./operator.mjs: permission denied",
     ],
     ["a missing program", ["deploy/missing", "--", "no-such-program"], 127, "no-such-program: command not found"],
-  ])("fails for %s", async (_name, words, code, said) => {
-    expect(await run(...words).ended).toMatchObject({ code, stderr: expect.stringContaining(said) });
+  ])("fails for %s", async (_name, words, code, expected) => {
+    expect(await run(...words).ended).toMatchObject({ code, stderr: expect.stringContaining(expected) });
   });
 
   it("is for administrators only", async () => {
     const headers = { "impersonate-user": "jane" };
-    expect((await wired.api.ask("POST", "/mockube/run?workload=deploy/a", { headers })).code).toBe(403);
+    expect((await testServer.api.request("POST", "/mockube/run?workload=deploy/a", { headers })).code).toBe(403);
   });
 
   it("serves all replicas with --no-mounts, moves on when its pod is deleted, and passes on the exit code", async () => {
-    const { cluster, api } = wired;
-    const { ask, podOf, refusal, self } = await install("plain", { replicas: 2, isRooted: true });
+    const { cluster, api } = testServer;
+    const { fetchText, podOf, refusal, self } = await install("plain", { replicas: 2, isRooted: true });
     const process = run("deploy/plain", "--no-mounts", "--", ...OPERATOR, "--own");
     const pod = await podOf(process);
     const { args, env } = await self();
     expect(args).toEqual(["--own", `--pod=${pod}`, `--settings=${env.MOCKUBE_ROOT}/settings/colour`]);
-    expect(await ask("/api?/api/v1/secrets")).toContain('User \\"system:serviceaccount:default:plain\\" cannot list');
+    expect(await fetchText("/api?/api/v1/secrets")).toContain(
+      'User \\"system:serviceaccount:default:plain\\" cannot list',
+    );
     expect(await cluster.logs(`pod/${pod}`)).toBe(`${pod} listens\n`);
     for (const replica of await cluster.list("pods", { labels: { name: "plain" } }))
       expect(
@@ -175,10 +177,10 @@ describe("mockube run", () => {
       'another mockube run is already attached to container "manager"',
     );
 
-    await api.ask("DELETE", `/api/v1/namespaces/default/pods/${pod}`);
+    await api.request("DELETE", `/api/v1/namespaces/default/pods/${pod}`);
     const next = await podOf(process, pod);
     expect(await refusal()).toContain(`${next} says no`);
-    await ask("/exit?7");
+    await fetchText("/exit?7");
     expect((await process.ended).code).toBe(7);
     const simulated = await cluster.wait(
       `pod/${next}`,
@@ -188,7 +190,7 @@ describe("mockube run", () => {
   });
 
   it("a rollout restarts a process launched through sh -c, and waits while its readiness probe fails", async () => {
-    const { cluster, api } = wired;
+    const { cluster, api } = testServer;
     const { podOf } = await install("rolling", { isRooted: true });
     const process = run(
       "deploy/rolling",
@@ -205,12 +207,12 @@ describe("mockube run", () => {
     const body = [
       { op: "add", path: "/spec/template/spec/containers/0/env/-", value: { name: "BROKEN", value: "yes" } },
     ];
-    await api.ask("PATCH", "/apis/apps/v1/namespaces/default/deployments/rolling", {
+    await api.request("PATCH", "/apis/apps/v1/namespaces/default/deployments/rolling", {
       body,
       type: "application/json-patch+json",
     });
     const [, next] = await process.shows(new RegExp(`${old} has cleaned up\\n(\\S+) listens`));
-    await until(
+    await pollUntil(
       () => cluster.events(`pod/${next}`),
       (events) => events.some(({ message }) => message?.includes("statuscode: 500")),
     );
@@ -234,7 +236,7 @@ describe("mockube run", () => {
     const [, pod] = await process.shows(/(\S+) waits/);
     const failed = (events: readonly { message?: string }[]): boolean =>
       events.some(({ message }) => /Readiness probe failed.*refused/.test(message ?? ""));
-    await until(() => wired.cluster.events(`pod/${pod}`), failed);
+    await pollUntil(() => testServer.cluster.events(`pod/${pod}`), failed);
     process.kill("SIGINT");
     expect(await process.ended).toMatchObject({
       code: 130,
@@ -244,7 +246,7 @@ describe("mockube run", () => {
   });
 
   it.runIf(hasNamespaces())("mounts and updates volumes, and restarts the process with --restart", async () => {
-    const { ask, podOf, self } = await install("mounted");
+    const { fetchText, podOf, self } = await install("mounted");
     const process = run("deploy/mounted", "--restart", "--", ...OPERATOR);
     const pod = await podOf(process);
     expect(await self()).toMatchObject({
@@ -252,20 +254,20 @@ describe("mockube run", () => {
       cwd: HERE,
       uid: globalThis.process.getuid?.(),
     });
-    expect(await ask("/api?/version")).toContain("gitVersion");
-    await wired.cluster.apply({
+    expect(await fetchText("/api?/version")).toContain("gitVersion");
+    await testServer.cluster.apply({
       apiVersion: "v1",
       kind: "ConfigMap",
       metadata: { name: "mounted" },
       data: { colour: "red" },
     });
-    await until(
-      () => ask("/file?/settings/colour"),
+    await pollUntil(
+      () => fetchText("/file?/settings/colour"),
       (text) => text === "red",
     );
-    await ask("/exit?1");
+    await fetchText("/exit?1");
     await process.shows(/listens\n.* listens\n/);
-    await wired.cluster.wait(`pod/${pod}`, (pod) => pod?.status?.containerStatuses?.[0].restartCount === 1);
+    await testServer.cluster.wait(`pod/${pod}`, (pod) => pod?.status?.containerStatuses?.[0].restartCount === 1);
   });
 
   it.runIf(hasNamespaces())(
@@ -279,27 +281,27 @@ describe("mockube run", () => {
         ),
       );
       expect(await first.self()).toMatchObject({ hostname: pod, env: { KUBERNETES_SERVICE_HOST: "10.96.0.1" } });
-      expect(await first.ask("/api?/version")).toContain("gitVersion");
-      expect(await first.ask("/get?http://second/ready")).toBe("ok");
+      expect(await first.fetchText("/api?/version")).toContain("gitVersion");
+      expect(await first.fetchText("/get?http://second/ready")).toBe("ok");
       expect(await second.refusal()).toMatch(/second-\S+ says no/);
-      expect(await first.ask(`/get?http://host.mockube.internal:${(machine.address() as AddressInfo).port}`)).toBe(
-        "on loopback",
-      );
+      expect(
+        await first.fetchText(`/get?http://host.mockube.internal:${(machine.address() as AddressInfo).port}`),
+      ).toBe("on loopback");
       machine.close();
       // only clients within the pod reach its loopback
-      expect((await wired.cluster.exec(`pod/${pod}`, ["curl", "-s", "localhost:81/ready"])).stdout).toBe("ok");
-      expect((await wired.api.get(`/api/v1/namespaces/default/pods/${pod}:81/proxy/ready`)).text).toContain(
+      expect((await testServer.cluster.exec(`pod/${pod}`, ["curl", "-s", "localhost:81/ready"])).stdout).toBe("ok");
+      expect((await testServer.api.get(`/api/v1/namespaces/default/pods/${pod}:81/proxy/ready`)).text).toContain(
         "connection refused",
       );
       const spec = { podSelector: { matchLabels: { name: "first" } }, policyTypes: ["Egress"] };
-      const { spec: service } = await wired.cluster.get("service/second");
-      await wired.cluster.apply({
+      const { spec: service } = await testServer.cluster.get("service/second");
+      await testServer.cluster.apply({
         apiVersion: "networking.k8s.io/v1",
         kind: "NetworkPolicy",
         metadata: { name: "closed" },
         spec,
       });
-      expect(await first.ask(`/get?http://${service?.clusterIP}/ready`)).toBe("ECONNRESET");
+      expect(await first.fetchText(`/get?http://${service?.clusterIP}/ready`)).toBe("ECONNRESET");
     },
   );
 
@@ -340,7 +342,7 @@ describe("mockube run", () => {
       "trap 'echo stopped; exit' TERM; echo waits; sleep 1000 & wait",
     );
     await process.shows(/waits/);
-    await wired.cluster.stop();
+    await testServer.cluster.stop();
     expect(await process.ended).toMatchObject({
       code: 1,
       stdout: "waits\nstopped\n",

@@ -71,8 +71,8 @@ const withOptions = clusterTest.extend({
 });
 const test = withOptions.extend<{ shop: string }>({
   shop: async ({ cluster }, use) => {
-    const [made] = await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
-    await use(made.metadata.name);
+    const [created] = await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
+    await use(created.metadata.name);
   },
 });
 

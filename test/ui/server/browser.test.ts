@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
 import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
-import { barriersOn, useChromium } from "../../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../../support/chromium.js";
 
 const labels = { app: "web" };
 /** Counts the parts of lines on the map, and their ends that meet neither a card nor another part. */
@@ -86,7 +86,7 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     await page.getByText('storageclass.storage.k8s.io "slow" not found').first().waitFor();
     await page.getByRole("button", { name: "web-1 not created yet" }).click();
     await page.locator("aside", { hasText: "web-1 is not created: web-0 is not Ready" }).waitFor();
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     // nothing is wider than the screen
     expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(width);
     await page.close();
@@ -119,7 +119,7 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     await page.locator(".log", { hasText: "nginx" }).waitFor();
     await page.locator(".play").click();
     await page.locator(".story").waitFor();
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await page.close();
   });
 });

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { openLab, type RunningLab } from "../../../labs/engine/start.js";
 import { describeSandboxed, SANDBOX } from "../../labs/class/terminal/sandbox.js";
-import { barriersOn, useChromium } from "../../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../../support/chromium.js";
 import { hasTool } from "../../support/tools.js";
 import { WAIT_MS } from "../../support/wait-for.js";
 
@@ -179,7 +179,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
       await expectToFit(page);
     }
     await separator("terminal").press("Enter");
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
   });
   it("marks a failure on the time slider, and shows its whole caption", async () => {
     const page = await open(lab.pageUrl);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
 import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
-import { barriersOn, useChromium } from "../../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../../support/chromium.js";
 
 const NEVER_READY = { readinessProbe: { exec: { command: ["false"] } } };
 const workload = (kind: string, namespace: string, name: string, spec: object, container: object = {}) => ({
@@ -123,7 +123,7 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
       expect(await rcodeOf(name), name).toBe("NXDOMAIN");
     await page.locator('[data-choose="Service/names/db"]').click();
     await page.locator(".slot-tile .label", { hasText: "app=db" }).waitFor();
-    expect(await barriersOn(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await page.close();
   });
 
@@ -145,7 +145,7 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
     for (const view of ["Map", "Workloads", "Services", "Volumes", "Nodes", "Events"]) {
       await page.getByRole("tab", { name: view }).click();
       expect(await page.evaluate("document.documentElement.scrollWidth"), view).toBe(390);
-      expect(await barriersOn(page), view).toEqual([]);
+      expect(await accessibilityViolations(page), view).toEqual([]);
     }
     await page.close();
   });

@@ -6,7 +6,7 @@ import { createPageApi } from "../../../ui/api.js";
 import type { HistoryChange, HistoryStart } from "../../../ui/history/history.js";
 import { isAllowedHost } from "../../../ui/server/hosts.js";
 import { type ClusterPage, serveClusterPage } from "../../../ui/server/index.js";
-import { Api } from "../../support/http.js";
+import { HttpClient } from "../../support/http.js";
 
 let cluster: Cluster;
 let page: ClusterPage;
@@ -22,7 +22,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-const ask = (
+const request = (
   path: string,
   headers: Record<string, string> = { authorization: `Bearer ${token}` },
   method = "GET",
@@ -30,8 +30,8 @@ const ask = (
 
 /** The status code from the API server itself. */
 async function codeOf(path: string, { url, ca, token }: Pick<Cluster, "url" | "ca" | "token">): Promise<number> {
-  const api = new Api(url, { ca, token });
-  const { code } = await api.ask("GET", path);
+  const api = new HttpClient(url, { ca, token });
+  const { code } = await api.request("GET", path);
   api.close();
   return code;
 }
@@ -65,11 +65,11 @@ describe("the web UI server", () => {
     await lines.return?.();
   });
   it("proxies object reads and /mockube/why", async () => {
-    expect(await (await ask("/api/v1/nodes/node-0")).json()).toMatchObject({ kind: "Node" });
-    expect(await (await ask("/mockube/why?object=node/node-0")).json()).toMatchObject({ kind: "Explanation" });
+    expect(await (await request("/api/v1/nodes/node-0")).json()).toMatchObject({ kind: "Node" });
+    expect(await (await request("/mockube/why?object=node/node-0")).json()).toMatchObject({ kind: "Explanation" });
   });
   it("publishes its URL at /mockube/page, except in forks", async () => {
-    expect(await (await ask("/mockube/page")).json()).toEqual({ url: page.url });
+    expect(await (await request("/mockube/page")).json()).toEqual({ url: page.url });
     // the page shows the original cluster, not its forks
     const fork = await cluster.fork();
     expect(await codeOf("/mockube/page", fork)).toBe(400);
@@ -86,7 +86,7 @@ describe("access control of the web UI", () => {
         { authorization: `Bearer ${token}x` },
         { authorization: `Bearer ${cluster.token}` },
       ])
-        expect((await ask(path, headers as Record<string, string>)).status, path).toBe(401);
+        expect((await request(path, headers as Record<string, string>)).status, path).toBe(401);
   });
   it("accepts only IP addresses and this machine's names as the Host header", async () => {
     const { port } = new URL(base);
@@ -118,12 +118,12 @@ describe("access control of the web UI", () => {
     expect(await codeOf("/api/v1/nodes", { ...cluster, token })).toBe(401);
   });
   it("rejects cross-origin requests, even with the token", async () => {
-    const answer = await ask("/film", { authorization: `Bearer ${token}`, origin: "http://elsewhere.example" });
+    const answer = await request("/film", { authorization: `Bearer ${token}`, origin: "http://elsewhere.example" });
     expect(answer.status).toBe(403);
     expect(answer.headers.get("access-control-allow-origin")).toBeNull();
     expect(
       (
-        await ask(
+        await request(
           "/film",
           { origin: "http://elsewhere.example", "access-control-request-headers": "authorization" },
           "OPTIONS",
@@ -133,10 +133,10 @@ describe("access control of the web UI", () => {
   });
   it("rejects writes with 405", async () => {
     for (const method of ["POST", "PUT", "PATCH", "DELETE"])
-      expect((await ask("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
+      expect((await request("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
   });
   it("sets a same-origin Content-Security-Policy and Cross-Origin-Resource-Policy", async () => {
-    const { headers } = await ask("/film", {});
+    const { headers } = await request("/film", {});
     expect(headers.get("content-security-policy")).toMatch(
       /^default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'/,
     );

@@ -25,7 +25,7 @@ afterAll(() => pages.close());
 const connect = (token: string, origin = `http://${base}`, path = "/terminal"): WebSocket =>
   new WebSocket(`ws://${base}${path}`, ["mockube", token], { origin });
 
-const say = (socket: WebSocket, said: TerminalMessage): void => socket.send(JSON.stringify(said));
+const say = (socket: WebSocket, message: TerminalMessage): void => socket.send(JSON.stringify(message));
 /** Collects the shell's output. While `isSlow` returns true, it is not acknowledged. */
 function reading(socket: WebSocket, isSlow: () => boolean = () => false): () => string {
   let text = "";

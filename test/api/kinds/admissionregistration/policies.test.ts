@@ -6,7 +6,7 @@ import { validatingAdmissionPolicyBinding } from "../../../../api/kinds/admissio
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { jsonPathError } from "../../../../api/kinds/validation/jsonpath.js";
 import type { Fixture } from "../../../support/fixture.js";
-import { cells, onCreate, onUpdate } from "../support.js";
+import { createErrors, tableCells, updateErrors } from "../support.js";
 
 const RULE = { apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] };
 const POLICY = { spec: { matchConstraints: { resourceRules: [RULE] }, validations: [{ expression: "true" }] } };
@@ -196,19 +196,19 @@ describe("ValidatingAdmissionPolicy", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(validatingAdmissionPolicy, fields)).toEqual(expected);
+    expect(createErrors(validatingAdmissionPolicy, fields)).toEqual(expected);
   });
 
   it("revalidates matchConditions only when they change", () => {
     const bad = { spec: { ...POLICY.spec, matchConditions: [{ name: "a", expression: "params.x" }] } };
-    expect(onUpdate(validatingAdmissionPolicy, bad, bad)).toEqual([]);
-    expect(onUpdate(validatingAdmissionPolicy, POLICY, bad)).toHaveLength(1);
+    expect(updateErrors(validatingAdmissionPolicy, bad, bad)).toEqual([]);
+    expect(updateErrors(validatingAdmissionPolicy, POLICY, bad)).toHaveLength(1);
   });
 
   it("prints the number of validations and the paramKind", () => {
-    expect(cells(validatingAdmissionPolicy, POLICY).slice(1, 3)).toEqual([1, "<unset>"]);
+    expect(tableCells(validatingAdmissionPolicy, POLICY).slice(1, 3)).toEqual([1, "<unset>"]);
     expect(
-      cells(validatingAdmissionPolicy, {
+      tableCells(validatingAdmissionPolicy, {
         spec: { ...POLICY.spec, paramKind: { apiVersion: "v1", kind: "ConfigMap" } },
       })[2],
     ).toBe("v1/ConfigMap");
@@ -308,7 +308,7 @@ describe("MutatingAdmissionPolicy", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(mutatingAdmissionPolicy, fields)).toEqual(expected);
+    expect(createErrors(mutatingAdmissionPolicy, fields)).toEqual(expected);
   });
 });
 
@@ -373,7 +373,7 @@ describe("admission policy binding strategy", () => {
       [],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(validatingAdmissionPolicyBinding, fields)).toEqual(expected);
+    expect(createErrors(validatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
   it.each([
     ["rejects a mutating binding without policyName", {}, ["spec.policyName: Required value"]],
@@ -392,12 +392,12 @@ describe("admission policy binding strategy", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(mutatingAdmissionPolicyBinding, fields)).toEqual(expected);
+    expect(createErrors(mutatingAdmissionPolicyBinding, fields)).toEqual(expected);
   });
 
   it("prints the paramRef", () => {
     const shown = (paramRef: object): unknown =>
-      cells(mutatingAdmissionPolicyBinding, { spec: { policyName: "p", paramRef } })[2];
+      tableCells(mutatingAdmissionPolicyBinding, { spec: { policyName: "p", paramRef } })[2];
     expect(shown({ name: "a" })).toBe("*/a");
     expect(shown({ name: "a", namespace: "n" })).toBe("n/a");
     expect(

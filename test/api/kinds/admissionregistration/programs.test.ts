@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { validatingAdmissionPolicy } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/index.js";
-import { onCreate } from "../support.js";
+import { createErrors } from "../support.js";
 
 const resourceRules = [{ apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] }];
 const POLICY = { spec: { matchConstraints: { resourceRules }, validations: [{ expression: "true" }] } };
@@ -54,7 +54,7 @@ describe("CEL program instantiation in admission policies", () => {
     ],
   ])("%s", (_title, spec, expected) => {
     expect(
-      onCreate(validatingAdmissionPolicy, { metadata: { name: "p" }, spec: { ...POLICY.spec, ...spec } }).join(),
+      createErrors(validatingAdmissionPolicy, { metadata: { name: "p" }, spec: { ...POLICY.spec, ...spec } }).join(),
     ).toBe(expected);
   });
 });

@@ -3,7 +3,7 @@ import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionreg
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { prepareForUpdate } from "../../../../server/pipeline/strategy.js";
-import { cells, made, onCreate, onUpdate } from "../support.js";
+import { createErrors, defaultedObject, tableCells, updateErrors } from "../support.js";
 
 const RULE = { apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] };
 const HOOK = {
@@ -25,10 +25,10 @@ describe("webhook configuration strategy", () => {
     const clientConfig = { service: { name: "a", namespace: "b", port: 443 } };
     const config = { webhooks: [{ ...HOOK, rules: [RULE] }] };
     const rules = [{ ...RULE, scope: "*" }];
-    expect(made(validatingWebhookConfiguration, config).webhooks).toEqual([
+    expect(defaultedObject(validatingWebhookConfiguration, config).webhooks).toEqual([
       { ...HOOK, ...defaults, clientConfig, rules },
     ]);
-    expect(made(mutatingWebhookConfiguration, config).webhooks).toEqual([
+    expect(defaultedObject(mutatingWebhookConfiguration, config).webhooks).toEqual([
       { ...HOOK, ...defaults, clientConfig, rules, reinvocationPolicy: "Never" },
     ]);
   });
@@ -288,8 +288,8 @@ describe("webhook configuration strategy", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(validatingWebhookConfiguration, fields)).toEqual(expected);
-    expect(onCreate(mutatingWebhookConfiguration, fields)).toEqual(expected);
+    expect(createErrors(validatingWebhookConfiguration, fields)).toEqual(expected);
+    expect(createErrors(mutatingWebhookConfiguration, fields)).toEqual(expected);
   });
 
   it("allows invalid values on update if they were already stored", () => {
@@ -304,19 +304,19 @@ describe("webhook configuration strategy", () => {
         },
       ],
     };
-    expect(onUpdate(validatingWebhookConfiguration, old, old)).toEqual([]);
-    expect(onUpdate(validatingWebhookConfiguration, { webhooks: [HOOK] }, old)).toHaveLength(3);
+    expect(updateErrors(validatingWebhookConfiguration, old, old)).toEqual([]);
+    expect(updateErrors(validatingWebhookConfiguration, { webhooks: [HOOK] }, old)).toHaveLength(3);
   });
 
   it("increments the generation when webhooks change, and prints their count", () => {
     const generation = (webhooks: object[]): number | undefined => {
-      const object = made(mutatingWebhookConfiguration, { webhooks });
-      const old = made(mutatingWebhookConfiguration, { webhooks: [HOOK] }, { generation: 1 });
+      const object = defaultedObject(mutatingWebhookConfiguration, { webhooks });
+      const old = defaultedObject(mutatingWebhookConfiguration, { webhooks: [HOOK] }, { generation: 1 });
       prepareForUpdate(mutatingWebhookConfiguration, "", object, old, { release: DEFAULT_RELEASE, now: 0, user: "" });
       return object.metadata.generation;
     };
     expect(generation([])).toBe(2);
     expect(generation([HOOK])).toBe(1);
-    expect(cells(validatingWebhookConfiguration, { webhooks: [HOOK] }).slice(0, 2)).toEqual(["x", 1]);
+    expect(tableCells(validatingWebhookConfiguration, { webhooks: [HOOK] }).slice(0, 2)).toEqual(["x", 1]);
   });
 });

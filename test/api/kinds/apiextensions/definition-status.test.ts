@@ -86,14 +86,13 @@ describe("CRD status", () => {
 
   it("reports NonStructuralSchema until the violation is fixed", () => {
     const old = created(definition({ preserveUnknownFields: true }));
-    const told = settled(old);
-    expect(conditions(told)[2]).toBe(
+    const settledDefinition = settled(old);
+    expect(conditions(settledDefinition)[2]).toBe(
       "NonStructuralSchema=True Violations: spec.preserveUnknownFields: Invalid value: true: must be false",
     );
-    expect(conditions(settled({ ...told, spec: { ...told.spec, preserveUnknownFields: false } }))).toEqual([
-      ACCEPTED,
-      ESTABLISHED,
-    ]);
+    expect(
+      conditions(settled({ ...settledDefinition, spec: { ...settledDefinition.spec, preserveUnknownFields: false } })),
+    ).toEqual([ACCEPTED, ESTABLISHED]);
   });
 });
 

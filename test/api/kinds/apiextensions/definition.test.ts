@@ -8,7 +8,7 @@ import { created, definition, errorsOnCreate, errorsOnUpdate, version, withField
 const LABEL =
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
 const F = "spec.validation.openAPIV3Schema.properties[f]";
-const V = (name: string, storage: boolean): string =>
+const goVersionText = (name: string, storage: boolean): string =>
   `{"Name":"${name}","Served":true,"Storage":${storage},"Deprecated":false,"DeprecationWarning":null,"Schema":null,"Subresources":null,"AdditionalPrinterColumns":null,"SelectableFields":null}`;
 const scale = (specReplicasPath: string, statusReplicasPath: string, labelSelectorPath?: string): object => ({
   subresources: {
@@ -68,7 +68,7 @@ describe("CRD creation", () => {
     [
       "rejects a CRD without a storage version",
       definition({ versions: [version("v2")] }),
-      `spec.versions: Invalid value: [${V("v2", false)}]: must have exactly one version marked as storage version`,
+      `spec.versions: Invalid value: [${goVersionText("v2", false)}]: must have exactly one version marked as storage version`,
       "status.storedVersions: Invalid value: null: must have at least one stored version",
     ],
     [
@@ -80,7 +80,7 @@ describe("CRD creation", () => {
     [
       "rejects duplicate versions",
       definition({ versions: [version("v1"), version("v1", undefined, { storage: false })] }),
-      `spec.versions: Invalid value: [${V("v1", true)},${V("v1", false)}]: must contain unique version names`,
+      `spec.versions: Invalid value: [${goVersionText("v1", true)},${goVersionText("v1", false)}]: must contain unique version names`,
     ],
     [
       "rejects deprecationWarning on a current version",

@@ -175,15 +175,15 @@ describe("a kind built from a CRD", () => {
       ),
       "v1",
     ).scale;
-    const made = thing({ status: { n: 2, s: "a=b" } });
-    expect(scale?.getReplicas(made)).toBeUndefined();
-    scale?.setReplicas(made, 3);
-    expect([scale?.getReplicas(made), scale?.getStatusReplicas(made), scale?.getSelector(made), made.spec]).toEqual([
-      3,
-      2,
-      "a=b",
-      { size: { n: 3 } },
-    ]);
+    const object = thing({ status: { n: 2, s: "a=b" } });
+    expect(scale?.getReplicas(object)).toBeUndefined();
+    scale?.setReplicas(object, 3);
+    expect([
+      scale?.getReplicas(object),
+      scale?.getStatusReplicas(object),
+      scale?.getSelector(object),
+      object.spec,
+    ]).toEqual([3, 2, "a=b", { size: { n: 3 } }]);
     expect(scale?.findFieldError?.(thing({ spec: "a" }))).toBe(
       ".spec.size accessor error: a is of the type string, expected map[string]interface{}",
     );
@@ -211,10 +211,10 @@ describe("a kind built from a CRD", () => {
     ["x.y/z", []],
     ["foregroundDeletion", []],
   ])("checks a new finalizer '%s' for a domain-qualified name", (name, warnings) => {
-    const made = thing({ metadata: { finalizers: [name] } });
+    const object = thing({ metadata: { finalizers: [name] } });
     const { warnings: warn } = kindOf(definition(version()), "v1");
-    expect(warn?.(made)).toEqual(warnings.map((warning) => `metadata.finalizers: "${name}": ${warning}`));
-    expect(warn?.(made, made)).toEqual([]);
+    expect(warn?.(object)).toEqual(warnings.map((warning) => `metadata.finalizers: "${name}": ${warning}`));
+    expect(warn?.(object, object)).toEqual([]);
   });
 });
 

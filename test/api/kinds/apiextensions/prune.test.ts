@@ -82,15 +82,15 @@ describe("custom resource pruning", () => {
       [],
     ],
   ])("%s", (_, spec, given, kept, unknown) => {
-    const made = thing(given);
-    expect(prune(made, schemaOf(spec))).toEqual(unknown);
-    expect(made).toEqual(thing(kept));
+    const object = thing(given);
+    expect(prune(object, schemaOf(spec))).toEqual(unknown);
+    expect(object).toEqual(thing(kept));
   });
 
   it("prunes a key named __proto__ like any other", () => {
-    const made = thing(JSON.parse('{"__proto__":{"a":1},"b":1}'));
-    made.spec = JSON.parse('{"__proto__":{"a":1},"b":1}');
-    expect(prune(made, schemaOf(object({ b: { type: "integer" } })))).toEqual(["spec.__proto__"]);
+    const resource = thing(JSON.parse('{"__proto__":{"a":1},"b":1}'));
+    resource.spec = JSON.parse('{"__proto__":{"a":1},"b":1}');
+    expect(prune(resource, schemaOf(object({ b: { type: "integer" } })))).toEqual(["spec.__proto__"]);
   });
 });
 
@@ -121,9 +121,9 @@ describe("custom resource defaulting", () => {
     ],
     ["does not create missing parents", object({ a: object({ b: { ...text, default: "x" } }) }), {}, {}],
   ])("%s", (_, spec, given, filled) => {
-    const made = thing(given);
-    applyDefaults(made, schemaOf(spec));
-    expect(made).toEqual(thing(filled));
+    const object = thing(given);
+    applyDefaults(object, schemaOf(spec));
+    expect(object).toEqual(thing(filled));
   });
 
   it("copies default values for each object", () => {
@@ -131,7 +131,7 @@ describe("custom resource defaulting", () => {
       object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }),
     );
     const [first, other] = [thing({}), thing({})];
-    for (const made of [first, other]) applyDefaults(made, schema);
+    for (const object of [first, other]) applyDefaults(object, schema);
     first.spec.a.b = 2;
     expect(other.spec.a.b).toBe(1);
   });
@@ -147,9 +147,9 @@ describe("embedded resource validation", () => {
   };
 
   it("drops and reports unknown metadata fields", () => {
-    const made = thing({ t: [{ metadata: { name: "a", odd: 1, creationTimestamp: null } }] });
-    expect(coerceEmbedded(made, schema, read)).toEqual({ strictErrors: ['unknown field "spec.t[0].metadata.odd"'] });
-    expect(made.spec.t).toEqual([{ metadata: { name: "a" } }]);
+    const object = thing({ t: [{ metadata: { name: "a", odd: 1, creationTimestamp: null } }] });
+    expect(coerceEmbedded(object, schema, read)).toEqual({ strictErrors: ['unknown field "spec.t[0].metadata.odd"'] });
+    expect(object.spec.t).toEqual([{ metadata: { name: "a" } }]);
   });
 
   it.each([

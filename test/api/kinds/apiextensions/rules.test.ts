@@ -32,7 +32,7 @@ const ruled = (schema: JSONSchemaProps, ...rules: (string | ValidationRule)[]): 
 });
 const named = { "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] };
 
-const told = (errors: readonly { field: string; message: string }[]): string[] =>
+const errorTexts = (errors: readonly { field: string; message: string }[]): string[] =>
   errors.map(({ field, message }) => `${field}: ${message}`);
 
 /** A title, the schema of a field `x`, its new and old values, and the expected errors. */
@@ -235,7 +235,7 @@ describe("CEL validation of custom resources", () => {
   it.each(ROWS)("%s", (_, schema, value, old, findings) => {
     const root = toStructural(object({ x: schema }));
     const judged = validateRules(root, { x: value }, old === undefined ? undefined : { x: old });
-    expect(told(judged.errors)).toEqual(findings);
+    expect(errorTexts(judged.errors)).toEqual(findings);
   });
 
   it("exposes kind and name at the root, and returns ratcheted errors as warnings", () => {
@@ -246,7 +246,7 @@ describe("CEL validation of custom resources", () => {
       ),
     );
     const bad = { apiVersion: "a/v1", kind: "A", metadata: { name: "b" }, spec: { a: 0 } };
-    expect(told(validateRules(root, bad).errors)).toEqual([
+    expect(errorTexts(validateRules(root, bad).errors)).toEqual([
       "<nil>: Invalid value: failed rule: self.metadata.name.startsWith(self.kind.lowerAscii())",
       "spec: Invalid value: failed rule: self.a > 0",
     ]);
@@ -257,7 +257,8 @@ describe("CEL validation of custom resources", () => {
   });
 
   it("validates a default both with and without oldSelf", () => {
-    const findings = (rule: ValidationRule): string[] => told(validateDefault(toStructural(ruled(INTEGER, rule)), 1));
+    const findings = (rule: ValidationRule): string[] =>
+      errorTexts(validateDefault(toStructural(ruled(INTEGER, rule)), 1));
     expect(findings({ rule: "self > 0" })).toEqual([]);
     expect(findings({ rule: "self > oldSelf", message: "only up" })).toEqual(["<nil>: Invalid value: 1: only up"]);
     expect(findings({ rule: "oldSelf.hasValue()", optionalOldSelf: true, message: "never new" })).toEqual([
@@ -268,7 +269,7 @@ describe("CEL validation of custom resources", () => {
   it("stops when the cost budget is exhausted", () => {
     const root = toStructural(object({ x: list(ruled(TEXT, "self.size() > 0")) }));
     const judged = validateRules(root, { x: ["a", "b", "c"] }, undefined, 5);
-    expect(told(judged.errors)).toEqual([
+    expect(errorTexts(judged.errors)).toEqual([
       'x[1]: Invalid value: "string": validation failed due to running out of cost budget, no further validation rules will be run',
     ]);
     expect(judged.budget).toBe(-1);
@@ -336,7 +337,7 @@ const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, fi
 describe("validation of a CRD's CEL rules", () => {
   it.each(DEFINITIONS)("%s", (_, schema, findings) => {
     const at = "spec.properties[x]";
-    const found = told(ruleErrors(toStructural(object({ x: schema })), "spec")).filter(
+    const found = errorTexts(ruleErrors(toStructural(object({ x: schema })), "spec")).filter(
       (text) => !text.includes("entire OpenAPIv3 schema"),
     );
     expect(found.map((text) => text.replace(at, "").replace(at, "x"))).toEqual(findings);
@@ -347,7 +348,7 @@ describe("validation of a CRD's CEL rules", () => {
       list({ ...TEXT, maxLength: 100 }, { maxItems: 1000 }),
       "self.all(a, self.exists(b, a + b == ''))",
     );
-    const found = told(
+    const found = errorTexts(
       ruleErrors(
         toStructural(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))),
         "spec",

@@ -6,7 +6,7 @@ import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { planAvailability } from "../../../../controllers/apiservice/plan.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
 import type { Fixture } from "../../../support/fixture.js";
-import { cells, made, onCreate, texts } from "../support.js";
+import { createErrors, defaultedObject, errorTexts, tableCells } from "../support.js";
 
 const NAME = "v1.g.example.com";
 const spec = { group: "g.example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 };
@@ -86,19 +86,21 @@ describe("APIService", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(apiService, fields)).toEqual(expected);
+    expect(createErrors(apiService, fields)).toEqual(expected);
   });
 
   it("requires the name version.group", () => {
-    expect(validateCreate(apiService, made(apiService, { spec }, { name: NAME }), DEFAULT_RELEASE)).toEqual([]);
-    expect(texts(validateCreate(apiService, made(apiService, { spec }, { name: "x" }), DEFAULT_RELEASE))).toEqual([
-      'metadata.name: Invalid value: "x": must be `spec.version+"."+spec.group`: "v1.g.example.com"',
-    ]);
+    expect(validateCreate(apiService, defaultedObject(apiService, { spec }, { name: NAME }), DEFAULT_RELEASE)).toEqual(
+      [],
+    );
+    expect(
+      errorTexts(validateCreate(apiService, defaultedObject(apiService, { spec }, { name: "x" }), DEFAULT_RELEASE)),
+    ).toEqual(['metadata.name: Invalid value: "x": must be `spec.version+"."+spec.group`: "v1.g.example.com"']);
   });
 
   it("is Available on creation if it is local", () => {
     const create = (fields: object): unknown => {
-      const object = made(apiService, { spec: { ...spec, ...fields } });
+      const object = defaultedObject(apiService, { spec: { ...spec, ...fields } });
       apiService.prepareForCreate?.(object, { release: DEFAULT_RELEASE, now: 0, user: "" });
       return object.status;
     };
@@ -110,7 +112,7 @@ describe("APIService", () => {
 
   it("prints its service and availability", () => {
     const shown = (conditions: object[], service?: object): unknown[] =>
-      cells(apiService, { spec: { ...spec, service }, status: { conditions } }).slice(1, 3);
+      tableCells(apiService, { spec: { ...spec, service }, status: { conditions } }).slice(1, 3);
     expect(shown([])).toEqual(["Local", "Unknown"]);
     expect(shown([{ type: "Available", status: "False", reason: "R" }], { name: "a", namespace: "b" })).toEqual([
       "b/a",

@@ -5,7 +5,7 @@ import {
 } from "../../../../api/kinds/autoscaling/horizontalpodautoscaler/index.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Fixture } from "../../../support/fixture.js";
-import { cells, made, onCreate, onUpdate } from "../support.js";
+import { createErrors, defaultedObject, tableCells, updateErrors } from "../support.js";
 
 const ref = { apiVersion: "apps/v1", kind: "Deployment", name: "d" };
 const spec = (changes: object = {}): object => ({ spec: { maxReplicas: 3, scaleTargetRef: ref, ...changes } });
@@ -141,7 +141,7 @@ describe("HorizontalPodAutoscaler: validation", () => {
       ],
     ],
   ])("%s", (_, fields, expected) => {
-    expect(onCreate(v2, fields as never)).toEqual(expected);
+    expect(createErrors(v2, fields as never)).toEqual(expected);
   });
 
   it("allows stored invalid values on update while they are unchanged", () => {
@@ -150,18 +150,18 @@ describe("HorizontalPodAutoscaler: validation", () => {
       scaleTargetRef: { ...ref, apiVersion: "" },
       metrics: [{ type: "External", external: { metric: { name: "q" }, target: { type: "Value", value: "1" } } }],
     });
-    expect(onUpdate(v2, bad as never, bad as never)).toEqual([]);
+    expect(updateErrors(v2, bad as never, bad as never)).toEqual([]);
     expect(
-      onUpdate(v2, bad as never, spec({ scaleTargetRef: { ...ref, apiVersion: "", kind: "Other" } }) as never),
+      updateErrors(v2, bad as never, spec({ scaleTargetRef: { ...ref, apiVersion: "", kind: "Other" } }) as never),
     ).toEqual(['spec.scaleTargetRef.apiVersion: Invalid value: "": apiVersion must specify API group']);
   });
 });
 
 describe("HorizontalPodAutoscaler: defaults and columns", () => {
   it("defaults minReplicas and metrics, and the scaling rules if behavior is set", () => {
-    expect(made(v2, spec() as never).spec).toMatchObject({ minReplicas: 1, metrics: [cpu(80)] });
+    expect(defaultedObject(v2, spec() as never).spec).toMatchObject({ minReplicas: 1, metrics: [cpu(80)] });
     const up = { policies: [{ type: "Pods", value: 1, periodSeconds: 5 }] };
-    expect(made(v2, spec({ behavior: { scaleUp: up } }) as never).spec.behavior).toEqual({
+    expect(defaultedObject(v2, spec({ behavior: { scaleUp: up } }) as never).spec.behavior).toEqual({
       scaleUp: { stabilizationWindowSeconds: 0, selectPolicy: "Max", policies: up.policies },
       scaleDown: { selectPolicy: "Max", policies: [{ type: "Percent", value: 100, periodSeconds: 15 }] },
     });
@@ -169,7 +169,7 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
 
   it("drops the v1 round-trip annotations", () => {
     const annotations = { "autoscaling.alpha.kubernetes.io/metrics": "[]", own: "1" };
-    expect(made(v2, spec() as never, { annotations }).metadata.annotations).toEqual({ own: "1" });
+    expect(defaultedObject(v2, spec() as never, { annotations }).metadata.annotations).toEqual({ own: "1" });
   });
 
   it.each<[string, object[], object[], string]>([
@@ -210,7 +210,7 @@ describe("HorizontalPodAutoscaler: defaults and columns", () => {
     ["prints an unknown metric type", [{ type: "Odd" }], [], "<unknown type>"],
   ])("%s", (_title, list, currentMetrics, shown) => {
     const fields = { ...metrics(...list), status: { currentMetrics, currentReplicas: 2 } };
-    expect(cells(v2, fields as never)).toEqual(["x", "Deployment/d", shown, "1", 3, 2, "4m"]);
+    expect(tableCells(v2, fields as never)).toEqual(["x", "Deployment/d", shown, "1", 3, 2, "4m"]);
   });
 });
 
@@ -220,7 +220,7 @@ describe("HorizontalPodAutoscaler: v1 and v2", () => {
   const round = (o: KubeObject): KubeObject => clean(toStored(clean(fromStored(o))));
 
   it("round-trips v2 through v1, moving the CPU metric to the end", () => {
-    const object = made(
+    const object = defaultedObject(
       v2,
       {
         ...metrics(

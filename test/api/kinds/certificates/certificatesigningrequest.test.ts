@@ -5,21 +5,21 @@ import { checkSignature, parseCertificateRequest } from "../../../../api/kinds/c
 import type { ViewSubresource } from "../../../../api/kinds/kind.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
-import { cells } from "../support.js";
+import { tableCells } from "../support.js";
 import { base64, CERTIFICATE, EC, ED25519, MASTERS, pem, RSA512, SECP256K1, turned } from "./samples.js";
 
 const bytes = (...values: number[]): Buffer => Buffer.from(values);
 const texts = (errors: readonly { field: string; message: string }[]): string[] =>
   errors.map((e) => `${e.field}: ${e.message}`);
 const SPEC = { request: pem(EC), signerName: "example.com/x", usages: ["client auth"] };
-const made = (spec: object, status?: object): Fixture => ({
+const signingRequest = (spec: object, status?: object): Fixture => ({
   apiVersion: "certificates.k8s.io/v1",
   kind: "CertificateSigningRequest",
   metadata: { name: "c", uid: "u", resourceVersion: "1" },
   spec,
   ...(status ? { status } : {}),
 });
-const found = (spec: object): string[] => texts(kind.validate?.(made(spec), DEFAULT_RELEASE) ?? []);
+const found = (spec: object): string[] => texts(kind.validate?.(signingRequest(spec), DEFAULT_RELEASE) ?? []);
 
 const NO_PEM = "PEM block type must be CERTIFICATE REQUEST";
 const fault = (request: string): string | undefined => {
@@ -164,7 +164,7 @@ describe("CertificateSigningRequest", () => {
   });
 
   it("takes the user fields from the requester, and clears the status on create", () => {
-    const object = made(
+    const object = signingRequest(
       { ...SPEC, username: "eve", uid: "7", groups: ["x"], extra: { a: ["b"] } },
       { conditions: [{ type: "Approved", status: "True" }] },
     );
@@ -187,8 +187,8 @@ describe("CertificateSigningRequest", () => {
   const yes = { type: "Approved", status: "True", reason: "Me", message: "ok" };
   const decided = { ...yes, lastUpdateTime: EARLIER, lastTransitionTime: EARLIER };
   const through = (view: ViewSubresource | undefined, before: object, given: object | undefined) => {
-    const old = made(SPEC, structuredClone(before));
-    const object = made({ ...SPEC, signerName: "other.com/x" }, structuredClone(given));
+    const old = signingRequest(SPEC, structuredClone(before));
+    const object = signingRequest({ ...SPEC, signerName: "other.com/x" }, structuredClone(given));
     const ctx = { release: DEFAULT_RELEASE, now: NOW, user: "me" };
     if (view) view.prepareForUpdate(object, old, ctx);
     else kind.prepareForUpdate?.(object, old, ctx);
@@ -335,7 +335,7 @@ describe("CertificateSigningRequest", () => {
       ["10m", "Denied,Failed"],
     ],
   ])("%s", (_title, given, expirationSeconds, expected) => {
-    const row = cells(kind, made({ ...SPEC, username: "me", expirationSeconds }, given));
+    const row = tableCells(kind, signingRequest({ ...SPEC, username: "me", expirationSeconds }, given));
     expect([row[2], row[3], ...row.slice(4)]).toEqual(["example.com/x", "me", ...expected]);
   });
 });

@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { type Certificate, readCertificate } from "../../../../api/kinds/certificates/certificate.js";
 import { CLIENT_AUTH, verifyChain } from "../../../../api/kinds/certificates/chain.js";
 import type { KeyAndCert } from "../../../../server/auth/ca.js";
-import { authority, issue, keyUsage, type Terms } from "../../../support/pki.js";
+import { type CertificateOptions, issueCa, issueCertificate, keyUsage } from "../../../support/pki.js";
 
 const DAY = 86_400_000;
 const NOW = Date.parse("2026-05-01T12:00:00Z");
 const read = ({ cert }: KeyAndCert): Certificate => readCertificate(new X509Certificate(cert));
-const terms = (more: Terms = {}): Terms => ({ from: NOW - DAY, until: NOW + DAY, ...more });
-const root = authority("CN=root", terms({ until: NOW + 100 * DAY }));
+const terms = (more: CertificateOptions = {}): CertificateOptions => ({ from: NOW - DAY, until: NOW + DAY, ...more });
+const root = issueCa("CN=root", terms({ until: NOW + 100 * DAY }));
 const judge = (certificate: KeyAndCert, others: readonly KeyAndCert[] = [], roots = [root], now = NOW): string => {
   const verdict = verifyChain({
     certificate: read(certificate),
@@ -27,7 +27,7 @@ const USAGE = "x509: certificate specifies an incompatible key usage";
 const NO_SIGNER = `${UNKNOWN} (possibly because of "x509: invalid signature: parent certificate cannot sign this kind of certificate")`;
 
 describe("client certificate verification", () => {
-  it.each<[string, Terms, string]>([
+  it.each<[string, CertificateOptions, string]>([
     ["accepts clientAuth", {}, "2 certificates"],
     ["accepts a certificate without extended key usage", { purposes: [] }, "2 certificates"],
     ["accepts anyExtendedKeyUsage", { purposes: ["any"] }, "2 certificates"],
@@ -54,20 +54,20 @@ describe("client certificate verification", () => {
     ],
     ["ignores the leaf's key usage", { extensions: [keyUsage(0x20)] }, "2 certificates"],
   ])("%s", (_, more, verdict) => {
-    expect(judge(issue("CN=jane", terms(more), root))).toBe(verdict);
+    expect(judge(issueCertificate("CN=jane", terms(more), root))).toBe(verdict);
   });
 
   it("rejects an unknown CA, even with a trusted CA's name", () => {
-    const other = authority("CN=other", terms());
-    expect(judge(issue("CN=jane", terms(), other))).toBe(UNKNOWN);
-    expect(judge(issue("CN=jane", terms(), other), [other])).toBe(UNKNOWN);
-    expect(judge(issue("CN=jane", terms(), authority("CN=root", terms())))).toBe(
+    const other = issueCa("CN=other", terms());
+    expect(judge(issueCertificate("CN=jane", terms(), other))).toBe(UNKNOWN);
+    expect(judge(issueCertificate("CN=jane", terms(), other), [other])).toBe(UNKNOWN);
+    expect(judge(issueCertificate("CN=jane", terms(), issueCa("CN=root", terms())))).toBe(
       `${UNKNOWN} (possibly because of "x509: ECDSA verification failure")`,
     );
-    expect(judge(issue("CN=jane", terms()))).toBe(UNKNOWN);
+    expect(judge(issueCertificate("CN=jane", terms()))).toBe(UNKNOWN);
   });
 
-  it.each<[string, Terms, string]>([
+  it.each<[string, CertificateOptions, string]>([
     ["accepts an intermediate CA", {}, "3 certificates"],
     ["accepts an intermediate with path length 0", { authority: 0 }, "3 certificates"],
     ["rejects an intermediate that is not a CA", { authority: false }, UNKNOWN],
@@ -81,37 +81,37 @@ describe("client certificate verification", () => {
       `${UNKNOWN} (possibly because of "${EXPIRED} after 2026-05-01T11:59:59Z")`,
     ],
   ])("%s", (_, more, verdict) => {
-    const between = authority("CN=between", terms(more), root);
-    expect(judge(issue("CN=jane", terms(), between), [between])).toBe(verdict);
-    expect(judge(issue("CN=jane", terms(), between))).toBe(UNKNOWN);
+    const between = issueCa("CN=between", terms(more), root);
+    expect(judge(issueCertificate("CN=jane", terms(), between), [between])).toBe(verdict);
+    expect(judge(issueCertificate("CN=jane", terms(), between))).toBe(UNKNOWN);
   });
 
   it("enforces the path length constraint", () => {
-    const first = authority("CN=first", terms({ authority: 0 }), root);
-    const second = authority("CN=second", terms(), first);
-    expect(judge(issue("CN=jane", terms(), second), [second, first])).toBe(
+    const first = issueCa("CN=first", terms({ authority: 0 }), root);
+    const second = issueCa("CN=second", terms(), first);
+    expect(judge(issueCertificate("CN=jane", terms(), second), [second, first])).toBe(
       `${UNKNOWN} (possibly because of "x509: too many intermediates for path length constraint")`,
     );
-    const wide = authority("CN=first", terms({ authority: 1 }), root);
-    const below = authority("CN=second", terms(), wide);
-    expect(judge(issue("CN=jane", terms(), below), [wide, below])).toBe("4 certificates");
+    const wide = issueCa("CN=first", terms({ authority: 1 }), root);
+    const below = issueCa("CN=second", terms(), wide);
+    expect(judge(issueCertificate("CN=jane", terms(), below), [wide, below])).toBe("4 certificates");
   });
 
   it("reads a path length that takes two bytes", () => {
-    expect(read(authority("CN=deep", terms({ authority: 200 }))).maxPathLength).toBe(200);
+    expect(read(issueCa("CN=deep", terms({ authority: 200 }))).maxPathLength).toBe(200);
   });
 
   it("accepts the root itself as a client, and rejects an expired root", () => {
     expect(judge(root)).toBe("1 certificates");
-    const old = authority("CN=old", terms({ until: NOW - 1000 }));
-    expect(judge(issue("CN=jane", terms(), old), [], [old])).toContain("is after 2026-05-01T11:59:59Z");
-    expect(judge(issue("CN=jane", terms(), old), [], [root, old], NOW - 2000)).toBe("2 certificates");
+    const old = issueCa("CN=old", terms({ until: NOW - 1000 }));
+    expect(judge(issueCertificate("CN=jane", terms(), old), [], [old])).toContain("is after 2026-05-01T11:59:59Z");
+    expect(judge(issueCertificate("CN=jane", terms(), old), [], [root, old], NOW - 2000)).toBe("2 certificates");
   });
 
   it("stops at the signature check limit when CAs cross-sign in a loop", () => {
-    const signers = Array.from({ length: 8 }, () => authority("CN=loop", terms()));
-    const all = signers.flatMap((key) => signers.map((by) => authority("CN=loop", terms({ key }), by)));
-    expect(judge(issue("CN=jane", terms(), signers[0]), all)).toBe(
+    const signers = Array.from({ length: 8 }, () => issueCa("CN=loop", terms()));
+    const all = signers.flatMap((key) => signers.map((by) => issueCa("CN=loop", terms({ key }), by)));
+    expect(judge(issueCertificate("CN=jane", terms(), signers[0]), all)).toBe(
       "x509: signature check attempts limit reached while verifying certificate chain",
     );
   });

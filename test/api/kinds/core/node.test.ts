@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { node } from "../../../../api/kinds/core/node/index.js";
-import { onCreate } from "../support.js";
+import { createErrors } from "../support.js";
 
 const TAINTS = "scheduler.alpha.kubernetes.io/taints";
 const AVOID = "scheduler.alpha.kubernetes.io/preferAvoidPods";
-const annotated = (key: string, value: string): string[] => onCreate(node, {}, { annotations: { [key]: value } });
+const annotated = (key: string, value: string): string[] => createErrors(node, {}, { annotations: { [key]: value } });
 
 describe("Node validation", () => {
   it.each([
@@ -76,7 +76,7 @@ describe("Node validation", () => {
   });
 
   it("allows at most one pod CIDR per IP family", () => {
-    const cidrs = (...podCIDRs: string[]): string[] => onCreate(node, { spec: { podCIDRs } });
+    const cidrs = (...podCIDRs: string[]): string[] => createErrors(node, { spec: { podCIDRs } });
     expect(cidrs("10.0.0.0/24", "2001:db8::/64")).toEqual([]);
     expect(cidrs("10.0.0.0/24", "10.0.1.0/24")).toEqual([
       'spec.podCIDRs: Invalid value: ["10.0.0.0/24","10.0.1.0/24"]: may specify no more than one CIDR for each IP family',

@@ -12,7 +12,7 @@ import { priorityLevelConfiguration } from "../../../../api/kinds/flowcontrol/pr
 import { planDefaultObjects } from "../../../../controllers/flowcontrol/plan.js";
 import { toTable } from "../../../../server/http/table.js";
 import type { Fixture } from "../../../support/fixture.js";
-import { cells, made, onCreate } from "../support.js";
+import { createErrors, defaultedObject, tableCells } from "../support.js";
 
 describe("FlowSchema", () => {
   it.each([
@@ -103,14 +103,14 @@ describe("FlowSchema", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(flowSchema, fields)).toEqual(expected);
+    expect(createErrors(flowSchema, fields)).toEqual(expected);
   });
 
   it("requires mandatory schemas to have their fixed spec", () => {
     for (const [name, spec] of Object.entries(MANDATORY_SCHEMAS))
-      expect(onCreate(flowSchema, { spec }, { name })).toEqual([]);
+      expect(createErrors(flowSchema, { spec }, { name })).toEqual([]);
     expect(
-      onCreate(
+      createErrors(
         flowSchema,
         { spec: { priorityLevelConfiguration: { name: "exempt" }, matchingPrecedence: 1 } },
         { name: "exempt" },
@@ -122,7 +122,7 @@ describe("FlowSchema", () => {
 
   it("prints rows sorted by matchingPrecedence and name", () => {
     const objects = ["b", "a", "c"].map((name, i) =>
-      made(
+      defaultedObject(
         flowSchema,
         { spec: { priorityLevelConfiguration: { name: "p" }, matchingPrecedence: i < 2 ? 9 : 2 } },
         { name },
@@ -132,7 +132,7 @@ describe("FlowSchema", () => {
       rows: { cells: unknown[] }[];
     };
     expect(rows.map((row) => row.cells[0])).toEqual(["c", "a", "b"]);
-    expect(cells(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } })).toEqual([
+    expect(tableCells(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } })).toEqual([
       "x",
       "p",
       1000,
@@ -143,7 +143,7 @@ describe("FlowSchema", () => {
   });
 
   it("sets the Dangling condition while its priority level is missing", () => {
-    const schema = made(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } });
+    const schema = defaultedObject(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } });
     const missing = danglingCondition(schema, false, 0);
     expect(missing).toEqual({
       type: "Dangling",
@@ -152,9 +152,9 @@ describe("FlowSchema", () => {
       reason: "NotFound",
       message: 'This FlowSchema references the PriorityLevelConfiguration object named "p" but there is no such object',
     });
-    const told = { ...schema, status: { conditions: [missing] } };
-    expect(danglingCondition(told, false, 1000)).toBe(missing);
-    expect(danglingCondition(told, true, 1000)).toMatchObject({
+    const withCondition = { ...schema, status: { conditions: [missing] } };
+    expect(danglingCondition(withCondition, false, 1000)).toBe(missing);
+    expect(danglingCondition(withCondition, true, 1000)).toMatchObject({
       status: "False",
       reason: "Found",
       lastTransitionTime: "1970-01-01T00:00:01Z",
@@ -259,21 +259,21 @@ describe("PriorityLevelConfiguration", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(priorityLevelConfiguration, fields)).toEqual(expected);
+    expect(createErrors(priorityLevelConfiguration, fields)).toEqual(expected);
   });
 
   it("requires mandatory levels to have their fixed spec, except the exempt shares", () => {
     for (const [name, spec] of Object.entries(MANDATORY_LEVELS))
-      expect(onCreate(priorityLevelConfiguration, { spec }, { name })).toEqual([]);
+      expect(createErrors(priorityLevelConfiguration, { spec }, { name })).toEqual([]);
     expect(
-      onCreate(
+      createErrors(
         priorityLevelConfiguration,
         { spec: { type: "Exempt", exempt: { nominalConcurrencyShares: 5 } } },
         { name: "exempt" },
       ),
     ).toEqual([]);
     expect(
-      onCreate(
+      createErrors(
         priorityLevelConfiguration,
         { spec: { type: "Limited", limited: { limitResponse: { type: "Reject" } } } },
         { name: "catch-all" },
@@ -282,7 +282,7 @@ describe("PriorityLevelConfiguration", () => {
   });
 
   it("defaults and prints its shares and queuing settings", () => {
-    const { spec } = made(priorityLevelConfiguration, {
+    const { spec } = defaultedObject(priorityLevelConfiguration, {
       spec: { type: "Limited", limited: { limitResponse: { type: "Queue", queuing: {} } } },
     });
     const queuing = { queues: 64, handSize: 8, queueLengthLimit: 50 };
@@ -290,7 +290,7 @@ describe("PriorityLevelConfiguration", () => {
       type: "Limited",
       limited: { nominalConcurrencyShares: 30, lendablePercent: 0, limitResponse: { type: "Queue", queuing } },
     });
-    expect(cells(priorityLevelConfiguration, { spec })).toEqual(["x", "Limited", 30, 64, 8, 50, "4m"]);
+    expect(tableCells(priorityLevelConfiguration, { spec })).toEqual(["x", "Limited", 30, 64, 8, 50, "4m"]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ipAddress } from "../../../../api/kinds/networking/ipaddress/index.js";
 import { serviceCIDR } from "../../../../api/kinds/networking/servicecidr/index.js";
-import { cells, onCreate, onUpdate } from "../support.js";
+import { createErrors, tableCells, updateErrors } from "../support.js";
 
 const parent = (parentRef: object): Record<string, unknown> => ({ spec: { parentRef } });
 const cidrs = (...list: string[]): Record<string, unknown> => ({ spec: { cidrs: list } });
@@ -32,13 +32,13 @@ describe("IPAddress", () => {
     ],
     ["accepts a valid parentRef", parent({ resource: "services", name: "a", namespace: "b" }), []],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(ipAddress, fields)).toEqual(expected);
+    expect(createErrors(ipAddress, fields)).toEqual(expected);
   });
 
   it("rejects a change of parentRef", () => {
     const at = { metadata: { name: "10.0.0.1", resourceVersion: "1" } };
     expect(
-      onUpdate(
+      updateErrors(
         ipAddress,
         { ...parent({ resource: "services", name: "a" }), ...at },
         { ...parent({ resource: "services", name: "b" }), ...at },
@@ -49,12 +49,12 @@ describe("IPAddress", () => {
   });
 
   it("prints its parent, and an age that has no column", () => {
-    expect(cells(ipAddress, parent({ group: "G.h", resource: "things", name: "t" }))).toEqual([
+    expect(tableCells(ipAddress, parent({ group: "G.h", resource: "things", name: "t" }))).toEqual([
       "x",
       "things.g.h/t",
       "4m",
     ]);
-    expect(cells(ipAddress, parent({ resource: "services", namespace: "n", name: "t" }))).toEqual([
+    expect(tableCells(ipAddress, parent({ resource: "services", namespace: "n", name: "t" }))).toEqual([
       "x",
       "services/n/t",
       "4m",
@@ -88,7 +88,7 @@ describe("ServiceCIDR", () => {
       ['spec.cidrs[1]: Invalid value: "2001:db8:0::/64": must be in canonical form ("2001:db8::/64")'],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(serviceCIDR, fields)).toEqual(expected);
+    expect(createErrors(serviceCIDR, fields)).toEqual(expected);
   });
 
   it.each([
@@ -113,7 +113,7 @@ describe("ServiceCIDR", () => {
       ['spec.cidrs: Invalid value: ["10.0.0.0/8"]: field is immutable'],
     ],
   ])("%s", (_title, old, now, expected) => {
-    const found = onUpdate(serviceCIDR, cidrs(...old), cidrs(...now));
+    const found = updateErrors(serviceCIDR, cidrs(...old), cidrs(...now));
     if (typeof expected === "number") expect(found).toHaveLength(expected);
     else expect(found).toEqual(expected);
   });

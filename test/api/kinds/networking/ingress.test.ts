@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ingress } from "../../../../api/kinds/networking/ingress/index.js";
 import { ingressClass } from "../../../../api/kinds/networking/ingressclass/index.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
-import { cells, made, onCreate, onUpdate, texts } from "../support.js";
+import { createErrors, defaultedObject, errorTexts, tableCells, updateErrors } from "../support.js";
 
 const service = { service: { name: "s", port: { number: 80 } } };
 const path = (changes: object): object => ({
@@ -101,17 +101,17 @@ describe("Ingress", () => {
       ],
     ],
   ])("%s", (_, fields, expected) => {
-    expect(onCreate(ingress, fields as Record<string, unknown>)).toEqual(expected);
+    expect(createErrors(ingress, fields as Record<string, unknown>)).toEqual(expected);
   });
 
   it("requires the class annotation to match ingressClassName, and warns if it is alone", () => {
     const annotated = { annotations: { "kubernetes.io/ingress.class": "a" } };
     const warnings = (className?: string): string[] =>
-      ingress.warnings?.(made(ingress, { spec: { ingressClassName: className } }, annotated)) ?? [];
-    expect(onCreate(ingress, { spec: { defaultBackend: service, ingressClassName: "b" } }, annotated)).toEqual([
+      ingress.warnings?.(defaultedObject(ingress, { spec: { ingressClassName: className } }, annotated)) ?? [];
+    expect(createErrors(ingress, { spec: { defaultBackend: service, ingressClassName: "b" } }, annotated)).toEqual([
       'annotations.kubernetes.io/ingress.class: Invalid value: "a": must match `ingressClassName` when both are specified',
     ]);
-    expect(onCreate(ingress, { spec: { defaultBackend: service, ingressClassName: "a" } }, annotated)).toEqual([]);
+    expect(createErrors(ingress, { spec: { defaultBackend: service, ingressClassName: "a" } }, annotated)).toEqual([]);
     expect(warnings()).toEqual([
       `annotation "kubernetes.io/ingress.class" is deprecated, please use 'spec.ingressClassName' instead`,
     ]);
@@ -120,22 +120,22 @@ describe("Ingress", () => {
 
   it("allows an invalid secretName or wildcard rule only if the stored object has one", () => {
     const tls = (secretName: string) => ({ spec: { defaultBackend: service, tls: [{ hosts: ["a.b"], secretName }] } });
-    expect(onUpdate(ingress, tls("Bad"), tls("Worse"))).toEqual([]);
-    expect(onUpdate(ingress, tls("good"), tls("Worse"))).toHaveLength(1);
+    expect(updateErrors(ingress, tls("Bad"), tls("Worse"))).toEqual([]);
+    expect(updateErrors(ingress, tls("good"), tls("Worse"))).toHaveLength(1);
     const wild = (paths: object[]) => ({ spec: { rules: [{ host: "*.a.b", http: { paths } }] } });
-    expect(onUpdate(ingress, wild([]), wild([]))).toEqual([]);
-    expect(onUpdate(ingress, { spec: { defaultBackend: service } }, wild([]))).toEqual([
+    expect(updateErrors(ingress, wild([]), wild([]))).toEqual([]);
+    expect(updateErrors(ingress, { spec: { defaultBackend: service } }, wild([]))).toEqual([
       "spec.rules[0].http.paths: Required value",
     ]);
   });
 
   it("validates the load balancer status", () => {
     const at = (points: object[]) =>
-      made(ingress, { spec: { defaultBackend: service }, status: { loadBalancer: { ingress: points } } });
+      defaultedObject(ingress, { spec: { defaultBackend: service }, status: { loadBalancer: { ingress: points } } });
     const view = typeof ingress.status === "object" ? ingress.status : undefined;
     const old = at([{ ip: "010.0.0.1" }]);
     expect(
-      texts(
+      errorTexts(
         view?.validateUpdate(
           at([{ ip: "010.0.0.1" }, { ip: "01.2.3.4" }, { hostname: "1.2.3.4" }]),
           old,
@@ -155,17 +155,27 @@ describe("Ingress", () => {
     const counts = ingress.generation as (a: object, b: object) => boolean;
     expect(
       counts(
-        made(ingress, { spec: { defaultBackend: service, rules: [] } }),
-        made(ingress, { spec: { defaultBackend: service } }),
+        defaultedObject(ingress, { spec: { defaultBackend: service, rules: [] } }),
+        defaultedObject(ingress, { spec: { defaultBackend: service } }),
       ),
     ).toBe(false);
     expect(
-      counts(made(ingress, { spec: { rules: [{ host: "a" }] } }), made(ingress, { spec: { rules: [{ host: "b" }] } })),
+      counts(
+        defaultedObject(ingress, { spec: { rules: [{ host: "a" }] } }),
+        defaultedObject(ingress, { spec: { rules: [{ host: "b" }] } }),
+      ),
     ).toBe(true);
-    expect(cells(ingress, backend(service) as Record<string, unknown>)).toEqual(["x", "<none>", "*", "", "80", "4m"]);
+    expect(tableCells(ingress, backend(service) as Record<string, unknown>)).toEqual([
+      "x",
+      "<none>",
+      "*",
+      "",
+      "80",
+      "4m",
+    ]);
     const many = { rules: ["a", "b", "c", "d"].map((host) => ({ host })), tls: [{}], ingressClassName: "k" };
     const points = [{ ip: "10.0.0.2" }, { hostname: "lb.example.com" }, { ip: "10.0.0.1" }, { ip: "10.0.0.2" }];
-    expect(cells(ingress, { spec: many, status: { loadBalancer: { ingress: points } } })).toEqual([
+    expect(tableCells(ingress, { spec: many, status: { loadBalancer: { ingress: points } } })).toEqual([
       "x",
       "k",
       "a,b,c + 1 more...",
@@ -214,23 +224,23 @@ describe("IngressClass", () => {
       ["spec.parameters.namespace: Forbidden: `parameters.scope` is set to 'Cluster'"],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(ingressClass, fields)).toEqual(expected);
+    expect(createErrors(ingressClass, fields)).toEqual(expected);
   });
 
   it("rejects a change of controller", () => {
-    expect(onUpdate(ingressClass, { spec: { controller: "a.b/c" } }, { spec: { controller: "a.b/d" } })).toEqual([
+    expect(updateErrors(ingressClass, { spec: { controller: "a.b/c" } }, { spec: { controller: "a.b/d" } })).toEqual([
       'spec.controller: Invalid value: "a.b/d": field is immutable',
     ]);
   });
 
   it("prints which is the default", () => {
     const marked = { annotations: { "ingressclass.kubernetes.io/is-default-class": "true" } };
-    expect(cells(ingressClass, parameters({ apiGroup: "g.h" }), marked)).toEqual([
+    expect(tableCells(ingressClass, parameters({ apiGroup: "g.h" }), marked)).toEqual([
       "x (default)",
       "a.b/c",
       "K.g.h/n",
       "4m",
     ]);
-    expect(cells(ingressClass, { spec: { controller: "a.b/c" } })).toEqual(["x", "a.b/c", "<none>", "4m"]);
+    expect(tableCells(ingressClass, { spec: { controller: "a.b/c" } })).toEqual(["x", "a.b/c", "<none>", "4m"]);
   });
 });

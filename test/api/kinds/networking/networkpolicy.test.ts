@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { networkPolicy } from "../../../../api/kinds/networking/networkpolicy/index.js";
-import { made, onCreate, onUpdate } from "../support.js";
+import { createErrors, defaultedObject, updateErrors } from "../support.js";
 
 const rule = (r: object): Record<string, unknown> => ({ spec: { ingress: [r] } });
 const ports = (...list: object[]): Record<string, unknown> => rule({ ports: list });
@@ -10,11 +10,13 @@ const block = (ipBlock: object): Record<string, unknown> => rule({ from: [{ ipBl
 
 describe("NetworkPolicy", () => {
   it("defaults policyTypes from its rules, and the protocol to TCP", () => {
-    const types = (spec: object): unknown => made(networkPolicy, { spec }).spec.policyTypes;
+    const types = (spec: object): unknown => defaultedObject(networkPolicy, { spec }).spec.policyTypes;
     expect(types({})).toEqual(["Ingress"]);
     expect(types({ egress: [{}] })).toEqual(["Ingress", "Egress"]);
     expect(types({ policyTypes: ["Egress"] })).toEqual(["Egress"]);
-    expect(made(networkPolicy, ports({ port: 1 })).spec.ingress[0].ports).toEqual([{ port: 1, protocol: "TCP" }]);
+    expect(defaultedObject(networkPolicy, ports({ port: 1 })).spec.ingress[0].ports).toEqual([
+      { port: 1, protocol: "TCP" },
+    ]);
   });
 
   it.each([
@@ -88,19 +90,19 @@ describe("NetworkPolicy", () => {
       ['spec.policyTypes[0]: Unsupported value: "Other": supported values: "Ingress", "Egress"'],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(networkPolicy, fields)).toEqual(expected);
+    expect(createErrors(networkPolicy, fields)).toEqual(expected);
   });
 
   it("allows a stored invalid CIDR, even in another rule", () => {
     expect(
-      onUpdate(networkPolicy, block({ cidr: "10.0.0.1/8" }), {
+      updateErrors(networkPolicy, block({ cidr: "10.0.0.1/8" }), {
         spec: { egress: [{ to: [{ ipBlock: { cidr: "10.0.0.1/8" } }] }] },
       }),
     ).toEqual([]);
   });
 
   it("warns about a non-canonical CIDR", () => {
-    expect(networkPolicy.warnings?.(made(networkPolicy, block({ cidr: "2001:DB8::/32" })))).toEqual([
+    expect(networkPolicy.warnings?.(defaultedObject(networkPolicy, block({ cidr: "2001:DB8::/32" })))).toEqual([
       `${PEER}.ipBlock.cidr: IPv6 CIDR value "2001:DB8::/32" should be in RFC 5952 canonical format ("2001:db8::/32")`,
     ]);
   });

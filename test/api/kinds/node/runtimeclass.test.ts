@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runtimeClass } from "../../../../api/kinds/node/runtimeclass/index.js";
-import { cells, made, onCreate, onUpdate } from "../support.js";
+import { createErrors, defaultedObject, tableCells, updateErrors } from "../support.js";
 
 describe("RuntimeClass", () => {
   it.each<[string, object, string[]]>([
@@ -44,17 +44,20 @@ describe("RuntimeClass", () => {
       ],
     ],
   ])("%s", (_, fields, expected) => {
-    expect(onCreate(runtimeClass, fields as never)).toEqual(expected);
+    expect(createErrors(runtimeClass, fields as never)).toEqual(expected);
   });
 
   it("rejects a change of handler, and warns about deprecated node labels", () => {
-    expect(onUpdate(runtimeClass, { handler: "a" }, { handler: "b" })).toEqual([
+    expect(updateErrors(runtimeClass, { handler: "a" }, { handler: "b" })).toEqual([
       'handler: Invalid value: "b": field is immutable',
     ]);
-    const object = made(runtimeClass, { handler: "a", scheduling: { nodeSelector: { "beta.kubernetes.io/os": "x" } } });
+    const object = defaultedObject(runtimeClass, {
+      handler: "a",
+      scheduling: { nodeSelector: { "beta.kubernetes.io/os": "x" } },
+    });
     expect(runtimeClass.warnings?.(object)).toEqual([
       'scheduling.nodeSelector: deprecated since v1.14; use "kubernetes.io/os" instead',
     ]);
-    expect(cells(runtimeClass, { handler: "a" })).toEqual(["x", "a", "4m"]);
+    expect(tableCells(runtimeClass, { handler: "a" })).toEqual(["x", "a", "4m"]);
   });
 });

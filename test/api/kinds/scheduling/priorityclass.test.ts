@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { priorityClass, SYSTEM_PRIORITY_CLASSES } from "../../../../api/kinds/scheduling/priorityclass/index.js";
-import { cells, made, onCreate, onUpdate } from "../support.js";
+import { createErrors, defaultedObject, tableCells, updateErrors } from "../support.js";
 
 const RESERVED =
   "metadata.name: Forbidden: priority class names with 'system-' prefix are reserved for system use only. error: ";
@@ -42,12 +42,12 @@ describe("PriorityClass", () => {
       [`${RESERVED}globalDefault of system-node-critical PriorityClass must be false`],
     ],
   ])("%s", (_, fields, name, expected) => {
-    expect(onCreate(priorityClass, fields as never, { name })).toEqual(expected);
+    expect(createErrors(priorityClass, fields as never, { name })).toEqual(expected);
   });
 
   it("allows changing globalDefault, but not value or preemptionPolicy", () => {
-    expect(onUpdate(priorityClass, { value: 1 }, { value: 1, globalDefault: true, description: "d" })).toEqual([]);
-    expect(onUpdate(priorityClass, { value: 1 }, { value: 2, preemptionPolicy: "Never" })).toEqual([
+    expect(updateErrors(priorityClass, { value: 1 }, { value: 1, globalDefault: true, description: "d" })).toEqual([]);
+    expect(updateErrors(priorityClass, { value: 1 }, { value: 2, preemptionPolicy: "Never" })).toEqual([
       "value: Forbidden: may not be changed in an update.",
       'preemptionPolicy: Invalid value: "Never": field is immutable',
     ]);
@@ -55,9 +55,9 @@ describe("PriorityClass", () => {
 
   it("accepts the built-in classes, defaults preemptionPolicy and prints its columns", () => {
     for (const { name, ...fields } of SYSTEM_PRIORITY_CLASSES)
-      expect(onCreate(priorityClass, fields, { name })).toEqual([]);
-    expect(made(priorityClass, {}).preemptionPolicy).toBe("PreemptLowerPriority");
-    expect(cells(priorityClass, { value: 7, globalDefault: true })).toEqual([
+      expect(createErrors(priorityClass, fields, { name })).toEqual([]);
+    expect(defaultedObject(priorityClass, {}).preemptionPolicy).toBe("PreemptLowerPriority");
+    expect(tableCells(priorityClass, { value: 7, globalDefault: true })).toEqual([
       "x",
       7,
       true,

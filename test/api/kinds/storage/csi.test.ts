@@ -4,14 +4,14 @@ import { csiNode } from "../../../../api/kinds/storage/csinode/index.js";
 import { csiStorageCapacity } from "../../../../api/kinds/storage/csistoragecapacity/index.js";
 import { volumeAttachment } from "../../../../api/kinds/storage/volumeattachment/index.js";
 import { volumeAttributesClass } from "../../../../api/kinds/storage/volumeattributesclass/index.js";
-import { cells, made, onCreate, onUpdate, updated } from "../support.js";
+import { createErrors, defaultedObject, preparedForUpdate, tableCells, updateErrors } from "../support.js";
 
 type Fields = Record<string, unknown>;
 const spec = (fields: Fields): Fields => ({ spec: fields });
 
 describe("CSIDriver", () => {
   it("applies defaults to an empty spec", () => {
-    expect(made(csiDriver, {}).spec).toEqual({
+    expect(defaultedObject(csiDriver, {}).spec).toEqual({
       attachRequired: true,
       podInfoOnMount: false,
       storageCapacity: false,
@@ -68,42 +68,46 @@ describe("CSIDriver", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(csiDriver, spec(fields))).toEqual(expected);
+    expect(createErrors(csiDriver, spec(fields))).toEqual(expected);
   });
 
   it("rejects changes to attachRequired and volumeLifecycleModes", () => {
-    expect(onUpdate(csiDriver, spec({}), spec({ attachRequired: false, volumeLifecycleModes: ["Ephemeral"] }))).toEqual(
-      [
-        "spec.attachedRequired: Invalid value: false: field is immutable",
-        'spec.volumeLifecycleModes: Invalid value: ["Ephemeral"]: field is immutable',
-      ],
-    );
+    expect(
+      updateErrors(csiDriver, spec({}), spec({ attachRequired: false, volumeLifecycleModes: ["Ephemeral"] })),
+    ).toEqual([
+      "spec.attachedRequired: Invalid value: false: field is immutable",
+      'spec.volumeLifecycleModes: Invalid value: ["Ephemeral"]: field is immutable',
+    ]);
   });
 
   it("counts generations from zero, and warns about tokenRequests without serviceAccountTokenInSecrets", () => {
-    expect(updated(csiDriver, spec({}), spec({})).metadata.generation).toBeUndefined();
-    expect(updated(csiDriver, spec({}), spec({ podInfoOnMount: true })).metadata.generation).toBe(1);
-    const tokens = made(csiDriver, spec({ tokenRequests: [{}] }));
+    expect(preparedForUpdate(csiDriver, spec({}), spec({})).metadata.generation).toBeUndefined();
+    expect(preparedForUpdate(csiDriver, spec({}), spec({ podInfoOnMount: true })).metadata.generation).toBe(1);
+    const tokens = defaultedObject(csiDriver, spec({ tokenRequests: [{}] }));
     expect(csiDriver.warnings?.(tokens)).toHaveLength(1);
     expect(csiDriver.warnings?.(tokens, structuredClone(tokens))).toEqual([]);
-    expect(csiDriver.warnings?.(tokens, made(csiDriver, {}))).toHaveLength(1);
+    expect(csiDriver.warnings?.(tokens, defaultedObject(csiDriver, {}))).toHaveLength(1);
     expect(
-      csiDriver.warnings?.(made(csiDriver, spec({ tokenRequests: [{}], serviceAccountTokenInSecrets: false }))),
+      csiDriver.warnings?.(
+        defaultedObject(csiDriver, spec({ tokenRequests: [{}], serviceAccountTokenInSecrets: false })),
+      ),
     ).toEqual([]);
   });
 
   it("prints its columns", () => {
-    expect(cells(csiDriver, {})).toEqual(["x", true, false, false, "<unset>", false, "Persistent", "4m"]);
-    expect(cells(csiDriver, spec({ tokenRequests: [{ audience: "a" }, {}] }))[4]).toBe("a,");
+    expect(tableCells(csiDriver, {})).toEqual(["x", true, false, false, "<unset>", false, "Persistent", "4m"]);
+    expect(tableCells(csiDriver, spec({ tokenRequests: [{ audience: "a" }, {}] }))[4]).toBe("a,");
   });
 
   it("drops a feature-gated field unless it was already stored", () => {
     expect(
-      updated(csiDriver, spec({}), spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing,
+      preparedForUpdate(csiDriver, spec({}), spec({ preventPodSchedulingIfMissing: true })).spec
+        .preventPodSchedulingIfMissing,
     ).toBeUndefined();
     const old = spec({ preventPodSchedulingIfMissing: false });
     expect(
-      updated(csiDriver, old, spec({ preventPodSchedulingIfMissing: true })).spec.preventPodSchedulingIfMissing,
+      preparedForUpdate(csiDriver, old, spec({ preventPodSchedulingIfMissing: true })).spec
+        .preventPodSchedulingIfMissing,
     ).toBe(true);
   });
 });
@@ -135,11 +139,12 @@ describe("CSINode", () => {
       ['spec.drivers[0]: Duplicate value: "a"'],
     ],
   ])("%s", (_title, drivers, expected) => {
-    expect(onCreate(csiNode, spec({ drivers }))).toEqual(expected);
+    expect(createErrors(csiNode, spec({ drivers }))).toEqual(expected);
   });
 
   it("allows changing allocatable and replacing drivers, but not a driver's nodeID", () => {
-    const change = (now: object): string[] => onUpdate(csiNode, spec({ drivers: [driver] }), spec({ drivers: [now] }));
+    const change = (now: object): string[] =>
+      updateErrors(csiNode, spec({ drivers: [driver] }), spec({ drivers: [now] }));
     expect(change({ ...driver, allocatable: { count: 3 } })).toEqual([]);
     expect(change({ ...driver, name: "other" })).toEqual([]);
     expect(change({ ...driver, nodeID: "m" })).toEqual([
@@ -163,18 +168,21 @@ describe("CSIStorageCapacity", () => {
       ['nodeTopology.matchExpressions[0].operator: Invalid value: "Never": not a valid selector operator'],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(csiStorageCapacity, capacity(fields))).toEqual(expected);
+    expect(createErrors(csiStorageCapacity, capacity(fields))).toEqual(expected);
   });
 
   it("rejects changes to nodeTopology and storageClassName, and warns about deprecated labels", () => {
     const now = capacity({ nodeTopology: { matchLabels: { b: "2", a: "1" } } });
-    expect(onUpdate(csiStorageCapacity, capacity({}), { ...now, storageClassName: "t" })).toEqual([
+    expect(updateErrors(csiStorageCapacity, capacity({}), { ...now, storageClassName: "t" })).toEqual([
       'nodeTopology: Invalid value: {"matchLabels":{"a":"1","b":"2"}}: field is immutable',
       'storageClassName: Invalid value: "t": field is immutable',
     ]);
     expect(
       csiStorageCapacity.warnings?.(
-        made(csiStorageCapacity, capacity({ nodeTopology: { matchLabels: { "beta.kubernetes.io/os": "x" } } })),
+        defaultedObject(
+          csiStorageCapacity,
+          capacity({ nodeTopology: { matchLabels: { "beta.kubernetes.io/os": "x" } } }),
+        ),
       ),
     ).toEqual([
       'nodeTopology.matchLabels.beta.kubernetes.io/os: deprecated since v1.14; use "kubernetes.io/os" instead',
@@ -221,16 +229,21 @@ describe("VolumeAttachment", () => {
       ],
     ],
   ])("%s", (_title, fields, expected) => {
-    expect(onCreate(volumeAttachment, fields)).toEqual(expected);
+    expect(createErrors(volumeAttachment, fields)).toEqual(expected);
   });
 
   it("rejects spec changes and an invalid attachError", () => {
-    expect(onUpdate(volumeAttachment, at({ persistentVolumeName: "a" }), at({ persistentVolumeName: "b" }))).toEqual([
+    expect(
+      updateErrors(volumeAttachment, at({ persistentVolumeName: "a" }), at({ persistentVolumeName: "b" })),
+    ).toEqual([
       'spec: Invalid value: {"Attacher":"d.example.com","Source":{"PersistentVolumeName":"b","InlineVolumeSpec":null},"NodeName":"n"}: field is immutable',
     ]);
     const status = { attachError: { message: "m".repeat(1025), errorCode: -1 } };
     expect(
-      onUpdate(volumeAttachment, at({ persistentVolumeName: "a" }), { ...at({ persistentVolumeName: "a" }), status }),
+      updateErrors(volumeAttachment, at({ persistentVolumeName: "a" }), {
+        ...at({ persistentVolumeName: "a" }),
+        status,
+      }),
     ).toEqual([
       "status.attachError.message: Too long: may not be more than 262144 bytes",
       "status.attachError.errorCode: Invalid value: -1: must be between 0 and 2147483647, inclusive",
@@ -240,12 +253,12 @@ describe("VolumeAttachment", () => {
 
 describe("VolumeAttributesClass", () => {
   it("requires an immutable driverName and parameters", () => {
-    expect(onCreate(volumeAttributesClass, {})).toEqual([
+    expect(createErrors(volumeAttributesClass, {})).toEqual([
       "driverName: Required value",
       "parameters: Required value: must contain at least one key/value pair",
     ]);
     const at = (driverName: string, iops: string): Fields => ({ driverName, parameters: { iops } });
-    expect(onUpdate(volumeAttributesClass, at("d", "1"), at("e", "2"))).toEqual([
+    expect(updateErrors(volumeAttributesClass, at("d", "1"), at("e", "2"))).toEqual([
       "driverName: Forbidden: updates to driverName are forbidden.",
       "parameters: Forbidden: updates to parameters are forbidden.",
     ]);

@@ -6,9 +6,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { restoreEtcdSnapshot } from "../../../../cluster/control/etcd/restore.js";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import { openStore } from "../../../../storage/index.js";
-import { below, bytes, Etcd } from "../../../support/etcd.js";
+import { bytes, EtcdClient, prefixRange } from "../../../support/etcd.js";
 import { LOCALHOST_TLS } from "../../../support/grpc.js";
-import type { Doc } from "../../../support/http.js";
+import type { Json } from "../../../support/http.js";
 
 const MAP = "/registry/configmaps/default/";
 const map = (name: string, text: string): string =>
@@ -16,11 +16,11 @@ const map = (name: string, text: string): string =>
 
 let folder: string;
 let cluster: Cluster;
-let etcd: Etcd;
+let etcd: EtcdClient;
 beforeAll(async () => {
   folder = mkdtempSync(path.join(os.tmpdir(), "etcd-"));
   cluster = await startCluster({ etcd: { port: 0 }, nodes: 1 });
-  etcd = new Etcd(cluster);
+  etcd = new EtcdClient(cluster);
   await cluster.apply(map("first", "1"));
 });
 afterAll(async () => {
@@ -29,8 +29,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const valuesOf = ({ kvs }: Doc): string[] => kvs.map(({ value }: Doc) => Buffer.from(value).toString());
-const keysOf = ({ kvs }: Doc): string[] => kvs.map(({ key }: Doc) => Buffer.from(key).toString());
+const valuesOf = ({ kvs }: Json): string[] => kvs.map(({ value }: Json) => Buffer.from(value).toString());
+const keysOf = ({ kvs }: Json): string[] => kvs.map(({ key }: Json) => Buffer.from(key).toString());
 
 describe("etcd's API: keys and values", () => {
   it("shows objects as JSON, without a resourceVersion", async () => {
@@ -75,10 +75,10 @@ describe("etcd's API: keys and values", () => {
   it("stores arbitrary keys and supports range, limit, sort and count", async () => {
     for (const name of ["a", "b", "c", "한국"])
       await etcd.call("KV/Put", { key: bytes(`own/${name}`), value: Buffer.from([0, 255]) });
-    const ask = async (fields: object): Promise<Doc> => etcd.call("KV/Range", { ...below("own/"), ...fields });
-    expect(keysOf(await ask({}))).toEqual(["own/a", "own/b", "own/c", "own/한국"]);
-    expect(await ask({ limit: 2n, sortOrder: 2, keysOnly: true })).toMatchObject({ count: 4n, more: true });
-    expect(keysOf(await ask({ limit: 2n, sortOrder: 2, sortTarget: 3 }))).toEqual(["own/한국", "own/c"]);
+    const range = async (fields: object): Promise<Json> => etcd.call("KV/Range", { ...prefixRange("own/"), ...fields });
+    expect(keysOf(await range({}))).toEqual(["own/a", "own/b", "own/c", "own/한국"]);
+    expect(await range({ limit: 2n, sortOrder: 2, keysOnly: true })).toMatchObject({ count: 4n, more: true });
+    expect(keysOf(await range({ limit: 2n, sortOrder: 2, sortTarget: 3 }))).toEqual(["own/한국", "own/c"]);
     expect(keysOf(await etcd.call("KV/Range", { key: bytes("own/b"), rangeEnd: bytes("own/d") }))).toEqual([
       "own/b",
       "own/c",
@@ -87,8 +87,8 @@ describe("etcd's API: keys and values", () => {
       "own/c",
       "own/한국",
     ]);
-    expect(await ask({ countOnly: true })).toMatchObject({ count: 4n, kvs: [] });
-    expect((await ask({})).kvs[0].value).toEqual(Buffer.from([0, 255]));
+    expect(await range({ countOnly: true })).toMatchObject({ count: 4n, kvs: [] });
+    expect((await range({})).kvs[0].value).toEqual(Buffer.from([0, 255]));
   });
   it("serves old revisions until they are compacted", async () => {
     const first = await etcd.call("KV/Put", { key: bytes("old"), value: bytes("1") });
@@ -128,7 +128,7 @@ describe("etcd's API: transactions", () => {
     };
     const first = await etcd.call("KV/Txn", transaction);
     expect(first).toMatchObject({ succeeded: true });
-    expect(first.responses.map(({ response }: Doc) => response.value.kvs?.length)).toEqual([
+    expect(first.responses.map(({ response }: Json) => response.value.kvs?.length)).toEqual([
       0,
       undefined,
       1,
@@ -157,11 +157,14 @@ describe("etcd's API: transactions", () => {
 describe("etcd's API: watches", () => {
   it("streams past and live events until cancelled", async () => {
     const { header } = await etcd.call("KV/Put", { key: bytes("w/1"), value: bytes("a") });
-    const call = etcd.talk("Watch/Watch");
+    const call = etcd.openStream("Watch/Watch");
     const answers = call[Symbol.asyncIterator]();
-    const next = async (): Promise<Doc> => (await answers.next()).value;
+    const next = async (): Promise<Json> => (await answers.next()).value;
     call.write({
-      requestUnion: { case: "createRequest", value: { ...below("w/"), startRevision: header.revision, prevKv: true } },
+      requestUnion: {
+        case: "createRequest",
+        value: { ...prefixRange("w/"), startRevision: header.revision, prevKv: true },
+      },
     });
     expect(await next()).toMatchObject({ created: true, watchId: 0n });
     expect(await next()).toMatchObject({ events: [{ type: 0, kv: { value: bytes("a") } }] });
@@ -178,9 +181,9 @@ describe("etcd's API: watches", () => {
     expect(await answers.next()).toMatchObject({ done: true });
   });
   it("skips the IDs that the client chose when it assigns a watch ID", async () => {
-    const call = etcd.talk("Watch/Watch");
+    const call = etcd.openStream("Watch/Watch");
     for (const watchId of [1n, 0n, 0n])
-      call.write({ requestUnion: { case: "createRequest", value: { ...below("ids/"), watchId } } });
+      call.write({ requestUnion: { case: "createRequest", value: { ...prefixRange("ids/"), watchId } } });
     call.end();
     const assignedIds: bigint[] = [];
     for await (const { watchId } of call) assignedIds.push(watchId);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
-import { Api, type Doc } from "../../../support/http.js";
+import { HttpClient, type Json } from "../../../support/http.js";
 
 const NAMESPACE = "/api/v1/namespaces/default";
 const configMap = (name: string, data: object = {}): object => ({ metadata: { name }, data });
@@ -45,8 +45,8 @@ let origin: Cluster;
 const ends: (() => unknown)[] = [];
 beforeAll(async () => {
   origin = await startCluster({ nodes: 1, environment: "kind", dnsPort: false, clock: "manual", seed: 7 });
-  await ask(origin, "POST", `${NAMESPACE}/configmaps`, configMap("shared", { from: "origin" }));
-  await ask(origin, "POST", `${NAMESPACE}/pods`, pod("web"));
+  await request(origin, "POST", `${NAMESPACE}/configmaps`, configMap("shared", { from: "origin" }));
+  await request(origin, "POST", `${NAMESPACE}/pods`, pod("web"));
   await origin.settle();
   await origin.exec("pod/web", ["sh", "-c", "echo first > /data/file"]);
   // the fork of a busy cluster starts at once, and writes its own port
@@ -58,10 +58,16 @@ afterAll(async () => {
 });
 
 /** Asks over HTTPS, on a connection of its own. */
-async function ask(cluster: Cluster, method: string, at: string, body?: unknown, token = cluster.token): Promise<Doc> {
-  const api = new Api(cluster.url, { ca: cluster.ca, token });
+async function request(
+  cluster: Cluster,
+  method: string,
+  at: string,
+  body?: unknown,
+  token = cluster.token,
+): Promise<Json> {
+  const api = new HttpClient(cluster.url, { ca: cluster.ca, token });
   try {
-    return (await api.ask(method, at, { body })).body;
+    return (await api.request(method, at, { body })).body;
   } finally {
     api.close();
   }
@@ -72,7 +78,7 @@ async function fork(of = origin): Promise<Cluster> {
   return cluster;
 }
 const revisionOf = async (cluster: Cluster): Promise<string> =>
-  (await ask(cluster, "GET", "/api/v1/namespaces")).metadata.resourceVersion;
+  (await request(cluster, "GET", "/api/v1/namespaces")).metadata.resourceVersion;
 
 describe("a new fork", () => {
   it("has the origin's objects, revision and token on its own port", async () => {
@@ -81,7 +87,7 @@ describe("a new fork", () => {
     expect(copy.kubeconfig).toBe(origin.kubeconfig.replaceAll(String(origin.port), String(copy.port)));
     expect(await revisionOf(copy)).toBe(await revisionOf(origin));
     const at = `${NAMESPACE}/configmaps/shared`;
-    expect(await ask(copy, "GET", at)).toEqual(await ask(origin, "GET", at));
+    expect(await request(copy, "GET", at)).toEqual(await request(origin, "GET", at));
     expect(
       await copy.client.resource({ group: "", version: "v1", resource: "configmaps" }).get("default", "shared"),
     ).toMatchObject({
@@ -91,18 +97,19 @@ describe("a new fork", () => {
   it("keeps pods running with their files", async () => {
     const copy = await fork();
     expect((await copy.exec("pod/web", ["cat", "/data/file"])).stdout).toBe("first\n");
-    const { status, metadata } = await ask(copy, "GET", `${NAMESPACE}/pods/web`);
+    const { status, metadata } = await request(copy, "GET", `${NAMESPACE}/pods/web`);
     expect(status).toMatchObject({ phase: "Running", containerStatuses: [{ restartCount: 0 }] });
-    expect(metadata.uid).toBe((await ask(origin, "GET", `${NAMESPACE}/pods/web`)).metadata.uid);
+    expect(metadata.uid).toBe((await request(origin, "GET", `${NAMESPACE}/pods/web`)).metadata.uid);
   });
   it("does not repeat the origin's events or lease renewals", async () => {
     const copy = await fork();
     const leaseOf = async () =>
-      (await ask(copy, "GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-0")).spec.renewTime;
+      (await request(copy, "GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-0")).spec
+        .renewTime;
     const [before, renewed] = [Number(await revisionOf(copy)), await leaseOf()];
-    await ask(copy, "POST", `${NAMESPACE}/configmaps`, configMap("first"));
+    await request(copy, "POST", `${NAMESPACE}/configmaps`, configMap("first"));
     await copy.settle();
-    const { items } = await ask(copy, "GET", "/api/v1/events");
+    const { items } = await request(copy, "GET", "/api/v1/events");
     expect(items.filter(({ metadata }: KubeObject) => Number(metadata.resourceVersion) > before)).toEqual([]);
     expect(await leaseOf()).toBe(renewed);
     await copy.time?.advance(11_000);
@@ -114,16 +121,16 @@ describe("a new fork", () => {
       metadata: { labels: { app: "db" } },
       spec: { containers: [{ name: "main", image: "nginx:1.27" }] },
     };
-    await ask(copy, "POST", "/apis/apps/v1/namespaces/default/statefulsets", {
+    await request(copy, "POST", "/apis/apps/v1/namespaces/default/statefulsets", {
       metadata: { name: "db" },
       spec: { replicas: 3, serviceName: "db", selector: { matchLabels: { app: "db" } }, template },
     });
     await copy.time?.settle();
-    expect((await ask(copy, "GET", "/apis/apps/v1/namespaces/default/statefulsets/db")).status).toMatchObject({
+    expect((await request(copy, "GET", "/apis/apps/v1/namespaces/default/statefulsets/db")).status).toMatchObject({
       readyReplicas: 3,
     });
     const names = async (cluster: Cluster) =>
-      (await ask(cluster, "GET", `${NAMESPACE}/pods`)).items.map(({ metadata }: KubeObject) => metadata.name);
+      (await request(cluster, "GET", `${NAMESPACE}/pods`)).items.map(({ metadata }: KubeObject) => metadata.name);
     expect(await names(copy)).toEqual(["db-0", "db-1", "db-2", "web"]);
     expect(await names(origin)).toEqual(["web"]);
   });
@@ -133,45 +140,45 @@ describe("fork isolation", () => {
   /** Each case changes the first cluster and returns a problem, or `undefined`, for each of the two clusters. */
   const CASES: Record<string, (written: Cluster, other: Cluster) => Promise<[unknown, unknown]>> = {
     async objects(written, other) {
-      await ask(written, "POST", `${NAMESPACE}/configmaps`, configMap("new"));
-      const code = async (cluster: Cluster) => (await ask(cluster, "GET", `${NAMESPACE}/configmaps/new`)).code;
+      await request(written, "POST", `${NAMESPACE}/configmaps`, configMap("new"));
+      const code = async (cluster: Cluster) => (await request(cluster, "GET", `${NAMESPACE}/configmaps/new`)).code;
       return [await code(written), (await code(other)) === 404 ? undefined : "there"];
     },
     async definitions(written, other) {
-      await ask(written, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
+      await request(written, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition);
       await written.settle();
       const kind = async (cluster: Cluster) =>
-        (await ask(cluster, "GET", "/apis/example.org/v1/namespaces/default/wheels"))?.kind;
+        (await request(cluster, "GET", "/apis/example.org/v1/namespaces/default/wheels"))?.kind;
       return [(await kind(written)) === "WheelList" ? undefined : "missing", await kind(other)];
     },
     async roles(written, other) {
       const jane = written.user({ name: "jane" });
       expect(jane.cert).toContain("CERTIFICATE");
-      await ask(written, "POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
+      await request(written, "POST", "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", {
         metadata: { name: "jane" },
         roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" },
         subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name: "jane" }],
       });
       const may = async (cluster: Cluster) => {
         const spec = { user: "jane", resourceAttributes: { verb: "list", resource: "pods" } };
-        return (await ask(cluster, "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec })).status
+        return (await request(cluster, "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec })).status
           .allowed;
       };
       return [(await may(written)) ? undefined : "refused", (await may(other)) ? "allowed" : undefined];
     },
     async quotas(written, other) {
-      await ask(written, "POST", `${NAMESPACE}/resourcequotas`, {
+      await request(written, "POST", `${NAMESPACE}/resourcequotas`, {
         metadata: { name: "none" },
         spec: { hard: { "count/secrets": "0" } },
       });
       await written.settle();
       const add = async (cluster: Cluster) =>
-        (await ask(cluster, "POST", `${NAMESPACE}/secrets`, { metadata: { generateName: "s-" } })).code;
+        (await request(cluster, "POST", `${NAMESPACE}/secrets`, { metadata: { generateName: "s-" } })).code;
       return [(await add(written)) === 403 ? undefined : "created", await add(other)];
     },
     async "IP addresses"(written, other) {
       const take = async (cluster: Cluster, name: string) =>
-        (await ask(cluster, "POST", `${NAMESPACE}/services`, service(name, { clusterIP: "10.96.7.7" }))).code;
+        (await request(cluster, "POST", `${NAMESPACE}/services`, service(name, { clusterIP: "10.96.7.7" }))).code;
       return [
         ((await take(written, "a")) ?? (await take(written, "b")) === 422) ? undefined : "taken twice",
         await take(other, "c"),
@@ -209,19 +216,19 @@ describe("stopping a fork", () => {
   it("leaves its origin running", async () => {
     const first = await origin.fork();
     const second = await first.fork();
-    await ask(second, "POST", `${NAMESPACE}/configmaps`, configMap("late"));
+    await request(second, "POST", `${NAMESPACE}/configmaps`, configMap("late"));
     await second.stop();
-    await expect(ask(second, "GET", "/version")).rejects.toThrow("ECONNREFUSED");
-    expect((await ask(first, "GET", `${NAMESPACE}/configmaps`)).items).toHaveLength(2);
+    await expect(request(second, "GET", "/version")).rejects.toThrow("ECONNREFUSED");
+    expect((await request(first, "GET", `${NAMESPACE}/configmaps`)).items).toHaveLength(2);
     await first.stop();
-    expect((await ask(origin, "GET", `${NAMESPACE}/configmaps/shared`)).data).toEqual({ from: "origin" });
+    expect((await request(origin, "GET", `${NAMESPACE}/configmaps/shared`)).data).toEqual({ from: "origin" });
   });
   it("leaks no timers or sockets after 100 forks", async () => {
     const used = (): string[] => process.getActiveResourcesInfo().filter((name) => /^(Timeout|TCP|TLS|UDP)/.test(name));
     const resources = used().length;
     const forks = await Promise.all(Array.from({ length: 100 }, () => origin.fork()));
     // some of them have been used
-    for (const copy of forks.slice(0, 5)) await ask(copy, "POST", `${NAMESPACE}/configmaps`, configMap("one"));
+    for (const copy of forks.slice(0, 5)) await request(copy, "POST", `${NAMESPACE}/configmaps`, configMap("one"));
     await Promise.all(forks.map((copy) => copy.stop()));
     await new Promise((resolve) => setImmediate(resolve));
     expect(used().length).toBeLessThanOrEqual(resources);

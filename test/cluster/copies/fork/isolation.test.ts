@@ -1,41 +1,41 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { AuditEvent, Cluster } from "../../../../cluster/index.js";
-import { type Wired, wire } from "../../../support/cluster.js";
-import { Api } from "../../../support/http.js";
+import { startTestServer, type TestServer } from "../../../support/cluster.js";
+import { HttpClient } from "../../../support/http.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const FORK = "mockube.dev/fork";
 
-let wired: Wired;
+let server: TestServer;
 let fork: Cluster;
-let api: Api;
+let api: HttpClient;
 const events: AuditEvent[] = [];
 beforeAll(async () => {
-  wired = await wire({
+  server = await startTestServer({
     nodes: 0,
     environment: "none",
     clock: "manual",
     audit: { onEvent: (event) => events.push(event) },
   });
-  await wired.api.get(`${MAPS}/before`);
-  fork = await wired.cluster.fork();
-  api = new Api(fork.url, fork);
+  await server.api.get(`${MAPS}/before`);
+  fork = await server.cluster.fork();
+  api = new HttpClient(fork.url, fork);
 });
 afterAll(async () => {
   api.close();
   await fork.stop();
-  await wired.stop();
+  await server.stop();
 });
 
 describe("a fork and its origin", () => {
   it("have separate faults", async () => {
     const [here, there] = [
-      wired.cluster.fault({ resource: "secrets", error: 503 }),
+      server.cluster.fault({ resource: "secrets", error: 503 }),
       fork.fault({ resource: "events", error: 500 }),
     ];
-    const codes = (client: Api) =>
+    const codes = (client: HttpClient) =>
       Promise.all(["secrets", "events"].map(async (name) => (await client.get(`/api/v1/${name}`)).code));
-    expect([await codes(wired.api), await codes(api)]).toEqual([
+    expect([await codes(server.api), await codes(api)]).toEqual([
       [503, 200],
       [200, 500],
     ]);
@@ -45,23 +45,23 @@ describe("a fork and its origin", () => {
   it("record requests separately", async () => {
     const names = (cluster: Cluster) =>
       cluster.requests({ resource: "configmaps", verb: "get" }).map(({ objectRef }) => objectRef?.name);
-    await wired.api.get(`${MAPS}/here`);
+    await server.api.get(`${MAPS}/here`);
     await api.get(`${MAPS}/there`);
-    expect([names(wired.cluster), names(fork)]).toEqual([["before", "here"], ["there"]]);
+    expect([names(server.cluster), names(fork)]).toEqual([["before", "here"], ["there"]]);
   });
   it("share an audit log whose events carry the fork's URL and time", async () => {
     await fork.time?.advance(3_600_000);
     const inner = await fork.fork();
-    const client = new Api(inner.url, inner);
-    await wired.api.get(`${MAPS}/a`);
+    const client = new HttpClient(inner.url, inner);
+    await server.api.get(`${MAPS}/a`);
     await api.get(`${MAPS}/b`);
     await client.get(`${MAPS}/c`);
     client.close();
     await inner.stop();
-    const told = events
+    const auditEntries = events
       .filter(({ objectRef }) => /^[abc]$/.test(objectRef?.name ?? ""))
       .map(({ objectRef, annotations }) => [objectRef?.name, annotations?.[FORK]]);
-    expect(told).toEqual([
+    expect(auditEntries).toEqual([
       ["a", undefined],
       ["b", fork.url],
       ["c", inner.url],

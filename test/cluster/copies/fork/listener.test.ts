@@ -8,12 +8,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
 import type { KeyAndCert } from "../../../../server/auth/ca.js";
-import { authority, issue } from "../../../support/pki.js";
+import { issueCa, issueCertificate } from "../../../support/pki.js";
 import { waitFor } from "../../../support/wait-for.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-entrance-"));
 const file = path.join(folder, "ca.crt");
-const [first, second] = [authority("CN=first"), authority("CN=second")];
+const [first, second] = [issueCa("CN=first"), issueCa("CN=second")];
 let origin: Cluster;
 let forks: Cluster[];
 beforeAll(async () => {
@@ -45,15 +45,15 @@ const whoAmI = ({ url, ca }: Cluster, shown: Partial<KeyAndCert>): Promise<strin
 describe("the TLS server shared by forks", () => {
   it("routes concurrent requests to the right fork", async () => {
     const makes = forks.map(async (fork, i) => {
-      const made = https.request(`${fork.url}/api/v1/namespaces/default/configmaps`, {
+      const request = https.request(`${fork.url}/api/v1/namespaces/default/configmaps`, {
         method: "POST",
         ca: fork.ca,
         agent: false,
         headers: { authorization: `Bearer ${fork.token}`, "content-type": "application/json" },
       });
-      made.end(JSON.stringify({ metadata: { name: `of-${i}` } }));
+      request.end(JSON.stringify({ metadata: { name: `of-${i}` } }));
       await new Promise((resolve, reject) =>
-        made.on("error", reject).on("response", (response) => response.resume().on("end", resolve)),
+        request.on("error", reject).on("response", (response) => response.resume().on("end", resolve)),
       );
     });
     await Promise.all(makes);
@@ -64,7 +64,7 @@ describe("the TLS server shared by forks", () => {
   });
   it("authenticates client certificates and reloads the client CA file", async () => {
     const [fork] = forks as [Cluster];
-    const [jane, joe] = [issue("CN=jane", {}, first), issue("CN=joe", {}, second)];
+    const [jane, joe] = [issueCertificate("CN=jane", {}, first), issueCertificate("CN=joe", {}, second)];
     expect(await whoAmI(fork, fork.user({ name: "own" }))).toBe("own");
     expect(await whoAmI(fork, jane)).toBe("jane");
     expect(await whoAmI(fork, joe)).toBeUndefined();

@@ -40,8 +40,8 @@ describe("stopping a cluster with forks", () => {
     const fork = await origin.fork();
     const early = [origin.fork(), fork.fork()];
     const stopped = origin.stop();
-    const told = await Promise.allSettled([...early, origin.fork(), fork.fork()]);
-    expect(told.map((result) => result.status === "rejected" && result.reason.message)).toEqual([
+    const results = await Promise.allSettled([...early, origin.fork(), fork.fork()]);
+    expect(results.map((result) => result.status === "rejected" && result.reason.message)).toEqual([
       STOPPED,
       STOPPED,
       STOPPED,

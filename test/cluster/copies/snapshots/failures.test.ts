@@ -12,7 +12,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { openStore } from "../../../../storage/index.js";
-import { type Wired, wire } from "../../../support/cluster.js";
+import { startTestServer, type TestServer } from "../../../support/cluster.js";
 
 const POD = `apiVersion: v1
 kind: Pod
@@ -25,13 +25,13 @@ spec:
 const VOLUME = "pvc-00000000-0000-4000-8000-000000000000";
 
 let state: string;
-let wired: Wired;
+let server: TestServer;
 const at = (...names: string[]) => path.join(state, ...names);
-const post = async (route: string) => (await wired.api.ask("POST", `/mockube/${route}`)).body;
-const shell = async (script: string) => (await wired.cluster.exec("pod/web", ["sh", "-c", script])).stdout.trim();
-const read = async () => [(await wired.cluster.get("configmap/word")).data?.word, await shell("cat /data/word")];
+const post = async (route: string) => (await server.api.request("POST", `/mockube/${route}`)).body;
+const shell = async (script: string) => (await server.cluster.exec("pod/web", ["sh", "-c", script])).stdout.trim();
+const read = async () => [(await server.cluster.get("configmap/word")).data?.word, await shell("cat /data/word")];
 async function write(word: string) {
-  await wired.cluster.apply(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: word }, data: { word: ${word} } }`);
+  await server.cluster.apply(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: word }, data: { word: ${word} } }`);
   await shell(`echo ${word} > /data/word`);
 }
 
@@ -48,16 +48,16 @@ function nestToTheLimit(folder: string) {
 
 beforeEach(async () => {
   state = mkdtempSync(path.join(os.tmpdir(), "snapshot-failures-"));
-  wired = await wire({ nodes: 1, environment: "none", state });
-  await wired.cluster.apply(POD);
-  await wired.cluster.wait("pod/web", "ready");
+  server = await startTestServer({ nodes: 1, environment: "none", state });
+  await server.cluster.apply(POD);
+  await server.cluster.wait("pod/web", "ready");
   await write("saved");
   await shell("chown 70:71 /data/word");
   await post("snapshots?name=a");
   await write("later");
 });
 afterEach(async () => {
-  await wired.stop();
+  await server.stop();
   rmSync(state, { recursive: true, force: true });
 });
 
@@ -86,9 +86,9 @@ it.each<[string, () => unknown, RegExp]>([
   expect(await post("snapshots/restore?name=a")).toMatchObject({ code: 500, message: expect.stringMatching(message) });
   expect(await read()).toEqual(["later", "later"]);
   expect(readdirSync(state).filter((name) => name.startsWith("."))).toEqual([]);
-  await wired.cluster.apply(POD.replace("web", "second"));
-  await wired.cluster.wait("pod/second", "ready");
-  expect((await wired.api.get("/readyz")).code).toBe(200);
+  await server.cluster.apply(POD.replace("web", "second"));
+  await server.cluster.wait("pod/second", "ready");
+  expect((await server.api.get("/readyz")).code).toBe(200);
 });
 
 it("fails /readyz until a restart if a restore cannot be rolled back", async () => {
@@ -97,13 +97,13 @@ it("fails /readyz until a restart if a restore cannot be rolled back", async () 
   writeFileSync(at(".restore-1/old/volumes/taken"), "");
   mkdirSync(at("volumes/taken/inner"), { recursive: true });
   expect((await post("snapshots/restore?name=a")).message).toMatch(/^the controllers are stopped/);
-  expect((await wired.api.get("/readyz")).code).toBe(500);
+  expect((await server.api.get("/readyz")).code).toBe(500);
   expect(readdirSync(state)).toContain(".restore-1");
 
-  await wired.stop();
+  await server.stop();
   rmSync(at("volumes/taken"), { recursive: true });
-  wired = await wire({ state });
-  expect((await wired.api.get("/readyz")).code).toBe(200);
+  server = await startTestServer({ state });
+  expect((await server.api.get("/readyz")).code).toBe(200);
 });
 
 it("a save that fails leaves no snapshot", async () => {
@@ -126,12 +126,12 @@ it("a restore brings back the owners of files", async () => {
 });
 
 it("a fork made during a restore has objects and files of one state", async () => {
-  const snapshot = await wired.cluster.snapshot();
+  const snapshot = await server.cluster.snapshot();
   await write("latest");
   mkdirSync(at("volumes", VOLUME), { recursive: true });
-  const restored = wired.cluster.restore(snapshot);
+  const restored = server.cluster.restore(snapshot);
   while (readdirSync(at("volumes")).includes(VOLUME)) await new Promise(setImmediate);
-  const fork = await wired.cluster.fork();
+  const fork = await server.cluster.fork();
   await restored;
   expect((await fork.get("configmap/word")).data?.word).toBe("later");
 });
@@ -149,7 +149,7 @@ it("a restore leaves files alone that do not belong to the cluster", async () =>
   writeAll("second");
   for (const [name, word] of Object.entries({ a: "saved", b: "later" })) {
     await post(`snapshots/restore?name=${name}`);
-    await wired.cluster.wait("pod/web", "ready");
+    await server.cluster.wait("pod/web", "ready");
     expect(await read()).toEqual([word, word]);
     expect(foreign.map((file) => readFileSync(at(file), "utf8"))).toEqual(foreign.map(() => "second"));
   }

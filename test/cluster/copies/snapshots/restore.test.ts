@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { until, type Wired, wire } from "../../../support/cluster.js";
+import { pollUntil, startTestServer, type TestServer } from "../../../support/cluster.js";
 
 const NAMESPACE = "/api/v1/namespaces/default";
 const WHEELS = "/apis/example.org/v1/namespaces/default/wheels";
@@ -34,25 +34,27 @@ const pod = {
   },
 };
 
-let wired: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  wired = await wire({ nodes: 1, environment: "kind" });
-  const { api, cluster } = wired;
-  await api.ask("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "kept" }, data: { text: "first" } } });
-  await api.ask("POST", `${NAMESPACE}/pods`, { body: pod });
-  await api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", { body: definition });
+  server = await startTestServer({ nodes: 1, environment: "kind" });
+  const { api, cluster } = server;
+  await api.request("POST", `${NAMESPACE}/configmaps`, {
+    body: { metadata: { name: "kept" }, data: { text: "first" } },
+  });
+  await api.request("POST", `${NAMESPACE}/pods`, { body: pod });
+  await api.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", { body: definition });
   await cluster.settle();
-  await api.ask("POST", WHEELS, {
+  await api.request("POST", WHEELS, {
     body: { apiVersion: "example.org/v1", kind: "Wheel", metadata: { name: "front" }, size: 28 },
   });
   await cluster.exec("pod/web", ["sh", "-c", "echo first > /data/file"]);
   await cluster.settle();
 });
-afterAll(() => wired.stop());
+afterAll(() => server.stop());
 
 describe("snapshots", () => {
   it("restores the state repeatedly, notifying watchers and increasing revisions", async () => {
-    const { api, cluster } = wired;
+    const { api, cluster } = server;
     const snapshot = await cluster.snapshot();
     for (const round of [1, 2]) {
       const heard: string[] = [];
@@ -61,14 +63,14 @@ describe("snapshots", () => {
         update: ({ metadata, data }) => void heard.push(`${metadata.name} ${data?.text}`),
         delete: ({ metadata }) => void heard.push(`${metadata.name} gone`),
       });
-      await api.ask("PUT", `${NAMESPACE}/configmaps/kept`, {
+      await api.request("PUT", `${NAMESPACE}/configmaps/kept`, {
         body: { metadata: { name: "kept" }, data: { text: "second" } },
       });
-      await api.ask("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "new" } } });
+      await api.request("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "new" } } });
       await cluster.exec("pod/web", ["sh", "-c", "echo second > /data/file"]);
-      await api.ask("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
-      await api.ask("DELETE", `${NAMESPACE}/pods/web?gracePeriodSeconds=0`);
-      await until(
+      await api.request("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
+      await api.request("DELETE", `${NAMESPACE}/pods/web?gracePeriodSeconds=0`);
+      await pollUntil(
         async () => (await api.get(WHEELS)).code,
         (code) => code === 404,
       );

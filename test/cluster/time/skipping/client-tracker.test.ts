@@ -12,7 +12,7 @@ describe("client tracker", () => {
   const guests = createClientTracker(() => {});
   guests.observeServer(server as Server, () => true);
   /** A request that has been answered. */
-  const ask = (socket: { readonly destroyed: boolean }, method: string, url: string): void => {
+  const trackRequest = (socket: { readonly destroyed: boolean }, method: string, url: string): void => {
     const response = Object.assign(new EventEmitter(), { headersSent: true });
     server.emit("request", { method, url, socket }, response);
     response.emit("close");
@@ -21,7 +21,7 @@ describe("client tracker", () => {
     [
       "starts a watch",
       (socket: { destroyed: boolean }) =>
-        ask(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true"),
+        trackRequest(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true"),
     ],
     [
       "disconnects",
@@ -33,15 +33,15 @@ describe("client tracker", () => {
   ])("pauses skipping after a pod deletion until the client %s", (_, act) => {
     vi.useFakeTimers();
     const socket = { destroyed: false };
-    ask(socket, "DELETE", POD);
-    ask(socket, "GET", POD);
+    trackRequest(socket, "DELETE", POD);
+    trackRequest(socket, "GET", POD);
     expect(guests.hasPendingRequests).toBe(true);
     act(socket);
     expect(guests.hasPendingRequests).toBe(false);
   });
   it("does not pause skipping after other deletions", () => {
-    ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/configmaps/a");
-    ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/pods?labelSelector=a%3Db");
+    trackRequest({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/configmaps/a");
+    trackRequest({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/pods?labelSelector=a%3Db");
     expect(guests.hasPendingRequests).toBe(false);
   });
 });

@@ -4,8 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { STOPPED_ANNOTATION } from "../../../../kubelet/node/status.js";
-import { until, type Wired, wire } from "../../../support/cluster.js";
-import type { Doc } from "../../../support/http.js";
+import { pollUntil, startTestServer, type TestServer } from "../../../support/cluster.js";
+import type { Json } from "../../../support/http.js";
 
 /** Times in objects are whole seconds. */
 const SECOND = 1000;
@@ -15,24 +15,24 @@ const PODS = "/api/v1/namespaces/default/pods";
 const JOBS = "/apis/batch/v1/namespaces/default/jobs";
 const CRON_JOBS = "/apis/batch/v1/namespaces/default/cronjobs";
 
-let w: Wired;
+let server: TestServer;
 beforeAll(async () => {
-  w = await wire({ clock: "skipping", nodes: 2 });
+  server = await startTestServer({ clock: "skipping", nodes: 2 });
 });
-afterAll(() => w.stop());
+afterAll(() => server.stop());
 
-const now = (): number => w.cluster.clock.now();
-const make = async (url: string, body: object): Promise<Doc> => {
-  const answer = await w.api.ask("POST", url, { body });
+const now = (): number => server.cluster.clock.now();
+const make = async (url: string, body: object): Promise<Json> => {
+  const answer = await server.api.request("POST", url, { body });
   expect(answer.code).toBe(201);
   return answer.body;
 };
-const read = async (url: string): Promise<Doc> => (await w.api.get(url)).body;
-const pod = (command: readonly string[], restartPolicy = "Never"): Doc => ({
+const read = async (url: string): Promise<Json> => (await server.api.get(url)).body;
+const pod = (command: readonly string[], restartPolicy = "Never"): Json => ({
   spec: { restartPolicy, containers: [{ name: "a", image: "busybox", command }] },
 });
-const condition = ({ status }: Doc, type: string): string | undefined =>
-  status?.conditions?.find((c: Doc) => c.type === type)?.status;
+const condition = ({ status }: Json, type: string): string | undefined =>
+  status?.conditions?.find((c: Json) => c.type === type)?.status;
 
 describe("a cluster with a skipping clock", () => {
   it("completes an hour-long Job and deletes it after its TTL", async () => {
@@ -41,27 +41,27 @@ describe("a cluster with a skipping clock", () => {
       metadata: { name: "long" },
       spec: { ttlSecondsAfterFinished: 86_400, template: pod(["sleep", "3600"]) },
     });
-    await until(
-      () => w.api.get(`${JOBS}/long`),
+    await pollUntil(
+      () => server.api.get(`${JOBS}/long`),
       ({ code }) => code === 404,
     );
     expect(now() - from).toBeGreaterThan(25 * HOUR - SECOND);
   });
   it("skips time during cluster.wait", async () => {
-    await w.cluster.apply({
+    await server.cluster.apply({
       apiVersion: "batch/v1",
       kind: "Job",
       metadata: { name: "here" },
       spec: { template: pod(["sleep", "7200"]) },
     });
-    const { status } = await w.cluster.wait("job/here", "complete");
+    const { status } = await server.cluster.wait("job/here", "complete");
     expect(Date.parse(status?.completionTime ?? "") - Date.parse(status?.startTime ?? "")).toBeGreaterThanOrEqual(
       2 * HOUR,
     );
   });
   it("skips to a new HorizontalPodAutoscaler's first sync", async () => {
     const { spec } = pod(["sleep", "infinity"], "Always");
-    await w.cluster.apply([
+    await server.cluster.apply([
       {
         apiVersion: "apps/v1",
         kind: "Deployment",
@@ -79,35 +79,37 @@ describe("a cluster with a skipping clock", () => {
         },
       },
     ]);
-    await w.cluster.wait("deployment/few", ({ status }) => status?.availableReplicas === 3);
-    await w.cluster.client.resource({ group: "apps", version: "v1", resource: "deployments" }).delete("default", "few");
+    await server.cluster.wait("deployment/few", ({ status }) => status?.availableReplicas === 3);
+    await server.cluster.client
+      .resource({ group: "apps", version: "v1", resource: "deployments" })
+      .delete("default", "few");
   });
   it("skips the back-off of a crashing container", async () => {
     await make(PODS, { metadata: { name: "crash" }, ...pod(["false"], "Always") });
-    await until(
+    await pollUntil(
       () => read(`${PODS}/crash`),
       ({ status }) => status.containerStatuses?.[0].restartCount >= 5,
     );
-    await w.api.ask("DELETE", `${PODS}/crash`);
+    await server.api.request("DELETE", `${PODS}/crash`);
   });
   it("evicts pods from an unreachable node", async () => {
     const { metadata } = await make(PODS, { metadata: { name: "lost" }, ...pod(["sleep", "infinity"]) });
-    const { spec } = await until(
+    const { spec } = await pollUntil(
       () => read(`${PODS}/lost`),
       (found) => condition(found, "Ready") === "True",
     );
     const node = `/api/v1/nodes/${spec.nodeName}`;
     const annotate = (value: string | null) =>
-      w.api.ask("PATCH", node, {
+      server.api.request("PATCH", node, {
         body: { metadata: { annotations: { [STOPPED_ANNOTATION]: value } } },
         type: "application/merge-patch+json",
       });
     await annotate("true");
-    await until(
+    await pollUntil(
       () => read(node),
       (found) => condition(found, "Ready") === "Unknown",
     );
-    const ending = await until(
+    const ending = await pollUntil(
       () => read(`${PODS}/lost`),
       (found) => found.metadata.deletionTimestamp !== undefined,
     );
@@ -115,7 +117,7 @@ describe("a cluster with a skipping clock", () => {
     await annotate(null);
   });
   it("skips to a distant CronJob run without expiring credentials or Events", async () => {
-    const user = w.cluster.user({ name: "jane", seconds: 3600 });
+    const user = server.cluster.user({ name: "jane", seconds: 3600 });
     const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: 600 } };
     const { status } = await make("/api/v1/namespaces/default/serviceaccounts/default/token", request);
     const from = now();
@@ -123,8 +125,8 @@ describe("a cluster with a skipping clock", () => {
       metadata: { name: "leap-day" },
       spec: { schedule: "0 0 29 2 *", jobTemplate: { spec: { template: pod(["true"]) } } },
     });
-    const job = await until(
-      async () => (await read(JOBS)).items.find(({ metadata }: Doc) => metadata.name.startsWith("leap-day")),
+    const job = await pollUntil(
+      async () => (await read(JOBS)).items.find(({ metadata }: Json) => metadata.name.startsWith("leap-day")),
       (found) => condition(found ?? {}, "Complete") === "True",
     );
     expect(job.metadata.creationTimestamp).toMatch(/-02-29T00:00:0\dZ$/);
@@ -132,7 +134,7 @@ describe("a cluster with a skipping clock", () => {
     const asked = (headers: Record<string, string>, more: https.RequestOptions = {}): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
         https
-          .get(`${w.cluster.url}/api`, { ca: w.cluster.ca, agent: false, headers, ...more }, (answer) =>
+          .get(`${server.cluster.url}/api`, { ca: server.cluster.ca, agent: false, headers, ...more }, (answer) =>
             resolve(answer.resume().statusCode),
           )
           .on("error", reject);
@@ -140,7 +142,7 @@ describe("a cluster with a skipping clock", () => {
     expect(await asked({ authorization: `Bearer ${status.token}` })).toBe(200);
     expect(await asked({}, { cert: user.cert, key: user.key })).toBe(200);
     const events = await read("/api/v1/namespaces/default/events");
-    expect(events.items.map(({ involvedObject, reason }: Doc) => `${involvedObject.name} ${reason}`)).toContain(
+    expect(events.items.map(({ involvedObject, reason }: Json) => `${involvedObject.name} ${reason}`)).toContain(
       "lost Scheduled",
     );
   });
@@ -148,16 +150,16 @@ describe("a cluster with a skipping clock", () => {
     const state = await mkdtemp(path.join(os.tmpdir(), "skipping-"));
     const ended: number[] = [];
     for (const name of ["first", "second"]) {
-      const { api, cluster, stop } = await wire({ clock: "skipping", nodes: 1, state });
-      await api.ask("POST", JOBS, { body: { metadata: { name }, spec: { template: pod(["sleep", "3600"]) } } });
-      await until(
+      const { api, cluster, stop } = await startTestServer({ clock: "skipping", nodes: 1, state });
+      await api.request("POST", JOBS, { body: { metadata: { name }, spec: { template: pod(["sleep", "3600"]) } } });
+      await pollUntil(
         async () => (await api.get(`${JOBS}/${name}`)).body,
         (job) => condition(job, "Complete") === "True",
       );
       ended.push(cluster.clock.now());
       await stop();
     }
-    await expect(wire({ state })).rejects.toThrow("its clock was advanced");
+    await expect(startTestServer({ state })).rejects.toThrow("its clock was advanced");
     await rm(state, { recursive: true });
     expect((ended[1] as number) - (ended[0] as number)).toBeGreaterThan(HOUR - SECOND);
   });

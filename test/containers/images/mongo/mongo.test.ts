@@ -10,13 +10,13 @@ afterAll(() => rmSync(state, { recursive: true }));
 
 /** Servers with a volume each. Each has its own address. */
 function servers(name: string) {
-  const world = cluster(state);
+  const sandbox = cluster(state);
   const start = async (ordinal: number, ...args: readonly string[]): Promise<Started> => {
     const mounts = [
       { path: "/data/db", source: { kind: "folder", folder: join(state, "volumes", `${name}-${ordinal}`) } },
     ] as const;
     const address = `10.244.1.${ordinal + 2}`;
-    const started = world.start({
+    const started = sandbox.start({
       image: "docker.io/library/mongo:7",
       address,
       hostname: address,
@@ -34,7 +34,7 @@ function servers(name: string) {
     });
     while (!isOver) {
       await new Promise((resolve) => setImmediate(resolve));
-      if (!isOver) world.clock.advance(10);
+      if (!isOver) sandbox.clock.advance(10);
     }
     const { out, error } = await work;
     return (out + error).trimEnd();
@@ -44,13 +44,13 @@ function servers(name: string) {
   /** Lets time pass, in steps in which the servers can answer each other. */
   const pass = async (ms: number, all: readonly Started[]): Promise<void> => {
     for (let i = 0; i < ms; i += 100) {
-      world.clock.advance(100);
+      sandbox.clock.advance(100);
       for (const { container } of all) await container.whenIdle();
     }
   };
   /** Sends invalid bytes and waits for the server to close the connection. */
   const disturb = async (address: string, text: string): Promise<void> => {
-    const connection = await world.containers.connect(address, 27_017);
+    const connection = await sandbox.containers.connect(address, 27_017);
     const closed = new Promise((resolve) => connection.once("close", resolve));
     connection.on("error", () => {}).resume();
     connection.write(text);

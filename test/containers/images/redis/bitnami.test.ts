@@ -44,10 +44,10 @@ describe("bitnami/redis", () => {
       address: REPLICA,
     });
     await replica.container.whenIdle();
-    const ask = async (line: string): Promise<string> =>
+    const redisCli = async (line: string): Promise<string> =>
       (await execute(replica.container, ["sh", "-c", `REDISCLI_AUTH=secret redis-cli ${line}`])).out;
-    expect(await ask("CONFIG GET maxmemory")).toBe("maxmemory\n3145728\n");
-    expect(await ask("INFO replication")).toContain("master_link_status:up");
+    expect(await redisCli("CONFIG GET maxmemory")).toBe("maxmemory\n3145728\n");
+    expect(await redisCli("INFO replication")).toContain("master_link_status:up");
     for (const { container } of [main, replica]) container.kill();
   });
   it("starts standalone without a password only with ALLOW_EMPTY_PASSWORD", async () => {

@@ -17,7 +17,7 @@ interface Node extends Started {
 
 /** Pods of a StatefulSet: each has its own volume, and a new address each time. */
 function pods(name: string, config = CONFIG) {
-  const world = cluster(state);
+  const sandbox = cluster(state);
   let last = 1;
   const folderOf = (ordinal: number): string => join(state, "volumes", `${name}-${ordinal}`);
   const start = async (ordinal: number): Promise<Node> => {
@@ -28,14 +28,14 @@ function pods(name: string, config = CONFIG) {
       source: { kind: "files", files: () => [{ path: "redis.conf", content: config, mode: 0o644 }] },
     } as const;
     const args = ["redis-server", "/conf/redis.conf"];
-    const started = world.start({ image: "docker.io/library/redis:7.2", address, args, mounts: [volume, settings] });
+    const started = sandbox.start({ image: "docker.io/library/redis:7.2", address, args, mounts: [volume, settings] });
     await started.container.whenIdle();
     return { ...started, address };
   };
   /** Lets time pass, in steps in which the nodes can answer each other. */
   const pass = async (ms: number, nodes: readonly Started[]): Promise<void> => {
     for (let i = 0; i < ms; i += 500) {
-      world.clock.advance(500);
+      sandbox.clock.advance(500);
       for (const { container } of nodes) await container.whenIdle();
     }
   };
@@ -45,7 +45,7 @@ function pods(name: string, config = CONFIG) {
     const work = execute(container, ["sh", "-c", line]).finally(() => (isOver = true));
     while (!isOver) {
       await new Promise((resolve) => setImmediate(resolve));
-      if (!isOver) world.clock.advance(10);
+      if (!isOver) sandbox.clock.advance(10);
     }
     const { out, error } = await work;
     return (out + error).trimEnd().replaceAll("\r", "");

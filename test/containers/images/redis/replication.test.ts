@@ -12,14 +12,14 @@ const [MAIN, REPLICA] = ["10.244.1.2", "10.244.1.3"];
 
 /** A cluster whose redis servers have a volume each. */
 function servers(image = "redis:7") {
-  const world = cluster(state);
+  const sandbox = cluster(state);
   const volume = (name: string): Pick<ContainerConfig, "mounts"> => ({
     mounts: [{ path: "/data", source: { kind: "folder", folder: join(state, "volumes", name) } }],
   });
   return {
-    clock: world.clock,
+    clock: sandbox.clock,
     async start(address: string, name: string, ...args: readonly string[]): Promise<Started> {
-      const started = world.start({
+      const started = sandbox.start({
         image: `docker.io/library/${image}`,
         address,
         args: ["redis-server", ...args],
@@ -31,7 +31,7 @@ function servers(image = "redis:7") {
   };
 }
 
-const ask = async (container: RunningContainer, line: string): Promise<string> => {
+const redisCli = async (container: RunningContainer, line: string): Promise<string> => {
   const { out, error } = await execute(container, ["sh", "-c", `redis-cli ${line}`]);
   return (out + error).trimEnd();
 };
@@ -44,25 +44,25 @@ describe("redis: replication", () => {
   it("syncs a replica fully, streams changes and keeps it read-only", async () => {
     const { start } = servers();
     const main = await start(MAIN, "follow-0");
-    await ask(main.container, "SET before 1");
+    await redisCli(main.container, "SET before 1");
     const replica = await start(REPLICA, "follow-1", "--replicaof", MAIN, "6379");
-    expect(await ask(replica.container, "GET before")).toBe("1");
-    await ask(main.container, "-n 3 SET color blue EX 100");
-    await ask(main.container, "SADD set a b c");
-    await ask(main.container, "SPOP set");
-    expect(await ask(main.container, "WAIT 1 0")).toBe("1");
-    expect(await ask(replica.container, "-n 3 GET color")).toBe("blue");
-    expect(await ask(replica.container, "-n 3 TTL color")).toBe("100");
-    expect(await ask(replica.container, "SMEMBERS set")).toBe(await ask(main.container, "SMEMBERS set"));
-    expect(await ask(replica.container, "SET x 1")).toBe("READONLY You can't write against a read only replica.");
-    const offset = Number(/master_repl_offset:(\d+)/.exec(await ask(main.container, "INFO replication"))?.[1]);
-    expect(await ask(main.container, "INFO replication")).toContain(
+    expect(await redisCli(replica.container, "GET before")).toBe("1");
+    await redisCli(main.container, "-n 3 SET color blue EX 100");
+    await redisCli(main.container, "SADD set a b c");
+    await redisCli(main.container, "SPOP set");
+    expect(await redisCli(main.container, "WAIT 1 0")).toBe("1");
+    expect(await redisCli(replica.container, "-n 3 GET color")).toBe("blue");
+    expect(await redisCli(replica.container, "-n 3 TTL color")).toBe("100");
+    expect(await redisCli(replica.container, "SMEMBERS set")).toBe(await redisCli(main.container, "SMEMBERS set"));
+    expect(await redisCli(replica.container, "SET x 1")).toBe("READONLY You can't write against a read only replica.");
+    const offset = Number(/master_repl_offset:(\d+)/.exec(await redisCli(main.container, "INFO replication"))?.[1]);
+    expect(await redisCli(main.container, "INFO replication")).toContain(
       `role:master\r\nconnected_slaves:1\r\nslave0:ip=${REPLICA},port=6379,state=online,offset=${offset},lag=0\r\n`,
     );
-    expect(await ask(replica.container, "INFO replication")).toMatch(
+    expect(await redisCli(replica.container, "INFO replication")).toMatch(
       /^# Replication\r\nrole:slave\r\nmaster_host:10\.244\.1\.2\r\nmaster_port:6379\r\nmaster_link_status:up\r\n/,
     );
-    expect(await ask(replica.container, "ROLE")).toBe(`slave\n${MAIN}\n6379\nconnected\n${offset}`);
+    expect(await redisCli(replica.container, "ROLE")).toBe(`slave\n${MAIN}\n6379\nconnected\n${offset}`);
     expect(main.out.text).toContain(` * Synchronization with replica ${REPLICA}:6379 succeeded\n`);
     expect(replica.out.text).toMatch(/^1:S .* \* MASTER <-> REPLICA sync: Finished with success$/m);
     main.container.kill();
@@ -72,25 +72,25 @@ describe("redis: replication", () => {
     const { start, clock } = servers();
     const first = await start(MAIN, "back-0");
     const replica = await start(REPLICA, "back-1");
-    expect(await ask(replica.container, `REPLICAOF ${MAIN} 6379`)).toBe("OK");
+    expect(await redisCli(replica.container, `REPLICAOF ${MAIN} 6379`)).toBe("OK");
     await replica.container.whenIdle();
-    await ask(first.container, "SET color blue");
+    await redisCli(first.container, "SET color blue");
     await end(first);
     expect(first.out.text).toContain(" * 1 of 1 replicas are in sync when shutting down.\n");
     await replica.container.whenIdle();
-    expect(await ask(replica.container, "INFO replication")).toContain("master_link_status:down");
+    expect(await redisCli(replica.container, "INFO replication")).toContain("master_link_status:down");
     expect(replica.out.text).toContain("# Error condition on socket for SYNC: Connection refused\n");
     const second = await start(MAIN, "back-0");
-    expect(await ask(second.container, "GET color")).toBe("blue");
+    expect(await redisCli(second.container, "GET color")).toBe("blue");
     clock.advance(1000);
     await replica.container.whenIdle();
-    await ask(second.container, "SET color red");
-    expect(await ask(second.container, "WAIT 1 0")).toBe("1");
-    expect(await ask(replica.container, "GET color")).toBe("red");
+    await redisCli(second.container, "SET color red");
+    expect(await redisCli(second.container, "WAIT 1 0")).toBe("1");
+    expect(await redisCli(replica.container, "GET color")).toBe("red");
     expect(replica.out.text).toContain("* Successful partial resynchronization with master.\n");
-    await ask(replica.container, "REPLICAOF NO ONE");
-    expect(await ask(replica.container, "SET color green")).toBe("OK");
-    expect(await ask(second.container, "GET color")).toBe("red");
+    await redisCli(replica.container, "REPLICAOF NO ONE");
+    expect(await redisCli(replica.container, "SET color green")).toBe("OK");
+    expect(await redisCli(second.container, "GET color")).toBe("red");
     expect(replica.out.text).toMatch(/^1:M .* \* MASTER MODE enabled \(user request from 'id=\d+ addr=/m);
     second.container.kill();
     replica.container.kill();
@@ -98,9 +98,9 @@ describe("redis: replication", () => {
   it("enforces requirepass for clients and replicas", async () => {
     const { start } = servers();
     const main = await start(MAIN, "word-0", "--requirepass", "secret");
-    expect(await ask(main.container, "GET a")).toBe("NOAUTH Authentication required.");
-    expect(await ask(main.container, "-a secret SET a 1")).toContain("OK\nWarning: Using a password with '-a'");
-    expect(await ask(main.container, "-a wrong --no-auth-warning GET a")).toContain(
+    expect(await redisCli(main.container, "GET a")).toBe("NOAUTH Authentication required.");
+    expect(await redisCli(main.container, "-a secret SET a 1")).toContain("OK\nWarning: Using a password with '-a'");
+    expect(await redisCli(main.container, "-a wrong --no-auth-warning GET a")).toContain(
       "AUTH failed: WRONGPASS invalid username-password pair or user is disabled.",
     );
     const stranger = await start("10.244.1.9", "word-9", "--replicaof", MAIN, "6379");
@@ -108,7 +108,7 @@ describe("redis: replication", () => {
       "# MASTER aborted replication with an error: NOAUTH Authentication required.\n",
     );
     const replica = await start(REPLICA, "word-1", "--replicaof", MAIN, "6379", "--masterauth", "secret");
-    expect(await ask(replica.container, "GET a")).toBe("1");
+    expect(await redisCli(replica.container, "GET a")).toBe("1");
     for (const { container } of [main, stranger, replica]) container.kill();
   });
 });
@@ -133,7 +133,7 @@ describe("redis: persistence", () => {
       "SET brief 1 EX 5",
       "LPOP list",
     ];
-    for (const line of fill) await ask(first.container, line);
+    for (const line of fill) await redisCli(first.container, line);
     if (how === "kill") first.container.kill();
     else await end(first);
     const second = await start(MAIN, name, ...args);
@@ -147,7 +147,7 @@ describe("redis: persistence", () => {
       "TTL brief",
     ];
     const found: string[] = [];
-    for (const line of read) found.push(await ask(second.container, line));
+    for (const line of read) found.push(await redisCli(second.container, line));
     expect(found).toEqual(["a b", "2\n3", "k\nv", "m", "m\n1.5", "1", "5"]);
     expect(second.out.text).toContain(
       args.includes("--appendonly") ? "* DB loaded from append only file: " : "* DB loaded from disk: ",
@@ -157,29 +157,29 @@ describe("redis: persistence", () => {
   it("saves in the background when a rule is met", async () => {
     const { start, clock } = servers();
     const { container, out } = await start(MAIN, "rules", "--save", "60", "2");
-    await ask(container, "SET a 1");
+    await redisCli(container, "SET a 1");
     clock.advance(100_000);
     expect(out.text).not.toContain("Saving...");
-    await ask(container, "SET b 1");
+    await redisCli(container, "SET b 1");
     clock.advance(1);
     await container.whenIdle();
     expect(out.text).toContain("* 2 changes in 60 seconds. Saving...\n");
     expect(out.text).toMatch(/^\d+:C .* \* DB saved on disk$/m);
     expect(out.text).toContain("* Background saving terminated with success\n");
-    expect(await ask(container, "BGSAVE")).toBe("Background saving started");
-    expect(await ask(container, "INFO persistence")).toContain("rdb_changes_since_last_save:0\r\n");
+    expect(await redisCli(container, "BGSAVE")).toBe("Background saving started");
+    expect(await redisCli(container, "INFO persistence")).toContain("rdb_changes_since_last_save:0\r\n");
     container.kill();
   });
   it("keeps running on a read-only volume", async () => {
     const volume = { path: "/data", source: { kind: "files", files: () => [] } } as const;
     const { container, out } = cluster().start({ image: "docker.io/library/redis:7", mounts: [volume] });
     await container.whenIdle();
-    expect(await ask(container, "CONFIG SET appendonly yes")).toContain("Unable to turn on AOF");
-    expect(await ask(container, "SAVE")).toBe("ERR");
-    expect(await ask(container, "BGSAVE")).toBe("Background saving started");
-    expect(await ask(container, "SET a 1")).toMatch(/^MISCONF /);
-    await ask(container, "CONFIG SET stop-writes-on-bgsave-error no");
-    expect(await ask(container, "SET a 1")).toBe("OK");
+    expect(await redisCli(container, "CONFIG SET appendonly yes")).toContain("Unable to turn on AOF");
+    expect(await redisCli(container, "SAVE")).toBe("ERR");
+    expect(await redisCli(container, "BGSAVE")).toBe("Background saving started");
+    expect(await redisCli(container, "SET a 1")).toMatch(/^MISCONF /);
+    await redisCli(container, "CONFIG SET stop-writes-on-bgsave-error no");
+    expect(await redisCli(container, "SET a 1")).toBe("OK");
     expect(out.text).toContain(
       "# Failed opening the temp RDB file temp-1.rdb (in server root dir /data) for saving: Read-only file system\n",
     );

@@ -10,12 +10,12 @@ const TABLES = `USE d; CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY, n INT)
 
 /** A primary with three tables, and a replica that has caught up. */
 async function pair(image = "mysql:8.4") {
-  const world = topology(image);
-  const [a, b] = [await world.member(1), await world.member(2)];
+  const sandbox = topology(image);
+  const [a, b] = [await sandbox.member(1), await sandbox.member(2)];
   await a.sql(TABLES);
-  await world.follow(b, a);
-  expect(await world.settle(b, a)).toBeUndefined();
-  return { ...world, a, b };
+  await sandbox.follow(b, a);
+  expect(await sandbox.settle(b, a)).toBeUndefined();
+  return { ...sandbox, a, b };
 }
 
 describe("row-based replication", () => {
@@ -231,14 +231,14 @@ describe("data directories with statement-based logs", () => {
    * d.t (id, n, token). Server 2 replicated all rows. Servers 3 and 4 have only the first, and 4 has no binary log.
    */
   function upgraded() {
-    const world = topology("mysql:8.4");
+    const sandbox = topology("mysql:8.4");
     const archive = gunzipSync(readFileSync(new URL("statement-logs.json.gz", import.meta.url)));
     for (const [name, content] of Object.entries<string>(JSON.parse(String(archive)))) {
-      const path = join(world.state, "volumes", name);
+      const path = join(sandbox.state, "volumes", name);
       mkdirSync(join(dirname(path), "mysql"), { recursive: true });
       writeFileSync(path, content, "base64");
     }
-    return world;
+    return sandbox;
   }
 
   it("let current, lagging and new replicas continue", async () => {

@@ -3,14 +3,14 @@
  * seed, and MOCKUBE_LONG=1 runs 300 seeds.
  */
 import { expect, it } from "vitest";
-import { longRun } from "../../../support/long.js";
+import { longRunCount } from "../../../support/long.js";
 import { random } from "../../random.js";
 import { REPLICATING_IMAGES, topology } from "./topology.js";
 
 const STEPS = 60;
 const SEEDS = process.env.MOCKUBE_SEED
   ? [Number(process.env.MOCKUBE_SEED)]
-  : Array.from({ length: longRun(300) || 4 }, (_, i) => i + 1);
+  : Array.from({ length: longRunCount(300) || 4 }, (_, i) => i + 1);
 const SCHEMA = `USE d; CREATE TABLE parent (id INT AUTO_INCREMENT PRIMARY KEY, n INT, token VARCHAR(40) UNIQUE);
   CREATE TABLE child (p INT, n DOUBLE, FOREIGN KEY (p) REFERENCES parent (id) ON DELETE CASCADE ON UPDATE CASCADE);
   CREATE TABLE ledger (id INT AUTO_INCREMENT PRIMARY KEY, step INT)`;

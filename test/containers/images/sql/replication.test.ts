@@ -6,12 +6,12 @@ const FOLLOW = "CHANGE MASTER TO MASTER_HOST='10.244.1.1', MASTER_USER='root', M
 const STATUS = "mysql -psecret -e 'SHOW SLAVE STATUS\\G' 2>&1 | grep -E 'Running|Error' | tr -s ' '";
 
 async function pair(options = {}, args = ["--log-bin"]) {
-  const world = databases(options);
-  const primary = await world.server("mysql:5.7", { args, env: { MYSQL_DATABASE: "d" } });
+  const sandbox = databases(options);
+  const primary = await sandbox.server("mysql:5.7", { args, env: { MYSQL_DATABASE: "d" } });
   await primary.sql("CREATE TABLE d.t (id INT AUTO_INCREMENT PRIMARY KEY, a TEXT); INSERT INTO d.t (a) VALUES ('old')");
   const startReplica = () =>
-    world.server("mysql:5.7", { volume: "replica", args: ["--server-id=2", "--super-read-only"] });
-  return { ...world, primary, startReplica };
+    sandbox.server("mysql:5.7", { volume: "replica", args: ["--server-id=2", "--super-read-only"] });
+  return { ...sandbox, primary, startReplica };
 }
 
 describe("a MySQL replica", () => {
@@ -36,7 +36,7 @@ describe("a MySQL replica", () => {
     await Promise.all([replica.container.whenIdle(), primary.container.whenIdle()]);
     isOpen = false;
     await primary.sql("INSERT INTO d.t (a) VALUES ('late')");
-    const later = (ask: () => Promise<string>) => expect.poll(() => Promise.resolve(clock.advance(5000)).then(ask));
+    const later = (read: () => Promise<string>) => expect.poll(() => Promise.resolve(clock.advance(5000)).then(read));
     await later(() => replica.sh(STATUS)).toContain("Slave_IO_Running: Connecting");
     expect(await replica.sql("SELECT a FROM d.t")).toBe("old");
     isOpen = true;

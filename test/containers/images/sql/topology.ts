@@ -7,16 +7,16 @@ export const REPLICATING_IMAGES = ["mysql:8.4", "mariadb:10.11"];
 
 /** Starts servers that replicate with GTIDs, in the spelling of their image. */
 export function topology(image: string, options = {}) {
-  const world = databases(options);
+  const sandbox = databases(options);
   const isMariadb = image.startsWith("mariadb");
   const flags = isMariadb ? ["--log-bin", "--log-slave-updates"] : ["--gtid-mode=ON", "--enforce-gtid-consistency"];
   const status = (server: DatabaseServer) => server.sh("MYSQL_PWD=secret mysql -e 'SHOW REPLICA STATUS\\G'");
   return {
-    ...world,
+    ...sandbox,
     status,
     /** Starts or restarts the server with an ID. It keeps its volume and its address. */
     member: (id: number, ...args: string[]) =>
-      world.server(image, {
+      sandbox.server(image, {
         volume: `server-${id}`,
         address: `10.244.1.${id}`,
         env: { MYSQL_DATABASE: "d" },
@@ -36,7 +36,7 @@ export function topology(image: string, options = {}) {
         // A replica needs the clock to advance, both to notice a blocked connection and to retry.
         await Promise.all([replica.container.whenIdle(), source.container.whenIdle()]);
         text = await status(replica);
-        await world.clock.advance(text.includes("Running: Connecting") ? 5000 : 1);
+        await sandbox.clock.advance(text.includes("Running: Connecting") ? 5000 : 1);
         return text;
       };
       await expect.poll(check, { interval: 1 }).toMatch(new RegExp(`Exec_\\w+: ${end}\n|Running: No`));

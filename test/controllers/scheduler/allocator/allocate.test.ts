@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import {
   allocate,
+  allocationOf,
   cel,
   claim,
   DRIVER,
   device,
-  either,
+  firstAvailable,
   formatAllocation,
   gpuClass,
-  holds,
   request,
   slice,
 } from "./support.js";
@@ -30,7 +30,7 @@ describe("device allocator", () => {
     ],
     [
       "skips a device allocated to another claim",
-      { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r")])], held: [holds("p", "a")] },
+      { slices: [slice("p", ["a", "b"])], claims: [claim("c", [request("r")])], held: [allocationOf("p", "a")] },
       "r=p/b",
     ],
     [
@@ -81,13 +81,16 @@ describe("device allocator", () => {
       {
         slices: [slice("p", ["a", "b"])],
         claims: [claim("c", [request("r", { allocationMode: "All" })])],
-        held: [holds("p", "b")],
+        held: [allocationOf("p", "b")],
       },
       NONE,
     ],
     [
       "picks the first satisfiable subrequest",
-      { slices: [slice("p", [small])], claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}])])] },
+      {
+        slices: [slice("p", [small])],
+        claims: [claim("c", [firstAvailable("r", ["large", memory(40)], ["any", {}])])],
+      },
       "r/any=p/small",
     ],
     [
@@ -99,7 +102,7 @@ describe("device allocator", () => {
             Array.from({ length: 40 }, (_, i) => `d${i}`),
           ),
         ],
-        claims: [claim("c", [either("r", ["many", { count: 32 }], ["one", {}]), request("s")])],
+        claims: [claim("c", [firstAvailable("r", ["many", { count: 32 }], ["one", {}]), request("s")])],
       },
       "r/one=p/d0 s=p/d1",
     ],
@@ -107,7 +110,7 @@ describe("device allocator", () => {
       "picks another subrequest when a later request needs the device",
       {
         slices: [slice("p", [small, big])],
-        claims: [claim("c", [either("r", ["large", memory(40)], ["any", {}]), request("s", memory(40))])],
+        claims: [claim("c", [firstAvailable("r", ["large", memory(40)], ["any", {}]), request("s", memory(40))])],
       },
       "r/any=p/small s=p/big",
     ],
@@ -116,7 +119,7 @@ describe("device allocator", () => {
       {
         slices: [slice("p", ["a"])],
         claims: [claim("c", [request("r", { adminAccess: true })])],
-        held: [holds("p", "a")],
+        held: [allocationOf("p", "a")],
       },
       "r=p/a",
     ],
@@ -125,7 +128,7 @@ describe("device allocator", () => {
       {
         slices: [slice("p", ["a"])],
         claims: [claim("c", [request("r")])],
-        held: [holds("p", "a", { adminAccess: true })],
+        held: [allocationOf("p", "a", { adminAccess: true })],
       },
       "r=p/a",
     ],
@@ -142,7 +145,7 @@ describe("device allocator", () => {
       },
       "r=p/a",
     ],
-  ])("%s", (_, world, told) => expect(formatAllocation(world)).toBe(told));
+  ])("%s", (_, state, expected) => expect(formatAllocation(state)).toBe(expected));
 
   it.each<[string, Parameters<typeof formatAllocation>[0], string]>([
     [
@@ -187,7 +190,7 @@ describe("device allocator", () => {
       },
       "node node-1: timed out trying to allocate devices",
     ],
-  ])("returns an error for %s", (_, world, message) => expect(formatAllocation(world)).toBe(`error: ${message}`));
+  ])("returns an error for %s", (_, state, message) => expect(formatAllocation(state)).toBe(`error: ${message}`));
 });
 
 describe("device allocator constraints", () => {
@@ -228,7 +231,7 @@ describe("device allocator constraints", () => {
       },
       "r=p/a r=p/c",
     ],
-  ])("%s", (_, world, told) => expect(formatAllocation(world)).toBe(told));
+  ])("%s", (_, state, expected) => expect(formatAllocation(state)).toBe(expected));
 });
 
 describe("allocation of partitionable and shared devices", () => {
@@ -248,14 +251,14 @@ describe("allocation of partitionable and shared devices", () => {
       formatAllocation({
         slices: [counters, parts],
         claims: [claim("c", [request("r")])],
-        held: [holds("p", "half-1")],
+        held: [allocationOf("p", "half-1")],
       }),
     ).toBe("r=p/half-0");
     expect(
       formatAllocation({
         slices: [counters, parts],
         claims: [claim("c", [request("r")])],
-        held: [holds("p", "whole")],
+        held: [allocationOf("p", "whole")],
       }),
     ).toBe(NONE);
   });
@@ -282,14 +285,14 @@ describe("allocation of partitionable and shared devices", () => {
     const found = allocate({
       slices: [shared],
       claims: wants(wanted),
-      held: [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })],
+      held: [allocationOf("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })],
     });
     expect(found).toMatchObject([
       { devices: { results: [{ device: "nic", shareID: "share", consumedCapacity: { bandwidth: got } }] } },
     ]);
   });
   it("fails if the requested capacity is exhausted or undefined", () => {
-    const held = [holds("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })];
+    const held = [allocationOf("p", "nic", { shareID: "x", consumedCapacity: { bandwidth: "7Gi" } })];
     expect(formatAllocation({ slices: [shared], claims: wants("4Gi"), held })).toBe(NONE);
     expect(formatAllocation({ slices: [slice("p", ["a"])], claims: wants("1Gi") })).toBe(NONE);
   });

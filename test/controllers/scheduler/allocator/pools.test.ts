@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { allocate, claim, device, either, formatAllocation, gpuClass, request, slice } from "./support.js";
+import { allocate, claim, device, firstAvailable, formatAllocation, gpuClass, request, slice } from "./support.js";
 
 const singleClaim = [claim("c", [request("r")])];
 const pool = (generation: number, resourceSliceCount = 1) => ({ name: "p", generation, resourceSliceCount });
@@ -48,7 +48,7 @@ describe("device allocator pools", () => {
       [slice("a", [device("x", {}, { bindingConditions: ["ready"] })]), slice("b", ["y"])],
       "r=b/y",
     ],
-  ])("%s", (_, slices, told) => expect(formatAllocation({ slices, claims: singleClaim })).toBe(told));
+  ])("%s", (_, slices, expected) => expect(formatAllocation({ slices, claims: singleClaim })).toBe(expected));
 });
 
 describe("a ResourceClaim's allocation result", () => {
@@ -70,7 +70,7 @@ describe("a ResourceClaim's allocation result", () => {
   it("has the configurations of its class and of the claim", () => {
     const opaque = (kind: string) => ({ opaque: { driver: "gpu.example.com", parameters: { kind } } });
     const config = [{ ...opaque("all") }, { requests: ["r/a"], ...opaque("a") }, { requests: ["r/b"], ...opaque("b") }];
-    const claims = [claim("c", [either("r", ["a", { count: 9 }], ["b", {}]), request("s")], { config })];
+    const claims = [claim("c", [firstAvailable("r", ["a", { count: 9 }], ["b", {}]), request("s")], { config })];
     const found = allocate({
       slices: [slice("p", ["x", "y"])],
       claims,

@@ -60,7 +60,10 @@ export const request = (name: string, exactly: Partial<ExactDeviceRequest> = {})
     ...exactly,
   },
 });
-export const either = (name: string, ...options: readonly [string, Partial<ExactDeviceRequest>][]): DeviceRequest => ({
+export const firstAvailable = (
+  name: string,
+  ...options: readonly [string, Partial<ExactDeviceRequest>][]
+): DeviceRequest => ({
   name,
   firstAvailable: options.map(([own, result]) => ({
     name: own,
@@ -89,7 +92,7 @@ export const gpuClass = (spec: DeviceClass["spec"] = {}, name = "gpu"): DeviceCl
   spec,
 });
 
-interface DeviceWorld {
+interface DeviceState {
   readonly slices: readonly ResourceSlice[];
   readonly claims: readonly ResourceClaim[];
   readonly classes?: readonly DeviceClass[];
@@ -117,7 +120,7 @@ export function deviceFacts(
   };
 }
 
-export const allocate = ({ slices, claims, classes = [gpuClass()], held }: DeviceWorld) =>
+export const allocate = ({ slices, claims, classes = [gpuClass()], held }: DeviceState) =>
   allocateDevices(
     claims,
     { name: "node-1", labels: { zone: "a" } },
@@ -126,9 +129,9 @@ export const allocate = ({ slices, claims, classes = [gpuClass()], held }: Devic
   );
 
 /** Formats each claim's results as `request=pool/device`, or returns why allocation failed. */
-export function formatAllocation(world: DeviceWorld): string {
+export function formatAllocation(state: DeviceState): string {
   try {
-    const found = allocate(world);
+    const found = allocate(state);
     if (typeof found === "string") return found;
     return found
       .map(({ devices }) =>
@@ -141,6 +144,6 @@ export function formatAllocation(world: DeviceWorld): string {
 }
 
 /** Another claim's allocation of this device, or of a share of it. */
-export const holds = (pool: string, name: string, extra: object = {}): AllocationResult => ({
+export const allocationOf = (pool: string, name: string, extra: object = {}): AllocationResult => ({
   devices: { results: [{ request: "r", driver: DRIVER, pool, device: name, ...extra }] },
 });

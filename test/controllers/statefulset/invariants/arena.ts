@@ -11,7 +11,7 @@ import { formatTimestamp } from "../../../../client/helpers/time.js";
 import { createClient, createInformers } from "../../../../client/index.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
 import { decodeEntry } from "../../../../server/pipeline/objects.js";
-import { type World, type WorldOptions, world } from "../../../server/pipeline/world.js";
+import { createPipeline, type PipelineOptions, type TestPipeline } from "../../../server/pipeline/test-pipeline.js";
 import { type Fault, type Write, watched } from "./faults.js";
 import { checkState, checkWrite, complete, isReady, type View } from "./rules.js";
 
@@ -43,7 +43,7 @@ interface ArenaOptions {
   readonly decidesOnce?: boolean;
 }
 
-const worldOptions = ({ file, decidesOnce }: ArenaOptions): WorldOptions => ({
+const pipelineOptions = ({ file, decidesOnce }: ArenaOptions): PipelineOptions => ({
   file,
   ...(decidesOnce ? { store: (store) => store } : {}),
 });
@@ -64,14 +64,14 @@ export class Arena {
   private readonly eventNames = createEventNameGenerator();
 
   private constructor(
-    private at: World,
+    private at: TestPipeline,
     private running: Incarnation,
     private readonly options: ArenaOptions,
   ) {}
 
   static async open(options: ArenaOptions = {}): Promise<Arena> {
     const arena = new Arena(
-      await world(worldOptions(options)),
+      await createPipeline(pipelineOptions(options)),
       { dead: true, stop() {}, idle: async () => {} },
       options,
     );
@@ -94,13 +94,13 @@ export class Arena {
   }
 
   /** Runs an action, lets the controller settle, and checks the invariants. */
-  async step(what: string, run: (world: World) => unknown): Promise<void> {
+  async step(what: string, run: (pipeline: TestPipeline) => unknown): Promise<void> {
     this.history.push(what);
     if (this.steps > 5_000) throw this.failure("no end");
     this.steps++;
     await run(this.at);
     await this.settle();
-    this.ask(checkState(this.view()));
+    this.addViolations(checkState(this.view()));
     this.remember();
     if (this.complaints.length > 0) throw this.failure(this.complaints.join("\n"));
   }
@@ -126,7 +126,7 @@ export class Arena {
 
   /** Advances the clock. */
   async pass(ms: number): Promise<void> {
-    await this.step(`${ms} ms pass`, (world) => world.clock.advance(ms));
+    await this.step(`${ms} ms pass`, (pipeline) => pipeline.clock.advance(ms));
   }
 
   /** What kubelet and collector may do now. */
@@ -188,7 +188,12 @@ export class Arena {
     this.running.stop();
     await this.running.idle();
     await this.at.store.close();
-    this.at = await world({ ...worldOptions(this.options), file, clock: this.at.clock, seed: 1000 + this.lives });
+    this.at = await createPipeline({
+      ...pipelineOptions(this.options),
+      file,
+      clock: this.at.clock,
+      seed: 1000 + this.lives,
+    });
     this.running = this.begin();
     await this.step("everything is started again", () => {});
   }
@@ -201,7 +206,7 @@ export class Arena {
 
   /** Throws unless the set has converged to its spec and the controller has stopped writing. */
   async expectComplete(): Promise<void> {
-    this.ask(complete(this.view()));
+    this.addViolations(complete(this.view()));
     await this.step("at the end", () => {});
     await this.restart();
   }
@@ -286,7 +291,7 @@ export class Arena {
       `  controller: ${write.verb} ${write.resource} ${write.name} ${write.subresource}${fault ? ` (${fault})` : ""}`,
     );
     const view = this.view();
-    this.ask([...checkWrite(write, view), ...checkState(view)]);
+    this.addViolations([...checkWrite(write, view), ...checkState(view)]);
     return fault;
   }
 
@@ -294,15 +299,15 @@ export class Arena {
     return new Error(`${what}\nafter:\n  ${this.history.slice(-40).join("\n  ")}`);
   }
 
-  private ask(said: readonly string[]): void {
-    this.complaints.push(...said);
+  private addViolations(violations: readonly string[]): void {
+    this.complaints.push(...violations);
   }
 
   /** Checks that no claim was deleted or replaced, except by garbage collection. */
   private remember(): void {
     const there = new Map(this.list("persistentvolumeclaims").map((c) => [c.metadata.name ?? "", c.metadata.uid]));
     for (const [name, uid] of this.ledger)
-      if (there.get(name) !== uid) this.ask([`the claim ${name} is not the one it was`]);
+      if (there.get(name) !== uid) this.addViolations([`the claim ${name} is not the one it was`]);
     for (const [name, uid] of there) this.ledger.set(name, uid);
   }
 

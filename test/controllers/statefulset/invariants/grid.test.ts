@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { longRun } from "../../../support/long.js";
+import { longRunCount } from "../../../support/long.js";
 import { Arena } from "./arena.js";
 import { FAULTS, type Fault } from "./faults.js";
 import { perform, SCENARIOS, SETTINGS, type UserAction } from "./scenarios.js";
 
-const LONG = longRun(1) > 0;
+const LONG = longRunCount(1) > 0;
 
 /**
  * Plays a scenario. Only the run without faults checks that writes are deterministic, because the others repeat them.

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../../cluster/random.js";
-import { longRun } from "../../../support/long.js";
+import { longRunCount } from "../../../support/long.js";
 import { Arena, BROKEN } from "./arena.js";
 import { FAULTS } from "./faults.js";
 import { change, create, image, retention, SETTINGS, scale, template, type UserAction } from "./scenarios.js";
 
 /** Steps over all settings. */
-const STEPS = Math.max(longRun(500_000), 6_000);
+const STEPS = Math.max(longRunCount(500_000), 6_000);
 /** The number of steps for each seed. */
 const RUN = 300;
 /**
@@ -37,10 +37,13 @@ function randomAction(random: Random, arena: Arena): UserAction {
   ];
   if (pod) {
     deeds.push(
-      [`delete ${name} by hand`, (w) => w.remove(`pods/${name}`)],
-      [`${name} vanishes`, (w) => w.remove(`pods/${name}`, { gracePeriodSeconds: 0 })],
+      [`delete ${name} by hand`, (pipeline) => pipeline.remove(`pods/${name}`)],
+      [`${name} vanishes`, (pipeline) => pipeline.remove(`pods/${name}`, { gracePeriodSeconds: 0 })],
     );
-    deeds.push([`${name} loses its owner`, (w) => w.patch(`pods/${name}`, { metadata: { ownerReferences: null } })]);
+    deeds.push([
+      `${name} loses its owner`,
+      (pipeline) => pipeline.patch(`pods/${name}`, { metadata: { ownerReferences: null } }),
+    ]);
     if (pod.status.phase === "Running") {
       for (const phase of ["Failed", "Succeeded"])
         deeds.push([`${name} ${phase}`, () => arena.report(name, phase, false)]);
@@ -60,13 +63,13 @@ async function run(seed: number): Promise<number> {
   try {
     const [what, make] = create(SETTINGS[seed % SETTINGS.length]);
     arena.fault = () => (random() < 0.15 ? pick(random, FAULTS) : undefined);
-    await arena.step(what, (world) => make(world, arena));
+    await arena.step(what, (pipeline) => make(pipeline, arena));
     while (arena.steps < RUN) {
       const chance = random();
       const tasks = arena.tasks();
       if (chance < 0.25) {
         const [name, act] = randomAction(random, arena);
-        await arena.step(name, (world) => act(world, arena));
+        await arena.step(name, (pipeline) => act(pipeline, arena));
       } else if (chance < 0.75 && tasks.length > 0) {
         const task = pick(random, tasks);
         await arena.step(task.what, task.run);
@@ -77,8 +80,8 @@ async function run(seed: number): Promise<number> {
     // Under a partition a pod comes back at the old revision, which may be the broken one.
     const { type } = arena.set?.spec.updateStrategy ?? {};
     const updateStrategy = type === "RollingUpdate" ? { type, rollingUpdate: { partition: 0 } } : { type };
-    await arena.step("a good image", (w) =>
-      w.patch("statefulsets/web", { spec: { updateStrategy, template: template("nginx:9") } }),
+    await arena.step("a good image", (pipeline) =>
+      pipeline.patch("statefulsets/web", { spec: { updateStrategy, template: template("nginx:9") } }),
     );
     await arena.converge();
     // As upstream, an OrderedReady set cannot scale down past two terminated condemned pods: it deletes an unhealthy
@@ -90,7 +93,7 @@ async function run(seed: number): Promise<number> {
     for (const { metadata } of broken) {
       await arena.step(
         `delete ${metadata.name} by hand`,
-        (w) => w.has(`pods/${metadata.name}`) && w.remove(`pods/${metadata.name}`),
+        (pipeline) => pipeline.has(`pods/${metadata.name}`) && pipeline.remove(`pods/${metadata.name}`),
       );
       await arena.converge();
     }

@@ -2,11 +2,11 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { longRun } from "../../../support/long.js";
+import { longRunCount } from "../../../support/long.js";
 import { Arena } from "./arena.js";
 import { perform, SCENARIOS, SETTINGS } from "./scenarios.js";
 
-const LONG = longRun(1) > 0;
+const LONG = longRunCount(1) > 0;
 /** Rolling updates alone, and all strategies with MOCKUBE_LONG. */
 const settings = LONG ? SETTINGS : SETTINGS.filter((setting) => setting.strategy === "RollingUpdate");
 

@@ -51,24 +51,24 @@ export function checkWrite(write: Write, view: View): string[] {
 }
 
 function judgeCreate({ name, object }: Write, { pods, claims, now }: View, set: KubeObject): string[] {
-  const said: string[] = [];
+  const violations: string[] = [];
   const ordinal = ordinalOf(name);
   const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
-  if (set.metadata.deletionTimestamp) said.push(`creates ${name} although the set is being deleted`);
-  if (!inRange(set, ordinal)) said.push(`creates ${name}, which is none of its ordinals`);
+  if (set.metadata.deletionTimestamp) violations.push(`creates ${name} although the set is being deleted`);
+  if (!inRange(set, ordinal)) violations.push(`creates ${name}, which is none of its ordinals`);
   if (pods.some((pod) => owned(pod, set) && ordinalOf(pod.metadata.name ?? "") === ordinal))
-    said.push(`creates ${name} beside the one there is`);
+    violations.push(`creates ${name} beside the one there is`);
   if (ordered(set)) {
     for (const below of rangeOf(set)) {
       if (below < ordinal && !isAvailable(byName.get(`${SET}-${below}`), set, now))
-        said.push(`creates ${name} although ${SET}-${below} is not well`);
+        violations.push(`creates ${name} although ${SET}-${below} is not well`);
     }
   }
   for (const claim of claimNames(set, ordinal)) {
     const there = claims.find((c) => c.metadata.name === claim);
-    if (!there || there.metadata.deletionTimestamp) said.push(`creates ${name} without ${claim}`);
+    if (!there || there.metadata.deletionTimestamp) violations.push(`creates ${name} without ${claim}`);
   }
-  return [...said, ...identity(object as KubeObject, set)];
+  return [...violations, ...identity(object as KubeObject, set)];
 }
 
 function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject): string[] {
@@ -81,19 +81,19 @@ function judgeDelete(name: string, { pods, claims, now }: View, set: KubeObject)
   const mine = pods.filter((p) => owned(p, set));
   const at = (n: number): KubeObject | undefined => mine.find((p) => p.metadata.name === `${SET}-${n}`);
   if (!inRange(set, ordinal)) {
-    const said: string[] = [];
+    const violations: string[] = [];
     if (ordered(set)) {
       const unwell = rangeOf(set).filter((n) => !isAvailable(at(n), set, now));
-      if (unwell.length > 0) said.push(`scales ${name} away although ${unwell} are not well`);
+      if (unwell.length > 0) violations.push(`scales ${name} away although ${unwell} are not well`);
       const above = mine.filter(
         (p) => !inRange(set, ordinalOf(p.metadata.name ?? "")) && ordinalOf(p.metadata.name ?? "") > ordinal,
       );
-      if (above.length > 0) said.push(`scales ${name} away before ${above.map((p) => p.metadata.name)}`);
+      if (above.length > 0) violations.push(`scales ${name} away before ${above.map((p) => p.metadata.name)}`);
     }
     for (const claim of claimNames(set, ordinal).map((n) => claims.find((c) => c.metadata.name === n))) {
-      if (claim) said.push(...owners(claim, set, pod));
+      if (claim) violations.push(...owners(claim, set, pod));
     }
-    return said;
+    return violations;
   }
   if (pod.status.phase === "Failed" || pod.status.phase === "Succeeded") return [];
   if (set.spec.updateStrategy.type === "OnDelete") return [`deletes ${name} under OnDelete`];
@@ -142,7 +142,7 @@ function identity(pod: KubeObject, set: KubeObject): string[] {
   const ordinal = ordinalOf(name);
   const labels = pod.metadata.labels ?? {};
   const volumes = new Map((pod.spec.volumes ?? []).map((v: { name: string }) => [v.name, v]));
-  const said = [
+  const checks = [
     labels["statefulset.kubernetes.io/pod-name"] === name,
     labels["apps.kubernetes.io/pod-index"] === String(ordinal),
     Boolean(labels[REVISION]),
@@ -154,7 +154,7 @@ function identity(pod: KubeObject, set: KubeObject): string[] {
           ?.claimName === `${t.metadata.name}-${SET}-${ordinal}`,
     ),
   ];
-  return said.every(Boolean) ? [] : [`${name} is not who it should be: ${said}`];
+  return checks.every(Boolean) ? [] : [`${name} is not who it should be: ${checks}`];
 }
 
 /** Returns violations of the invariants that hold at all times. */
@@ -174,8 +174,8 @@ export function complete({ set, pods, claims, now }: View): string[] {
     .sort((a, b) => ordinalOf(a.metadata.name ?? "") - ordinalOf(b.metadata.name ?? ""));
   const want = rangeOf(set).map((n) => `${SET}-${n}`);
   const have = mine.map((pod) => pod.metadata.name);
-  const said: string[] = `${have}` === `${want}` ? [] : [`pods [${have}], not [${want}]`];
-  for (const pod of mine) if (!isAvailable(pod, set, now)) said.push(`${pod.metadata.name} is not well`);
+  const violations: string[] = `${have}` === `${want}` ? [] : [`pods [${have}], not [${want}]`];
+  for (const pod of mine) if (!isAvailable(pod, set, now)) violations.push(`${pod.metadata.name} is not well`);
   const { status } = set;
   const updated = mine.filter((pod) => revisionOf(pod) === status.updateRevision).length;
   const current = mine.filter((pod) => revisionOf(pod) === status.currentRevision).length;
@@ -188,19 +188,19 @@ export function complete({ set, pods, claims, now }: View): string[] {
     currentReplicas: current,
   };
   for (const [field, value] of Object.entries(counts))
-    if ((status[field] ?? 0) !== value) said.push(`${field} ${status[field]}, not ${value}`);
+    if ((status[field] ?? 0) !== value) violations.push(`${field} ${status[field]}, not ${value}`);
   if (set.spec.updateStrategy.type === "RollingUpdate") {
     const old = mine.slice(partitionOf(set)).filter((pod) => revisionOf(pod) !== status.updateRevision);
-    if (old.length > 0) said.push(`not updated: ${old.map((pod) => pod.metadata.name)}`);
+    if (old.length > 0) violations.push(`not updated: ${old.map((pod) => pod.metadata.name)}`);
     if (updated === want.length && status.currentRevision !== status.updateRevision)
-      said.push("the update is not completed");
+      violations.push("the update is not completed");
   }
   for (const ordinal of rangeOf(set)) {
     for (const name of claimNames(set, ordinal)) {
       const claim = claims.find((c) => c.metadata.name === name);
       const pod = mine.find((p) => p.metadata.name === `${SET}-${ordinal}`);
-      said.push(...(claim ? owners(claim, set, pod) : [`no claim ${name}`]));
+      violations.push(...(claim ? owners(claim, set, pod) : [`no claim ${name}`]));
     }
   }
-  return said;
+  return violations;
 }

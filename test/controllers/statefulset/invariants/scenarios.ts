@@ -1,5 +1,5 @@
 /** Sequences of user actions on a StatefulSet. The cluster settles after each action. */
-import type { World } from "../../../server/pipeline/world.js";
+import type { TestPipeline } from "../../../server/pipeline/test-pipeline.js";
 import { type Arena, BROKEN } from "./arena.js";
 
 export interface Setting {
@@ -17,7 +17,7 @@ export const SETTINGS: readonly Setting[] = (["OrderedReady", "Parallel"] as con
   (Object.keys(STRATEGIES) as Setting["strategy"][]).map((strategy) => ({ management, strategy })),
 );
 
-export type UserAction = readonly [what: string, run: (world: World, arena: Arena) => unknown];
+export type UserAction = readonly [what: string, run: (pipeline: TestPipeline, arena: Arena) => unknown];
 
 export const template = (image: string) => ({
   metadata: { labels: { app: "web" } },
@@ -27,8 +27,8 @@ export const template = (image: string) => ({
 
 export const create = (setting: Setting, spec: object = {}): UserAction => [
   "create",
-  (w) =>
-    w.create("statefulsets/web", {
+  (pipeline) =>
+    pipeline.create("statefulsets/web", {
       spec: {
         replicas: 3,
         serviceName: "nginx",
@@ -46,7 +46,10 @@ export const create = (setting: Setting, spec: object = {}): UserAction => [
       },
     }),
 ];
-export const change = (what: string, spec: object): UserAction => [what, (w) => w.patch("statefulsets/web", { spec })];
+export const change = (what: string, spec: object): UserAction => [
+  what,
+  (pipeline) => pipeline.patch("statefulsets/web", { spec }),
+];
 export const scale = (replicas: number): UserAction => change(`scale to ${replicas}`, { replicas });
 export const image = (value: string): UserAction => change(`image ${value}`, { template: template(value) });
 export const retention = (whenDeleted: string, whenScaled: string): UserAction =>
@@ -55,7 +58,7 @@ export const retention = (whenDeleted: string, whenScaled: string): UserAction =
   });
 const drop = (name: string): UserAction => [
   `delete ${name} by hand`,
-  (w) => w.has(`pods/${name}`) && w.remove(`pods/${name}`),
+  (pipeline) => pipeline.has(`pods/${name}`) && pipeline.remove(`pods/${name}`),
 ];
 const ends = (name: string, phase: string): UserAction => [
   `${name} ${phase}`,
@@ -63,13 +66,13 @@ const ends = (name: string, phase: string): UserAction => [
 ];
 const label = (name: string, app: string): UserAction => [
   `${name} is labelled ${app}`,
-  (w) => w.patch(`pods/${name}`, { metadata: { labels: { app } } }),
+  (pipeline) => pipeline.patch(`pods/${name}`, { metadata: { labels: { app } } }),
 ];
 const orphan = (name: string): UserAction => [
   `${name} loses its owner`,
-  (w) => w.patch(`pods/${name}`, { metadata: { ownerReferences: null } }),
+  (pipeline) => pipeline.patch(`pods/${name}`, { metadata: { ownerReferences: null } }),
 ];
-const remove = (): UserAction => ["delete the set", (w) => w.remove("statefulsets/web")];
+const remove = (): UserAction => ["delete the set", (pipeline) => pipeline.remove("statefulsets/web")];
 
 type Scenario = (setting: Setting) => readonly UserAction[];
 
@@ -152,7 +155,7 @@ export async function perform(
   between?: () => Promise<void>,
 ): Promise<void> {
   for (const [what, run] of actions) {
-    await arena.step(what, (world) => run(world, arena));
+    await arena.step(what, (pipeline) => run(pipeline, arena));
     await arena.converge(between);
   }
 }

@@ -3,10 +3,10 @@ import { VOLUME_ATTACHMENTS } from "../../../../client/api.js";
 import { PERSISTENT_VOLUMES } from "../../../../controllers/volume/api.js";
 import { ExternalAttacher } from "../../../../controllers/volume/attachdetach/attacher.js";
 import type { VolumeDriver } from "../../../../controllers/volume/driver/driver.js";
-import { Cluster, volume } from "../support.js";
+import { FakeVolumeCluster, volume } from "../support.js";
 
 describe("the external attacher", () => {
-  let cluster: Cluster;
+  let cluster: FakeVolumeCluster;
   let failure: Error | undefined;
   const call = async (): Promise<undefined> => {
     if (failure) throw failure;
@@ -25,7 +25,7 @@ describe("the external attacher", () => {
 
   beforeEach(() => {
     failure = undefined;
-    cluster = new Cluster();
+    cluster = new FakeVolumeCluster();
     cluster.create("persistentvolumes", volume("v"));
     cluster.create("volumeattachments", {
       metadata: { name: "a" },

@@ -258,9 +258,9 @@ describe("attach/detach controller", () => {
       await create(cluster, CLAIMS, claim(name, { storageClassName: "own", volumeName: name }));
     }
     const there = (name: string): KubeObject => {
-      const made = pod(name, name);
-      made.spec.nodeSelector = { "kubernetes.io/hostname": "node-0" };
-      return made;
+      const newPod = pod(name, name);
+      newPod.spec.nodeSelector = { "kubernetes.io/hostname": "node-0" };
+      return newPod;
     };
     await create(cluster, PODS, there("a"));
     await pass(cluster, 10);

@@ -53,27 +53,27 @@ const volume = (spec: object = { csi: { driver: DRIVER, volumeHandle: "vol-1" } 
   spec: { claimRef: { name: "c", namespace: "default", uid: "cu" }, ...spec },
 });
 
-interface World {
+interface ClusterState {
   readonly claim?: PersistentVolumeClaim;
   readonly volume?: PersistentVolume;
   readonly contents?: readonly VolumeSnapshotContent[];
   readonly classes?: readonly VolumeSnapshotClass[];
   readonly isBeingRestored?: boolean;
 }
-const factsOf = (world: World): SnapshotPlanInput => ({
-  claim: () => ("claim" in world ? world.claim : claim()),
-  volume: () => ("volume" in world ? world.volume : volume()),
-  content: (name) => world.contents?.find(({ metadata }) => metadata.name === name),
-  classes: () => world.classes ?? [volumeClass("k")],
+const factsOf = (state: ClusterState): SnapshotPlanInput => ({
+  claim: () => ("claim" in state ? state.claim : claim()),
+  volume: () => ("volume" in state ? state.volume : volume()),
+  content: (name) => state.contents?.find(({ metadata }) => metadata.name === name),
+  classes: () => state.classes ?? [volumeClass("k")],
   hasPendingSnapshot: () => true,
-  isBeingRestored: () => world.isBeingRestored ?? false,
+  isBeingRestored: () => state.isBeingRestored ?? false,
 });
 
 describe("VolumeSnapshot planning", () => {
   const classless = { volumeSnapshotClassName: undefined };
   const byHand = { ...classless, source: { volumeSnapshotContentName: "hand" } };
   const hand = (spec: object): VolumeSnapshotContent => content(spec, { name: "hand" });
-  it.each<[string, VolumeSnapshot, World, string | undefined, string]>([
+  it.each<[string, VolumeSnapshot, ClusterState, string | undefined, string]>([
     [
       "two default classes",
       snapshot(classless),
@@ -137,14 +137,14 @@ describe("VolumeSnapshot planning", () => {
       "SnapshotContentMissing",
       "VolumeSnapshotContent is missing",
     ],
-  ])("fails for %s", (_, object, world, reason, message) => {
-    expect(planSnapshot(object, factsOf(world))).toMatchObject({
+  ])("fails for %s", (_, object, state, reason, message) => {
+    expect(planSnapshot(object, factsOf(state))).toMatchObject({
       do: "fail",
       event: { type: "Warning", reason, message },
     });
   });
 
-  it.each<[string, VolumeSnapshot, World, object]>([
+  it.each<[string, VolumeSnapshot, ClusterState, object]>([
     [
       "adds a finalizer to a new snapshot",
       snapshot({}, { finalizers: undefined }),
@@ -209,7 +209,7 @@ describe("VolumeSnapshot planning", () => {
       { contents: [content({ deletionPolicy: "Retain" }, { annotations: { [BEING_DELETED]: "yes" } })] },
       { do: "set-finalizers", finalizers: [] },
     ],
-  ])("%s", (_, object, world, expected) => expect(planSnapshot(object, factsOf(world))).toMatchObject(expected));
+  ])("%s", (_, object, state, expected) => expect(planSnapshot(object, factsOf(state))).toMatchObject(expected));
 });
 
 describe("VolumeSnapshotContent planning", () => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
 import { CHROMIUM } from "../../../../scripts/bench/browser.js";
 import { buildOnce } from "../../../cli/mockube.js";
-import { barriersOn, useChromium } from "../../../support/chromium.js";
+import { accessibilityViolations, useChromium } from "../../../support/chromium.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
 const PATIENCE = { timeout: 60_000 };
@@ -73,7 +73,7 @@ async function play(page: Page): Promise<void> {
         const page = await browser.newPage();
         pages.push(page);
         await page.goto(opened.url);
-        if (pages.length === 1) expect(await barriersOn(page)).toEqual([]);
+        if (pages.length === 1) expect(await accessibilityViolations(page)).toEqual([]);
         await page.getByLabel("Your code:").fill("aaa aaa");
         await page.keyboard.press("Enter");
         await shown(page, "That code is not valid.");
@@ -95,7 +95,7 @@ async function play(page: Page): Promise<void> {
       await page.locator(".xterm-helper-textarea").focus();
       await page.keyboard.press("ArrowUp");
       await onScreen(page, `echo ended-$((${STEPS} * 7))`);
-      expect(await barriersOn(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
     });
     it("lets the teacher type in a learner's terminal", async () => {
       const board = await browser.newPage();
@@ -116,7 +116,7 @@ async function play(page: Page): Promise<void> {
       await shown(page, opened.learners[1].code);
       expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(360);
       expect(await page.evaluate<number>("document.querySelector('.board').scrollWidth")).toBe(360);
-      expect(await barriersOn(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       // the token of the board is not in the address
       expect(page.url()).toBe(opened.url);
     });

@@ -6,13 +6,13 @@ import { describe, expect, it } from "vitest";
 import { createSandboxFactory } from "../../../../labs/class/sandbox/index.js";
 import { KUBECTL } from "../../../support/kubectl.js";
 
-const made = KUBECTL ? await createSandboxFactory(KUBECTL) : "there is no kubectl";
-export const SANDBOX = typeof made === "function" ? made : undefined;
+const factory = KUBECTL ? await createSandboxFactory(KUBECTL) : "there is no kubectl";
+export const SANDBOX = typeof factory === "function" ? factory : undefined;
 
 const REASONS =
   /^(only Linux|these programs are missing: |the optional package|this machine does not allow you to create namespaces|there is no kubectl$)/;
 
 export function describeSandboxed(name: string, tests: () => void): void {
   if (SANDBOX) describe(name, tests);
-  else it(`${name}: reports why this machine has no sandbox`, () => expect(made).toMatch(REASONS));
+  else it(`${name}: reports why this machine has no sandbox`, () => expect(factory).toMatch(REASONS));
 }

@@ -37,8 +37,8 @@ class Screen {
       this.look();
     });
   }
-  private say(said: TerminalMessage): void {
-    this.socket.send(JSON.stringify(said));
+  private say(message: TerminalMessage): void {
+    this.socket.send(JSON.stringify(message));
   }
   /** Waits for the pattern to appear after the previous match, and returns the text up to its end. */
   shows(pattern: RegExp): Promise<string> {

@@ -30,7 +30,7 @@ function token(claims: object | string = {}, header: object = HEADER, by = key):
 const bound = (more: object) => token({ "kubernetes.io": { ...BOUND, ...more } });
 
 /** `objects` maps paths such as `pods/shop/web` to a UID or to metadata. */
-function world(objects: Record<string, string | KubeObject["metadata"]> = {}) {
+function createVerifier(objects: Record<string, string | KubeObject["metadata"]> = {}) {
   const there = new Map<string, string | KubeObject["metadata"]>(
     Object.entries({ "serviceaccounts/shop/robot": "u1", ...objects }),
   );
@@ -83,14 +83,14 @@ describe("service account token authentication", () => {
       user({ "node-name": "n", "node-uid": "u3" }),
     ],
   ])("accepts a token %s", async (_name, text, objects, expected) => {
-    const { knows } = world(objects);
+    const { knows } = createVerifier(objects);
     const owner = { user: expected, audiences: ["api"] };
     expect(await knows(text, ["api"])).toEqual(owner);
     // cached, so the result is synchronous
     expect(knows(text, ["api"])).toEqual(owner);
   });
   it("intersects audiences, and defaults to the API audience", async () => {
-    const { knows } = world();
+    const { knows } = createVerifier();
     expect((await knows(token({ aud: ["a", "b", "api"] }), ["c", "b", "a"]))?.audiences).toEqual(["b", "a"]);
     expect((await knows(token({ aud: [] }), ["api"]))?.audiences).toEqual(["api"]);
     expect((await knows(token({ aud: "a" }), ["a"]))?.audiences).toEqual(["a"]);
@@ -106,7 +106,7 @@ describe("service account token authentication", () => {
     ["with a non-object payload", `${head}.${encoded("[]")}.${signature}`],
     ["with a number as its algorithm", `${encoded({ alg: 5 })}.${body}.${signature}`],
   ])("passes a token %s on to the next authenticator", async (_name, text) =>
-    expect(await world().knows(text, ["api"])).toBeUndefined(),
+    expect(await createVerifier().knows(text, ["api"])).toBeUndefined(),
   );
 
   const BROKEN = "go-jose/go-jose: error in cryptographic primitive";
@@ -163,11 +163,13 @@ describe("service account token authentication", () => {
     ["bound to a deleted Secret", bound({ secret: { name: "s", uid: "u2" } }), gone],
     ["bound to a deleted node", bound({ node: { name: "n", uid: "u2" } }), gone],
   ])("rejects a token %s", async (_name, text, message, objects = {}) => {
-    await expect(async () => world(objects as Record<string, string>).knows(text, ["api"])).rejects.toThrow(message);
+    await expect(async () => createVerifier(objects as Record<string, string>).knows(text, ["api"])).rejects.toThrow(
+      message,
+    );
   });
 
   it("rejects a cached token one minute after it expires or its bound object is deleted", async () => {
-    const { knows, time, there } = world({ "pods/shop/web": "u2" });
+    const { knows, time, there } = createVerifier({ "pods/shop/web": "u2" });
     const text = bound({ pod: { name: "web", uid: "u2" } });
     await knows(text, ["api"]);
     there.set("pods/shop/web", { uid: "u2", deletionTimestamp: "2026-01-02T03:04:35Z" });
@@ -182,7 +184,7 @@ describe("service account token authentication", () => {
     expect(() => knows(text, ["api"])).toThrow("service account token has expired");
   });
   it("adds the stale-token audit annotation after warnafter", async () => {
-    const { knows, time } = world();
+    const { knows, time } = createVerifier();
     const text = bound({ warnafter: AT + 60 });
     const notes: string[][] = [];
     const show = () => knows(text, ["api"], (...note) => notes.push(note));
@@ -197,7 +199,7 @@ describe("service account token authentication", () => {
     ]);
   });
   it("keeps recently used tokens cached and evicts the others", async () => {
-    const { knows } = world();
+    const { knows } = createVerifier();
     const used = token();
     await knows(used, ["api"]);
     const show = (from: number, to: number) =>

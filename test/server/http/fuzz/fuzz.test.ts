@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import yaml from "yaml";
 import { decodeMessage } from "../../../../server/codec/protobuf/decode.js";
 import { unwrapEnvelope } from "../../../../server/codec/protobuf/envelope.js";
-import { longRun } from "../../../support/long.js";
-import { appOf, world } from "../../pipeline/world.js";
+import { longRunCount } from "../../../support/long.js";
+import { createApp, createPipeline } from "../../pipeline/test-pipeline.js";
 import { beginnings, requests } from "./requests.js";
 
 /** The 5xx messages that upstream also returns for bad input. Any other 5xx is a bug. */
@@ -36,15 +36,15 @@ const ALLOWED: readonly RegExp[] = [
 ];
 
 /** How many requests the long run makes. */
-const LONG = longRun(100_000);
+const LONG = longRunCount(100_000);
 const PER_WORLD = 2500;
 /** A request that takes this long has hung, even on a busy machine. */
 const HANG_MS = 10_000;
 
 /** Sends `count` fuzzed requests to a new server, and checks that it stays healthy. */
 async function fuzz(seed: number, count: number): Promise<void> {
-  const made = await world({ seed });
-  const { app, internal } = appOf(made);
+  const pipeline = await createPipeline({ seed });
+  const { app, internal } = createApp(pipeline);
   for (const request of beginnings()) {
     const answer = await app.inject(request);
     expect(answer.statusCode, `${request.url} ${answer.body}`).toBe(201);
@@ -110,7 +110,7 @@ describe("request fuzzing", () => {
       console.log(
         `heap after garbage collection, in MB: ${heap.map((bytes) => Math.round(bytes / 2 ** 20)).join(" ")}`,
       );
-      // caches fill up at first; a world that stays alive would be several MB, forty times
+      // caches fill up at first; a pipeline that stays alive would be several MB, forty times
       expect(last - settled).toBeLessThan(40 * 2 ** 20);
     }, 3_600_000);
 });
@@ -120,7 +120,7 @@ const CONFIGMAPS = "/api/v1/namespaces/default/configmaps";
 
 describe("malformed requests", () => {
   const speak = async () => {
-    const { app, internal } = appOf(await world());
+    const { app, internal } = createApp(await createPipeline());
     return { app, internal };
   };
 

@@ -15,8 +15,8 @@ export interface Upgraded {
 
 export function upgrade(url: string, headers: Record<string, string>, ca?: string): Promise<Upgraded> {
   return new Promise((resolve, reject) => {
-    const { request: ask } = url.startsWith("https:") ? https : http;
-    const request = ask(url, {
+    const { request: sendRequest } = url.startsWith("https:") ? https : http;
+    const request = sendRequest(url, {
       ca,
       method: "POST",
       headers: { connection: "Upgrade", upgrade: "SPDY/3.1", "content-length": "0", ...headers },

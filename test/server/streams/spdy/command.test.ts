@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { until } from "../../../support/cluster.js";
+import { pollUntil } from "../../../support/cluster.js";
 import { POD, served } from "../served.js";
 import { SpdyClient, upgrade } from "./client.js";
 
@@ -73,12 +73,12 @@ describe("exec: over SPDY", () => {
     const client = await open("web/exec?command=wait&stdout=1");
     for (const streamtype of ["error", "stdout"]) client.open({ streamtype });
     client.socket.write(Buffer.from("8003000600000004000000ff", "hex"));
-    await until(
+    await pollUntil(
       () => client.frames,
       (frames) => frames.some((frame) => frame.type === "ping" && frame.id === 255),
     );
     client.socket.end();
-    await until(
+    await pollUntil(
       () => server.pods.left,
       (left) => left.includes("wait"),
     );

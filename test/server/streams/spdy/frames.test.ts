@@ -21,13 +21,13 @@ const headers = new Map([
 
 /** Parses the bytes in chunks of `size`, and returns all frames. */
 function read(bytes: Buffer, size = bytes.length): unknown[] {
-  const said: unknown[] = [];
+  const frames: unknown[] = [];
   const reader = new FrameReader({
-    onControlFrame: (frame: SpdyFrame) => said.push(frame),
-    onData: (id, part, isLast) => (part.length > 0 || isLast) && said.push([id, part.toString(), isLast]),
+    onControlFrame: (frame: SpdyFrame) => frames.push(frame),
+    onData: (id, part, isLast) => (part.length > 0 || isLast) && frames.push([id, part.toString(), isLast]),
   });
   for (let at = 0; at < bytes.length; at += size) reader.feed(bytes.subarray(at, at + size));
-  return said;
+  return frames;
 }
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(" ", ""), "hex");
@@ -35,7 +35,7 @@ const hex = (text: string): Buffer => Buffer.from(text.replaceAll(" ", ""), "hex
 describe("SPDY: frames", () => {
   it.each([1, 7, 1000])("parses input split into chunks of %d bytes", (size) => {
     const writer = new HeaderWriter();
-    const said = read(
+    const frames = read(
       Buffer.concat([
         streamFrame(1, headers, writer),
         streamFrame(3, new Map(), writer, true),
@@ -48,7 +48,7 @@ describe("SPDY: frames", () => {
       ]),
       size,
     );
-    expect(said).toEqual([
+    expect(frames).toEqual([
       { type: "stream", id: 1, headers, isLast: false },
       { type: "stream", id: 3, headers: new Map(), isLast: true },
       { type: "reply", id: 1, headers: new Map(), isLast: false },
@@ -110,8 +110,8 @@ describe("SPDY: headers", () => {
       block("streamtype", "data"),
     ];
     const reader = new HeaderReader();
-    const said = (await deflated(texts, dictionary)).map((bytes) => Object.fromEntries(reader.read(bytes)));
-    expect(said).toEqual([
+    const frames = (await deflated(texts, dictionary)).map((bytes) => Object.fromEntries(reader.read(bytes)));
+    expect(frames).toEqual([
       { streamtype: "error", port: "80" },
       { streamtype: "data", port: "80" },
       {},

@@ -2,15 +2,15 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { kindsOf } from "../../../../../api/kinds/apiextensions/kind.js";
 import type { KubeObject } from "../../../../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../../../../api/kinds/schema/api/apiextensions.v1.js";
-import { refusal, type World, world } from "../../world.js";
-import { type Given, Policies, said } from "./support.js";
+import { createPipeline, rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
+import { denialMessage, Policies, type PolicySpec } from "./support.js";
 
-let w: World;
+let pipeline: TestPipeline;
 let policies: Policies;
 beforeAll(async () => {
-  w = await world();
-  policies = new Policies(w, "mutating", { reinvocationPolicy: "Never" }, {});
-  await w.create("secrets/limits", { data: { max: "Mw==" } });
+  pipeline = await createPipeline();
+  policies = new Policies(pipeline, "mutating", { reinvocationPolicy: "Never" }, {});
+  await pipeline.create("secrets/limits", { data: { max: "Mw==" } });
 });
 
 const dryRun = { dryRun: true };
@@ -23,13 +23,13 @@ const about = (resources: string, apiGroups = "*") => ({
     ],
   },
 });
-const write = (data: object = { a: "b" }): Promise<KubeObject> => w.create("configmaps/a", { data }, dryRun);
+const write = (data: object = { a: "b" }): Promise<KubeObject> => pipeline.create("configmaps/a", { data }, dryRun);
 /** Adds a letter to data.x each time. */
 const letter = (text: string) =>
   json(`[JSONPatch{op: 'add', path: '/data/x', value: (has(object.data.x) ? object.data.x : '') + '${text}'}]`);
 
 describe("MutatingAdmissionPolicy", () => {
-  it.each<[string, Given, object]>([
+  it.each<[string, PolicySpec, object]>([
     [
       "applies an ApplyConfiguration",
       { mutations: [apply("Object{data: {'x': object.metadata.name}}")] },
@@ -105,7 +105,7 @@ describe("MutatingAdmissionPolicy", () => {
       ...about("pods"),
       mutations: [apply(`Object{spec: Object.spec{containers: ${env}, initContainers: ${sidecar}}}`)],
     });
-    const { spec } = await w.create(
+    const { spec } = await pipeline.create(
       "pods/p",
       { spec: { containers: [{ name: "c", image: "i", env: [{ name: "A", value: "1" }] }] } },
       dryRun,
@@ -148,15 +148,15 @@ describe("MutatingAdmissionPolicy", () => {
         ],
       },
     } as unknown as CustomResourceDefinition;
-    w.services.kinds.change({ added: kindsOf(definition) });
+    pipeline.services.kinds.change({ added: kindsOf(definition) });
     await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 3, tags: ['b']}}")] });
     expect(
-      (await w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box", spec: { tags: ["a"] } }, dryRun)).spec,
+      (await pipeline.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box", spec: { tags: ["a"] } }, dryRun)).spec,
     ).toEqual({ size: 3, tags: ["a", "b"] });
     await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 'x'}}")] });
     const wrong =
       "error applying patch: failed to convert patch object to typed object: .spec.size: expected numeric (int or float), got string";
-    expect(await said(w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box" }, dryRun))).toBe(wrong);
+    expect(await denialMessage(pipeline.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box" }, dryRun))).toBe(wrong);
   });
 
   it("reinvokes a policy with reinvocationPolicy IfNeeded", async () => {
@@ -180,7 +180,7 @@ describe("MutatingAdmissionPolicy failures", () => {
     const first = `policy 'p' with binding 'p' denied request: expression '${expression}' resulted in error: no such key: x`;
     const second = `policy 'p' with binding 'p' denied request: ${apart(".spec: field not declared in schema")}`;
     const causes = [{ message: first }, { message: second }];
-    expect(await refusal(write())).toMatchObject({
+    expect(await rejectionStatus(write())).toMatchObject({
       code: 403,
       reason: "Invalid",
       message: first,
@@ -235,7 +235,7 @@ describe("MutatingAdmissionPolicy failures", () => {
     ],
   ])("reports %s", async (_name, mutation, expected) => {
     await policies.set({ mutations: [mutation] });
-    expect(await said(write())).toBe(expected);
+    expect(await denialMessage(write())).toBe(expected);
   });
 
   it("rejects an ApplyConfiguration that mutates atomic lists or maps", async () => {
@@ -246,14 +246,14 @@ describe("MutatingAdmissionPolicy failures", () => {
     });
     const why =
       "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.containers[0].command, .spec.nodeSelector";
-    expect(await said(w.create("pods/p", { spec: { containers: [{ name: "c", image: "i" }] } }, dryRun))).toBe(
-      `error applying patch: ${why}`,
-    );
+    expect(
+      await denialMessage(pipeline.create("pods/p", { spec: { containers: [{ name: "c", image: "i" }] } }, dryRun)),
+    ).toBe(`error applying patch: ${why}`);
   });
 
   it("denies the request if the paramKind does not exist", async () => {
     await policies.set({ paramKind: { apiVersion: "x.io/v1", kind: "None" }, mutations: [letter("y")] });
-    const { message, reason } = await refusal(write());
+    const { message, reason } = await rejectionStatus(write());
     const why = "failed to configure policy: failed to find resource referenced by paramKind: 'x.io/v1, Kind=None'";
     expect([message, reason]).toEqual([`policy "p" denied request: ${why}`, "Forbidden"]);
   });

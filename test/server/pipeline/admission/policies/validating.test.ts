@@ -1,19 +1,25 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { refusal, type World, world } from "../../world.js";
-import { audited, type Given, Policies, said } from "./support.js";
+import { createPipeline, rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
+import { auditContext, denialMessage, Policies, type PolicySpec } from "./support.js";
 
-let w: World;
+let pipeline: TestPipeline;
 let policies: Policies;
 beforeAll(async () => {
-  w = await world();
-  policies = new Policies(w, "validating", { validations: [{ expression: "false" }] }, { validationActions: ["Deny"] });
-  await w.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
-  await w.create("configmaps/limits", { metadata: { labels: { use: "limits" } }, data: { max: "3" } });
-  await w.create("configmaps/more", { metadata: { labels: { use: "limits" } }, data: { max: "9" } });
+  pipeline = await createPipeline();
+  policies = new Policies(
+    pipeline,
+    "validating",
+    { validations: [{ expression: "false" }] },
+    { validationActions: ["Deny"] },
+  );
+  await pipeline.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
+  await pipeline.create("configmaps/limits", { metadata: { labels: { use: "limits" } }, data: { max: "3" } });
+  await pipeline.create("configmaps/more", { metadata: { labels: { use: "limits" } }, data: { max: "9" } });
 });
 
 const dryRun = { dryRun: true };
-const write = (data?: object, path = "configmaps/a"): Promise<unknown> => w.create(path, data ? { data } : {}, dryRun);
+const write = (data?: object, path = "configmaps/a"): Promise<unknown> =>
+  pipeline.create(path, data ? { data } : {}, dryRun);
 const failing = (...messages: string[]) => ({
   validations: messages.map((messageExpression) => ({ expression: "false", messageExpression })),
 });
@@ -42,7 +48,7 @@ describe("ValidatingAdmissionPolicy", () => {
       ["RequestEntityTooLarge", 413],
     ] as const) {
       await policies.set(when("false", { message: " no ", ...(reason && { reason }) }));
-      expect(await refusal(write())).toMatchObject({
+      expect(await rejectionStatus(write())).toMatchObject({
         message: `configmaps "a" is forbidden: ${message}`,
         reason: reason ?? "Invalid",
         code,
@@ -51,7 +57,7 @@ describe("ValidatingAdmissionPolicy", () => {
     }
   });
 
-  it.each<[string, Given, string]>([
+  it.each<[string, PolicySpec, string]>([
     [
       "quotes the failed expression by default",
       when(" object.metadata.name == 'b' "),
@@ -113,7 +119,7 @@ describe("ValidatingAdmissionPolicy", () => {
     ["supports authorizer.requestResource", when("authorizer.requestResource.check('create').allowed()"), ""],
   ])("%s", async (_name, policy, expected) => {
     await policies.set(policy);
-    expect(await said(write())).toBe(expected);
+    expect(await denialMessage(write())).toBe(expected);
   });
 
   it("evaluates variables lazily", async () => {
@@ -127,19 +133,19 @@ describe("ValidatingAdmissionPolicy", () => {
         messageExpression: "'twice is ' + string(variables.twice)",
       }),
     });
-    expect(await said(write())).toBe("");
-    expect(await said(write({ a: "", b: "" }))).toBe("twice is 4");
+    expect(await denialMessage(write())).toBe("");
+    expect(await denialMessage(write({ a: "", b: "" }))).toBe("twice is 4");
     await policies.set({ variables, ...when("variables.twice > 0") });
     const cause =
       'composited variable "twice" fails to evaluate: composited variable "size" fails to evaluate: no such key: data';
-    expect(await said(write())).toBe(wrong("variables.twice > 0", cause));
+    expect(await denialMessage(write())).toBe(wrong("variables.twice > 0", cause));
     await policies.set({ variables, ...when("has(variables.twice)") });
-    expect(await said(write())).toBe(wrong("has(variables.twice)", cause));
+    expect(await denialMessage(write())).toBe(wrong("has(variables.twice)", cause));
     await policies.set({ variables, ...when("variables.twice > 0 || true") });
-    expect(await said(write())).toBe("");
+    expect(await denialMessage(write())).toBe("");
   });
 
-  it.each<[string, Given, string]>([
+  it.each<[string, PolicySpec, string]>([
     ["skips a request that fails matchConditions", conditions("request.name == 'b'"), ""],
     ["lets a false matchCondition override an error", conditions("object.x == 1", "false"), ""],
     ["denies on a matchCondition error", conditions("true", "object.x == 1"), wrong("object.x == 1", "no such key: x")],
@@ -156,16 +162,16 @@ describe("ValidatingAdmissionPolicy", () => {
     ["enforces the cost budget of matchConditions", conditions(CHECKS, CHECKS, CHECKS, CHECKS), EXHAUSTED],
   ])("%s", async (_name, policy, expected) => {
     await policies.set(policy);
-    expect(await said(write())).toBe(expected);
+    expect(await denialMessage(write())).toBe(expected);
   });
 
   it("enforces the per-expression and total cost budgets", async () => {
     await policies.set({ validations: Array(15).fill({ expression: CHECKS }) });
-    expect(await said(write())).toBe(EXHAUSTED);
+    expect(await denialMessage(write())).toBe(EXHAUSTED);
     await policies.set({ validations: Array(14).fill({ expression: CHECKS, messageExpression: `string(${LOOPS})` }) });
-    expect(await said(write())).toBe(`failed messageExpression: ${EXHAUSTED}`);
+    expect(await denialMessage(write())).toBe(`failed messageExpression: ${EXHAUSTED}`);
     await policies.set(when(`${CHECKS} && authorizer.path('/c').check('get').allowed()`));
-    expect(await said(write())).toContain("operation cancelled: actual cost limit exceeded");
+    expect(await denialMessage(write())).toContain("operation cancelled: actual cost limit exceeded");
   });
 });
 
@@ -173,34 +179,34 @@ describe("ValidatingAdmissionPolicy matching", () => {
   const rule = { apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"] };
   const about = (matchConstraints: object) => ({ matchConstraints: { resourceRules: [rule], ...matchConstraints } });
   /** A ConfigMap in default and one in red, a Namespace, the scale of a Deployment, a binding of a policy. */
-  async function refused(policy: Given): Promise<string> {
+  async function refused(policy: PolicySpec): Promise<string> {
     await policies.set(policy);
     const writes: [string, Promise<unknown>][] = [
-      ["C", w.create("configmaps/a", { metadata: { labels: { a: "b" } } }, dryRun)],
-      ["R", w.create("red:configmaps/b", {}, dryRun)],
-      ["N", w.create("namespaces/n", { metadata: { labels: { colour: "red" } } }, dryRun)],
-      ["S", w.patch("deployments/d/status", { status: { replicas: 2 } }, undefined, dryRun)],
+      ["C", pipeline.create("configmaps/a", { metadata: { labels: { a: "b" } } }, dryRun)],
+      ["R", pipeline.create("red:configmaps/b", {}, dryRun)],
+      ["N", pipeline.create("namespaces/n", { metadata: { labels: { colour: "red" } } }, dryRun)],
+      ["S", pipeline.patch("deployments/d/status", { status: { replicas: 2 } }, undefined, dryRun)],
       [
         "P",
-        w.create(
+        pipeline.create(
           "validatingadmissionpolicybindings/b",
           { spec: { policyName: "x", validationActions: ["Deny"] } },
           dryRun,
         ),
       ],
-      ["W", w.create("validatingwebhookconfigurations/b", {}, dryRun)],
+      ["W", pipeline.create("validatingwebhookconfigurations/b", {}, dryRun)],
     ];
-    const answers = await Promise.all(writes.map(async ([name, write]) => ((await said(write)) ? name : "")));
+    const answers = await Promise.all(writes.map(async ([name, write]) => ((await denialMessage(write)) ? name : "")));
     await policies.remove();
     return answers.join("");
   }
   beforeAll(async () => {
     await policies.remove();
     const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
-    await w.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
+    await pipeline.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
   });
 
-  it.each<[string, Given, string]>([
+  it.each<[string, PolicySpec, string]>([
     ["a wildcard rule", about({}), "CRNW"],
     ["a wildcard subresource rule", about({ resourceRules: [{ ...rule, resources: ["*/*"] }] }), "CRNSW"],
     ["resourceNames", about({ resourceRules: [{ ...rule, resourceNames: ["b"] }] }), "RW"],
@@ -236,14 +242,15 @@ describe("ValidatingAdmissionPolicy matching", () => {
         operations: ["CREATE"],
       },
     ];
-    const kind = w.services.kinds.find("autoscaling", "v2", "horizontalpodautoscalers");
-    const create = () => w.create("horizontalpodautoscalers/h", { apiVersion: "autoscaling/v2", ...hpa }, dryRun);
+    const kind = pipeline.services.kinds.find("autoscaling", "v2", "horizontalpodautoscalers");
+    const create = () =>
+      pipeline.create("horizontalpodautoscalers/h", { apiVersion: "autoscaling/v2", ...hpa }, dryRun);
     expect(kind).toBeDefined();
     await policies.set({
       matchConstraints: { resourceRules },
       ...failing("string(object.apiVersion) + request.kind.version"),
     });
-    expect(await said(create())).toBe("autoscaling/v1v1");
+    expect(await denialMessage(create())).toBe("autoscaling/v1v1");
     await policies.remove();
   });
 });
@@ -257,7 +264,7 @@ describe("ValidatingAdmissionPolicy params", () => {
   };
   const DENY = "failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction";
 
-  it.each<[string, Given, string, string]>([
+  it.each<[string, PolicySpec, string, string]>([
     [
       "admits a request within the limit in params",
       { ...limit, ...ref({ name: "limits", namespace: "default" }) },
@@ -321,16 +328,18 @@ describe("ValidatingAdmissionPolicy params", () => {
     ],
   ])("%s", async (_name, policy, a, expected) => {
     await policies.set(policy);
-    expect(await said(write({ a }))).toBe(expected);
+    expect(await denialMessage(write({ a }))).toBe(expected);
   });
 });
 
 describe("ValidatingAdmissionPolicyBinding", () => {
   it("returns a warning with the Warn action", async () => {
-    w.warnings.length = 0;
+    pipeline.warnings.length = 0;
     await policies.set({ ...when("false", { message: "mind this" }), binding: { validationActions: ["Warn"] } });
     await write();
-    expect(w.warnings).toEqual(["Validation failed for ValidatingAdmissionPolicy 'p' with binding 'p': mind this"]);
+    expect(pipeline.warnings).toEqual([
+      "Validation failed for ValidatingAdmissionPolicy 'p' with binding 'p': mind this",
+    ]);
   });
 
   it("adds audit annotations with the Audit action", async () => {
@@ -344,7 +353,7 @@ describe("ValidatingAdmissionPolicyBinding", () => {
       auditAnnotations,
       binding: { validationActions: ["Audit"] },
     });
-    await w.create("configmaps/a", {}, { ...dryRun, ...audited(notes) });
+    await pipeline.create("configmaps/a", {}, { ...dryRun, ...auditContext(notes) });
     const failure = '[{"message":"no","policy":"p","binding":"p","expressionIndex":1,"validationActions":["Audit"]}]';
     expect(notes).toEqual({ "p/name": "is a", "validation.policy.admission.k8s.io/validation_failure": failure });
   });
@@ -352,15 +361,15 @@ describe("ValidatingAdmissionPolicyBinding", () => {
   it("denies on an auditAnnotation error unless failurePolicy is Ignore", async () => {
     const auditAnnotations = [{ key: "a", valueExpression: "string(object.x)" }];
     await policies.set({ ...when("true"), auditAnnotations, binding: { validationActions: ["Warn"] } });
-    expect(await said(write())).toBe(wrong("string(object.x)", "no such key: x"));
+    expect(await denialMessage(write())).toBe(wrong("string(object.x)", "no such key: x"));
     await policies.set({ ...when("true"), auditAnnotations, failurePolicy: "Ignore" });
-    expect(await said(write())).toBe("");
+    expect(await denialMessage(write())).toBe("");
   });
 
   it("stops enforcing once it is deleted", async () => {
     await policies.set(when("false"));
-    expect(await said(write())).not.toBe("");
-    await w.remove("validatingadmissionpolicybindings/p");
-    expect(await said(write())).toBe("");
+    expect(await denialMessage(write())).not.toBe("");
+    await pipeline.remove("validatingadmissionpolicybindings/p");
+    expect(await denialMessage(write())).toBe("");
   });
 });

@@ -1,10 +1,10 @@
-/** Admission webhooks of a world: one HTTPS server that answers for all of them, by path. */
+/** Admission webhooks of a pipeline: one HTTPS server that answers for all of them, by path. */
 
 import type { KubeObject } from "../../../../../api/kinds/object.js";
 import type { AdmissionRequest, AdmissionResponse } from "../../../../../api/kinds/schema/api/admission.v1.js";
 import { generateCertificates } from "../../../../../server/auth/ca.js";
-import { type Hook, type Webhook, webhook } from "../../../../support/webhook.js";
-import type { World } from "../../world.js";
+import { startWebhook, type Webhook, type WebhookHandler } from "../../../../support/webhook.js";
+import type { TestPipeline } from "../../test-pipeline.js";
 
 export type Request = Omit<AdmissionRequest, "kind" | "operation" | "object" | "oldObject" | "options"> & {
   readonly kind: { readonly kind: string };
@@ -44,11 +44,11 @@ export const patchOf = (...operations: readonly object[]) => ({
 /** Cached, because generating them takes longer than most tests. */
 let certificates: ReturnType<typeof generateCertificates> | undefined;
 
-export async function hooksOf(made: World): Promise<Hooks> {
+export async function hooksOf(pipeline: TestPipeline): Promise<Hooks> {
   certificates ??= generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
   const asked: Hooks["asked"] = [];
   const answers = new Map<string, (request: Request) => Answer | object>();
-  const answer: Hook = (body, { url = "" }) => {
+  const answer: WebhookHandler = (body, { url = "" }) => {
     const review = body as { apiVersion: string; request: Request };
     const path = url.slice(1).replace(/\?.*/, "");
     asked.push({ path, request: review.request });
@@ -57,13 +57,13 @@ export async function hooksOf(made: World): Promise<Hooks> {
     if (given && "raw" in given) return given.raw;
     return { apiVersion: review.apiVersion, kind: "AdmissionReview", response: { uid, allowed: true, ...given } };
   };
-  const server = await webhook(answer, 0, await certificates);
+  const server = await startWebhook(answer, 0, await certificates);
   return {
     asked,
     server,
     on: (path, answer) => void answers.set(path, answer),
     async configure(kind, name, ...webhooks) {
-      await made.create(`${kind}webhookconfigurations/${name}`, {
+      await pipeline.create(`${kind}webhookconfigurations/${name}`, {
         webhooks: webhooks.map(({ path, ...rest }) => ({
           name: `${path}.example.com`,
           sideEffects: "None",

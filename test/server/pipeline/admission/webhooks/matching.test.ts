@@ -2,20 +2,20 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { kindsOf } from "../../../../../api/kinds/apiextensions/kind.js";
 import type { CustomResourceDefinition } from "../../../../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Fixture } from "../../../../support/fixture.js";
-import { refusal, type World, world } from "../../world.js";
+import { createPipeline, rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
 import { type Hooks, hooksOf, patchOf, rule } from "./hooks.js";
 
-let made: World;
+let pipeline: TestPipeline;
 let hooks: Hooks;
 beforeAll(async () => {
-  made = await world();
-  hooks = await hooksOf(made);
-  await made.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
+  pipeline = await createPipeline();
+  hooks = await hooksOf(pipeline);
+  await pipeline.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
 });
 afterAll(async () => {
-  await made.server.stop();
+  await pipeline.server.stop();
   await hooks.stop();
-  await made.store.close();
+  await pipeline.store.close();
 });
 
 let count = 0;
@@ -27,12 +27,12 @@ async function asked(webhook: object): Promise<string> {
   const name = `w${count++}`;
   await hooks.configure("validating", name, { path: name, rules: rule("configmaps,namespaces"), ...webhook });
   const before = hooks.asked.length;
-  await made.create(`configmaps/${name}`, { metadata: { labels: { a: "b" } } });
-  await made.patch(`configmaps/${name}`, { metadata: { labels: null } });
-  await made.patch(`configmaps/${name}`, { data: { a: "b" } });
-  await made.create(`red:configmaps/${name}`, {});
-  await made.create(`namespaces/${name}`, { metadata: { labels: { colour: "red" } } });
-  await made.remove(`validatingwebhookconfigurations/${name}`);
+  await pipeline.create(`configmaps/${name}`, { metadata: { labels: { a: "b" } } });
+  await pipeline.patch(`configmaps/${name}`, { metadata: { labels: null } });
+  await pipeline.patch(`configmaps/${name}`, { data: { a: "b" } });
+  await pipeline.create(`red:configmaps/${name}`, {});
+  await pipeline.create(`namespaces/${name}`, { metadata: { labels: { colour: "red" } } });
+  await pipeline.remove(`validatingwebhookconfigurations/${name}`);
   return hooks.asked
     .slice(before)
     .map(({ request: { operation, namespace, kind } }) =>
@@ -127,11 +127,11 @@ describe("admission webhook matching", () => {
   ])("denies the request if matchConditions %s", async (_name, expressions, why) => {
     const matchConditions = expressions.map((expression, i) => ({ name: `c${i}`, expression }));
     await hooks.configure("validating", "broken", { path: "broken", matchConditions });
-    expect(await refusal(made.create("configmaps/x", {}))).toMatchObject({
+    expect(await rejectionStatus(pipeline.create("configmaps/x", {}))).toMatchObject({
       code: 403,
       message: `configmaps "x" is forbidden: ${why}`,
     });
-    await made.remove("validatingwebhookconfigurations/broken");
+    await pipeline.remove("validatingwebhookconfigurations/broken");
   });
 
   it.each<[string, string[]]>([
@@ -146,7 +146,7 @@ describe("admission webhook matching", () => {
     hooks.on("versions", () => patchOf({ op: "add", path: "/spec/targetCPUUtilizationPercentage", value: 7 }));
     const before = hooks.asked.length;
     const kinds = ["v1", "v2"].map((version) =>
-      made.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"),
+      pipeline.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"),
     );
     const { create } = await import("../../../../../server/pipeline/create.js");
     const metrics: unknown[] = [];
@@ -157,7 +157,7 @@ describe("admission webhook matching", () => {
         spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" } },
       };
       const target = { kind, namespace: "default", name: "", subresource: "" };
-      const answer = (await create(made.services, made.ctx(), target, object)).object;
+      const answer = (await create(pipeline.services, pipeline.ctx(), target, object)).object;
       metrics.push(
         (answer as Fixture).spec.targetCPUUtilizationPercentage ??
           (answer as Fixture).spec.metrics?.[0].resource.target.averageUtilization,
@@ -165,7 +165,7 @@ describe("admission webhook matching", () => {
     }
     expect(hooks.asked.slice(before).map(({ request: { object } }) => object?.apiVersion)).toEqual(versions);
     expect(metrics).toEqual([7, matchPolicy === "Exact" ? 80 : 7]);
-    await made.remove("mutatingwebhookconfigurations/versions");
+    await pipeline.remove("mutatingwebhookconfigurations/versions");
   });
 
   it("converts a custom resource to the rule's version, even if that is not served", async () => {
@@ -185,12 +185,12 @@ describe("admission webhook matching", () => {
         versions: [version("v1", true, true), version("v0", false, false)],
       },
     } as CustomResourceDefinition;
-    made.services.kinds.change({ added: kindsOf(definition) });
+    pipeline.services.kinds.change({ added: kindsOf(definition) });
     await hooks.configure("mutating", "custom", { path: "custom", rules: rule("things", "*", "example.com", "v0") });
     hooks.on("custom", () =>
       patchOf({ op: "add", path: "/spec/size", value: 5 }, { op: "add", path: "/spec/odd", value: 5 }),
     );
-    const thing = await made.create("things/a", { apiVersion: "example.com/v1", kind: "Thing", spec: {} });
+    const thing = await pipeline.create("things/a", { apiVersion: "example.com/v1", kind: "Thing", spec: {} });
     expect([thing.apiVersion, thing.spec, hooks.asked.at(-1)?.request.object?.apiVersion]).toEqual([
       "example.com/v1",
       { size: 5 },

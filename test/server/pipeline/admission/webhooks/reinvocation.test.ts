@@ -1,17 +1,17 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { podSpec, type World, world } from "../../world.js";
+import { createPipeline, podSpec, type TestPipeline } from "../../test-pipeline.js";
 import { type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
 
-let made: World;
+let pipeline: TestPipeline;
 let hooks: Hooks;
 beforeEach(async () => {
-  made = await world();
-  hooks = await hooksOf(made);
+  pipeline = await createPipeline();
+  hooks = await hooksOf(pipeline);
 });
 afterEach(async () => {
-  await made.server.stop();
+  await pipeline.server.stop();
   await hooks.stop();
-  await made.store.close();
+  await pipeline.store.close();
 });
 
 /** Adds a label where there is none of that name. */
@@ -42,7 +42,7 @@ describe("mutating webhook reinvocation", () => {
     await hooks.configure("mutating", "a", { path: "a", ...first }, { path: "b", ...second });
     hooks.on("a", label("a"));
     hooks.on("b", label("b"));
-    await made.create("configmaps/one", {});
+    await pipeline.create("configmaps/one", {});
     expect(hooks.asked.map(({ path }) => path).join("")).toBe(expected);
   });
 
@@ -54,19 +54,19 @@ describe("mutating webhook reinvocation", () => {
   ])("%s", async (_, answer, expected) => {
     await hooks.configure("mutating", "a", { path: "a", ...again }, { path: "b", ...again });
     hooks.on("b", () => answer);
-    await made.create("configmaps/one", { data: { a: "b" } });
+    await pipeline.create("configmaps/one", { data: { a: "b" } });
     expect(hooks.asked.map(({ path }) => path).join("")).toBe(expected);
   });
 
   it("applies defaults and built-in plugins to an injected container before reinvoking", async () => {
-    await made.create("limitranges/l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
+    await pipeline.create("limitranges/l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
     await hooks.configure("mutating", "a", { path: "side", rules: rule("pods"), ...again });
     hooks.on("side", ({ object }) =>
       object?.spec.containers.length > 1
         ? {}
         : patchOf({ op: "add", path: "/spec/containers/-", value: { name: "side", image: "busybox" } }),
     );
-    const { spec } = await made.create("pods/p", { spec: podSpec });
+    const { spec } = await pipeline.create("pods/p", { spec: podSpec });
     const side = spec.containers[1];
     expect([side.resources.limits, side.terminationMessagePolicy, side.volumeMounts.length]).toEqual([
       { cpu: "1" },
@@ -90,7 +90,7 @@ describe("validating webhooks", () => {
     };
     hooks.on("a", wait);
     hooks.on("b", wait);
-    await made.create("configmaps/one", {});
+    await pipeline.create("configmaps/one", {});
     expect(most).toBe(2);
   });
 });
@@ -103,9 +103,9 @@ describe("request deadline", () => {
       hooks.on("silent", () => ({ raw: undefined }));
       const over = () => new Error("too late");
       await expect(
-        made.create("configmaps/one", {}, { deadline: { expiresAt: performance.now() + 50, timeoutError: over } }),
+        pipeline.create("configmaps/one", {}, { deadline: { expiresAt: performance.now() + 50, timeoutError: over } }),
       ).rejects.toThrow("too late");
-      expect(made.has("configmaps/one")).toBe(false);
+      expect(pipeline.has("configmaps/one")).toBe(false);
     },
   );
 });

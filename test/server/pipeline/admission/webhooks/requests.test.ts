@@ -3,28 +3,28 @@ import { removeCollection } from "../../../../../server/pipeline/deletecollectio
 import { putScale } from "../../../../../server/pipeline/scale.js";
 import { parseSelection } from "../../../../../server/pipeline/selection.js";
 import type { Fixture } from "../../../../support/fixture.js";
-import { podSpec, refusal, type World, world } from "../../world.js";
+import { createPipeline, podSpec, rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
 import { connect } from "./connect.js";
 import { EVERYTHING, type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
 
-let made: World;
+let pipeline: TestPipeline;
 let hooks: Hooks;
 beforeEach(async () => {
-  made = await world();
-  hooks = await hooksOf(made);
+  pipeline = await createPipeline();
+  hooks = await hooksOf(pipeline);
 });
 afterEach(async () => {
-  await made.server.stop();
+  await pipeline.server.stop();
   await hooks.stop();
-  await made.store.close();
+  await pipeline.store.close();
 });
 
 describe("admission webhook requests", () => {
   it("sends validating webhooks the final object and honours a denial", async () => {
     await hooks.configure("validating", "a", { path: "v" });
-    const stored = await made.create("configmaps/one", { data: { a: "b" } });
+    const stored = await pipeline.create("configmaps/one", { data: { a: "b" } });
     hooks.on("v", () => ({ allowed: false, status: { code: 418, reason: "Teapot", message: "no coffee" } }));
-    expect(await refusal(made.create("configmaps/two", {}))).toEqual({
+    expect(await rejectionStatus(pipeline.create("configmaps/two", {}))).toEqual({
       kind: "Status",
       apiVersion: "v1",
       metadata: {},
@@ -33,7 +33,7 @@ describe("admission webhook requests", () => {
       reason: "Teapot",
       code: 418,
     });
-    expect(made.has("configmaps/two")).toBe(false);
+    expect(pipeline.has("configmaps/two")).toBe(false);
     const [first] = hooks.asked;
     expect(first?.request.object).toEqual({ ...stored, metadata: { ...stored.metadata, resourceVersion: undefined } });
     expect(hooks.asked).toHaveLength(2);
@@ -45,7 +45,7 @@ describe("admission webhook requests", () => {
     await hooks.configure("mutating", "a", { path: "l" });
     hooks.on("m", () => patchOf({ op: "add", path: "/data", value: { a: "m" } }));
     hooks.on("n", () => patchOf({ op: "add", path: "/data/b", value: "n" }));
-    expect((await made.create("configmaps/one", {})).data).toEqual({ a: "m", b: "n" });
+    expect((await pipeline.create("configmaps/one", {})).data).toEqual({ a: "m", b: "n" });
     expect(hooks.asked.map(({ path, request }) => [path, request.object?.data])).toEqual([
       ["l", undefined],
       ["m", undefined],
@@ -57,8 +57,8 @@ describe("admission webhook requests", () => {
   it("populates every field of the AdmissionRequest", async () => {
     await hooks.configure("validating", "a", { path: "v", admissionReviewVersions: ["v9", "v1beta1", "v1"] });
     const user = { name: "ann", uid: "7", groups: ["system:masters"], extra: { from: ["home"] } };
-    await made.create("configmaps/one", {});
-    await made.patch("configmaps/one", { data: { a: "b" } }, undefined, {
+    await pipeline.create("configmaps/one", {});
+    await pipeline.patch("configmaps/one", { data: { a: "b" } }, undefined, {
       user,
       dryRun: true,
       options: { fieldManager: "me" },
@@ -79,26 +79,26 @@ describe("admission webhook requests", () => {
       dryRun: true,
       options: { kind: "UpdateOptions", apiVersion: "meta.k8s.io/v1", dryRun: ["All"], fieldManager: "me" },
     });
-    expect([uid === first.uid, object?.data, oldObject]).toEqual([false, { a: "b" }, made.get("configmaps/one")]);
+    expect([uid === first.uid, object?.data, oldObject]).toEqual([false, { a: "b" }, pipeline.get("configmaps/one")]);
   });
 
   it("calls webhooks for subresources and deletions", async () => {
-    await made.create("pods/a", { spec: { ...podSpec, nodeName: "n" } });
-    await made.create("pods/b", { spec: podSpec });
-    await made.create("deployments/d", {
+    await pipeline.create("pods/a", { spec: { ...podSpec, nodeName: "n" } });
+    await pipeline.create("pods/b", { spec: podSpec });
+    await pipeline.create("deployments/d", {
       spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } },
     });
     await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
-    await connect(made, "pods/b/binding", { target: { kind: "Node", name: "n" } });
-    await putScale(made.services, made.ctx(), made.target("deployments/d/scale"), {
+    await connect(pipeline, "pods/b/binding", { target: { kind: "Node", name: "n" } });
+    await putScale(pipeline.services, pipeline.ctx(), pipeline.target("deployments/d/scale"), {
       metadata: { name: "d" },
       spec: { replicas: 3 },
     } as Fixture);
-    await connect(made, "pods/a/eviction", {});
-    await made.patch("pods/b/status", { status: { phase: "Running" } });
-    await made.remove("pods/b", { gracePeriodSeconds: 5 });
-    await made.remove("pods/b", { gracePeriodSeconds: 0 });
-    await made.remove("namespaces/kube-system").catch(() => {});
+    await connect(pipeline, "pods/a/eviction", {});
+    await pipeline.patch("pods/b/status", { status: { phase: "Running" } });
+    await pipeline.remove("pods/b", { gracePeriodSeconds: 5 });
+    await pipeline.remove("pods/b", { gracePeriodSeconds: 0 });
+    await pipeline.remove("namespaces/kube-system").catch(() => {});
     const shown = hooks.asked.map(
       ({ request: { operation, requestResource, subResource = "", kind, object, options } }) =>
         [
@@ -123,16 +123,18 @@ describe("admission webhook requests", () => {
   });
 
   it("calls webhooks for each object of a deletecollection and for quota status updates", async () => {
-    await made.create("resourcequotas/q", { spec: { hard: { configmaps: "2" } } });
-    await made.patch("resourcequotas/q/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
+    await pipeline.create("resourcequotas/q", { spec: { hard: { configmaps: "2" } } });
+    await pipeline.patch("resourcequotas/q/status", {
+      status: { hard: { configmaps: "2" }, used: { configmaps: "0" } },
+    });
     await hooks.configure("validating", "a", { path: "v", rules: rule("configmaps,resourcequotas/status") });
-    await made.create("configmaps/one", {});
-    await made.create("configmaps/two", {});
-    const { kind, namespace } = made.target("configmaps/");
+    await pipeline.create("configmaps/one", {});
+    await pipeline.create("configmaps/two", {});
+    const { kind, namespace } = pipeline.target("configmaps/");
     const parameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
     await removeCollection(
-      made.services,
-      made.ctx(),
+      pipeline.services,
+      pipeline.ctx(),
       { kind, namespace, selection: parseSelection(kind, "", "") },
       {},
       parameters,
@@ -157,34 +159,34 @@ describe("admission webhook requests", () => {
   it("a match-all webhook is called once for a ConfigMap, and never for a webhook configuration", async () => {
     await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
     await hooks.configure("mutating", "a", { path: "m", rules: EVERYTHING });
-    // the world's store decides every write twice
-    await made.create("configmaps/one", {});
+    // the pipeline's store decides every write twice
+    await pipeline.create("configmaps/one", {});
     expect(hooks.asked.map(({ path }) => path)).toEqual(["m", "v"]);
   });
 
   it("applies a configuration change from the next request on", async () => {
     await hooks.configure("validating", "a", { path: "v" });
-    await made.create("configmaps/one", {});
-    await made.patch(
+    await pipeline.create("configmaps/one", {});
+    await pipeline.patch(
       "validatingwebhookconfigurations/a",
       [{ op: "replace", path: "/webhooks/0/rules", value: rule("secrets") }],
       "application/json-patch+json",
     );
-    await made.create("configmaps/two", {});
-    await made.create("secrets/three", {});
-    await made.remove("validatingwebhookconfigurations/a");
-    await made.create("secrets/four", {});
+    await pipeline.create("configmaps/two", {});
+    await pipeline.create("secrets/three", {});
+    await pipeline.remove("validatingwebhookconfigurations/a");
+    await pipeline.create("secrets/four", {});
     expect(hooks.asked.map(({ request }) => request.name)).toEqual(["one", "three"]);
   });
 
   it("lets a mutating webhook rename a new object", async () => {
-    await made.create("configmaps/taken", {});
+    await pipeline.create("configmaps/taken", {});
     await hooks.configure("mutating", "a", { path: "m", rules: rule("configmaps", "CREATE") });
     hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "other" }));
-    expect((await made.create("configmaps/one", {})).metadata.name).toBe("other");
-    expect([made.has("configmaps/one"), made.has("configmaps/other")]).toEqual([false, true]);
+    expect((await pipeline.create("configmaps/one", {})).metadata.name).toBe("other");
+    expect([pipeline.has("configmaps/one"), pipeline.has("configmaps/other")]).toEqual([false, true]);
     hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "taken" }));
-    expect(await refusal(made.create("configmaps/two", {}))).toMatchObject({
+    expect(await rejectionStatus(pipeline.create("configmaps/two", {}))).toMatchObject({
       message: 'configmaps "taken" already exists',
     });
   });
@@ -192,7 +194,7 @@ describe("admission webhook requests", () => {
   it("bypasses webhooks for writes during server startup", async () => {
     await hooks.configure("validating", "a", { path: "v" });
     hooks.on("v", () => ({ allowed: false }));
-    await made.create("configmaps/one", {}, { isBootstrap: true });
+    await pipeline.create("configmaps/one", {}, { isBootstrap: true });
     expect(hooks.asked).toEqual([]);
   });
 });

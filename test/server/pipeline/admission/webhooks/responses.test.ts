@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ApiError } from "../../../../../server/errors.js";
-import { type World, world } from "../../world.js";
+import { createPipeline, type TestPipeline } from "../../test-pipeline.js";
 import { type Hooks, hooksOf, patchOf } from "./hooks.js";
 
-let made: World;
+let pipeline: TestPipeline;
 let hooks: Hooks;
 beforeAll(async () => {
-  made = await world();
-  hooks = await hooksOf(made);
+  pipeline = await createPipeline();
+  hooks = await hooksOf(pipeline);
   await hooks.configure("mutating", "a", { path: "fail" }, { path: "ignore", failurePolicy: "Ignore" });
   await hooks.configure("validating", "b", { path: "validating" });
 });
 afterAll(async () => {
-  await made.server.stop();
+  await pipeline.server.stop();
   await hooks.stop();
-  await made.store.close();
+  await pipeline.store.close();
 });
 
 const text = (patch: string) => ({ patchType: "JSONPatch", patch: Buffer.from(patch).toString("base64") });
@@ -26,7 +26,7 @@ let count = 0;
 async function heard(path: string, answer: object): Promise<unknown> {
   for (const each of ["fail", "ignore", "validating"]) hooks.on(each, () => (each === path ? answer : {}));
   try {
-    return (await made.create(`configmaps/c${count++}`, { data: { a: "b" } })).data;
+    return (await pipeline.create(`configmaps/c${count++}`, { data: { a: "b" } })).data;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     return `${error.code} ${error.status.message?.replace(UID, "UID")}`;
@@ -171,9 +171,9 @@ describe("admission webhook responses", () => {
       auditAnnotations: { why: "because", "a b": "no key" },
     }));
     await expect(
-      made.create("configmaps/noted", { data: { a: "b" } }, { annotate: (...note) => void notes.push(note) }),
+      pipeline.create("configmaps/noted", { data: { a: "b" } }, { annotate: (...note) => void notes.push(note) }),
     ).rejects.toThrow("denied");
-    expect(made.warnings).toContain("careful");
+    expect(pipeline.warnings).toContain("careful");
     const place = { configuration: "a", webhook: "fail.example.com" };
     expect(new Map(notes.map(([key, ...rest]) => [key, rest]))).toEqual(
       new Map([

@@ -24,7 +24,7 @@ import type { Fixture } from "../support/fixture.js";
 const failure = (code: number, reason: string, message: string): Error =>
   Object.assign(new Error(message), { status: { code, reason, message } });
 
-export interface Told {
+export interface RecordedEvent {
   readonly component: string;
   readonly host?: string;
   readonly about: string;
@@ -88,11 +88,11 @@ class Store implements Informer {
  * A very small API in memory: enough of create, update, graceful deletion, finalizers and propagation to run
  * controllers against. It validates nothing.
  */
-export class World {
+export class FakeControlPlane {
   readonly clock: ManualClock = manualClock(Date.parse("2025-01-01T00:00:00Z"));
   readonly activity = createActivity();
   private readonly time = createManualTime(this.clock, this.activity);
-  readonly events: Told[] = [];
+  readonly events: RecordedEvent[] = [];
   readonly writes: Write[] = [];
   private readonly stores = new Map<string, Store>();
   private revision = 0;
@@ -146,7 +146,7 @@ export class World {
   }
 
   /** Moves the clock from timer to timer, settling in between, for so many milliseconds. */
-  pass(ms: number): Promise<void> {
+  advance(ms: number): Promise<void> {
     return this.time.advance(ms);
   }
 
@@ -158,7 +158,14 @@ export class World {
     return { resource: (ref) => this.resource(ref, user) as never, as: (u, m) => this.clientAs(u, m ?? manager) };
   }
 
-  private note(verb: string, ref: ResourceRef, key: string, user: string, subresource = "", object?: KubeObject): void {
+  private recordWrite(
+    verb: string,
+    ref: ResourceRef,
+    key: string,
+    user: string,
+    subresource = "",
+    object?: KubeObject,
+  ): void {
     const f = this.failNext;
     if (f && f.verb === verb && f.resource === ref.resource) {
       this.failNext = undefined;
@@ -200,7 +207,7 @@ export class World {
       const bumped = specChanged
         ? { ...next, metadata: { ...next.metadata, generation: (current.metadata.generation ?? 0) + 1 } }
         : next;
-      this.note("update", ref, `${ns}/${name}`, user, options?.subresource, bumped);
+      this.recordWrite("update", ref, `${ns}/${name}`, user, options?.subresource, bumped);
       return this.commit(ref, `${ns}/${name}`, bumped);
     };
     return {
@@ -211,7 +218,7 @@ export class World {
         const name =
           object.metadata.name ?? `${object.metadata.generateName}${(++this.uids).toString().padStart(5, "0")}`;
         if (store.get(ns, name)) throw failure(409, "AlreadyExists", `${ref.resource} "${name}" already exists`);
-        this.note("create", ref, `${ns}/${name}`, user, "", object);
+        this.recordWrite("create", ref, `${ns}/${name}`, user, "", object);
         const metadata = {
           ...object.metadata,
           name,
@@ -234,7 +241,7 @@ export class World {
         if ((uid && uid !== o.metadata.uid) || (resourceVersion && resourceVersion !== o.metadata.resourceVersion)) {
           throw failure(409, "Conflict", "precondition failed");
         }
-        this.note("delete", ref, `${ns}/${name}`, user, options?.propagationPolicy ?? "");
+        this.recordWrite("delete", ref, `${ns}/${name}`, user, options?.propagationPolicy ?? "");
         const graceful =
           ref.resource === "pods" &&
           o.spec?.nodeName &&
@@ -255,7 +262,7 @@ export class World {
       getScale: () => Promise.reject(new Error("no scales here")),
       updateScale: () => Promise.reject(new Error("no scales here")),
       createSubresource: async () => {
-        throw new Error("not in this world");
+        throw new Error("not implemented by the fake control plane");
       },
     };
   }

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { type Cluster, type ClusterOptions, type Logger, startCluster } from "../../cluster/index.js";
-import { Api } from "../support/http.js";
+import { HttpClient } from "../support/http.js";
 import { simulatedClock } from "./clock.js";
 import { emptyModel, type Model } from "./model.js";
 
@@ -31,12 +31,12 @@ const START = Date.parse("2030-01-01T00:00:00Z");
 const MAX_FORK_DEPTH = 2;
 
 async function control(cluster: Cluster, route: string): Promise<void> {
-  const api = new Api(cluster.url, cluster);
-  const { code, text } = await api.ask("POST", `/mockube/${route}`).finally(() => api.close());
+  const api = new HttpClient(cluster.url, cluster);
+  const { code, text } = await api.request("POST", `/mockube/${route}`).finally(() => api.close());
   if (code >= 300) throw new Error(`POST ${route}: ${code} ${text}`);
 }
 
-export class World {
+export class Simulation {
   /** The cluster with the state folder, its fork, and so on. */
   readonly instances: Instance[] = [];
   /** The errors that the clusters have logged. */

@@ -22,10 +22,10 @@ import { openStore } from "../../../storage/index.js";
 import type { Store } from "../../../storage/store.js";
 import { decidingTwice } from "./stores.js";
 
-/** The initial time of every world's clock. */
+/** The initial time of every pipeline's clock. */
 export const START = Date.parse("2026-01-02T03:04:05Z");
 
-export interface World {
+export interface TestPipeline {
   readonly server: ApiServer;
   readonly services: Services;
   readonly store: Store;
@@ -44,11 +44,11 @@ export interface World {
   has(path: string): boolean;
 }
 
-export interface WorldOptions {
+export interface PipelineOptions {
   readonly ranges?: ServiceRanges;
   readonly kubernetesVersion?: KubernetesVersion;
   readonly seed?: number;
-  /** Default: an in-memory store. Reopening an earlier world's file needs another seed, or UIDs repeat. */
+  /** Default: an in-memory store. Reopening an earlier pipeline's file needs another seed, or UIDs repeat. */
   readonly file?: string;
   readonly clock?: ManualClock;
   /** By default, every HTTP request is authenticated as the administrator. */
@@ -63,8 +63,8 @@ const EVERYBODY_IS_ADMIN: Authenticator = {
   authenticateToken: (_, audiences) => ({ user: ADMIN, audiences }),
 };
 
-/** A world with the namespaces `default` and `kube-system`, each with its account `default`. */
-export async function world(options: WorldOptions = {}): Promise<World> {
+/** A pipeline with the namespaces `default` and `kube-system`, each with its account `default`. */
+export async function createPipeline(options: PipelineOptions = {}): Promise<TestPipeline> {
   const clock = options.clock ?? manualClock(START);
   const store = (options.store ?? decidingTwice)(openStore({ file: options.file ?? ":memory:" }));
   const random = seededRandom(options.seed ?? 1);
@@ -98,7 +98,7 @@ export async function world(options: WorldOptions = {}): Promise<World> {
     const kind = services.kinds.all.find((k) => k.resource === resource) as Kind;
     return { kind, namespace: kind.namespaced ? namespace : "", name, subresource };
   };
-  const made: World = {
+  const pipeline: TestPipeline = {
     server,
     services,
     store,
@@ -129,18 +129,18 @@ export async function world(options: WorldOptions = {}): Promise<World> {
       }
     },
   };
-  if (made.has("namespaces/default")) return made;
+  if (pipeline.has("namespaces/default")) return pipeline;
   const { clusterIPs } = options.ranges ?? DEFAULT_SERVICE_RANGES;
-  await made.create("servicecidrs/kubernetes", { spec: { cidrs: [clusterIPs] } });
+  await pipeline.create("servicecidrs/kubernetes", { spec: { cidrs: [clusterIPs] } });
   for (const name of ["default", "kube-system"]) {
-    await made.create(`namespaces/${name}`, {});
-    await made.create(`${name}:serviceaccounts/default`, {});
+    await pipeline.create(`namespaces/${name}`, {});
+    await pipeline.create(`${name}:serviceaccounts/default`, {});
   }
-  return made;
+  return pipeline;
 }
 
 /** The Status of the ApiError that a promise rejects with. */
-export async function refusal(promise: Promise<unknown>): Promise<Status> {
+export async function rejectionStatus(promise: Promise<unknown>): Promise<Status> {
   try {
     await promise;
   } catch (error) {
@@ -150,11 +150,11 @@ export async function refusal(promise: Promise<unknown>): Promise<Status> {
   throw new Error("was not refused");
 }
 
-/** A world's Fastify app, for use with `inject`. `internal` collects internal errors. */
-export function appOf(made: World, options: Partial<HttpOptions> = {}) {
+/** A pipeline's Fastify app, for use with `inject`. `internal` collects internal errors. */
+export function createApp(pipeline: TestPipeline, options: Partial<HttpOptions> = {}) {
   const internal: { readonly error: unknown; readonly url: string }[] = [];
-  const app = made.server.createHttpServer({
-    clock: made.clock,
+  const app = pipeline.server.createHttpServer({
+    clock: pipeline.clock,
     address: () => "127.0.0.1:6443",
     isReady: () => true,
     onInternalError: (error, request) => internal.push({ error, url: `${request.method} ${request.url}` }),

@@ -3,20 +3,20 @@
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import type { Controller } from "../../../client/component/types.js";
 import { createClient, createInformers } from "../../../client/index.js";
-import { type World, world } from "../../server/pipeline/world.js";
+import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 
-export interface Live extends World {
+export interface ControllerHarness extends TestPipeline {
   /** Waits until nothing is queued or running. */
   settle(): Promise<void>;
   stop(): void;
 }
 
-/** A world in which these controllers run. */
-export const live = async (...controllers: readonly Controller[]): Promise<Live> =>
-  runControllers(await world(), ...controllers);
+/** A pipeline in which these controllers run. */
+export const startControllers = async (...controllers: readonly Controller[]): Promise<ControllerHarness> =>
+  runControllers(await createPipeline(), ...controllers);
 
-export function runControllers(made: World, ...controllers: readonly Controller[]): Live {
-  const { services, clock } = made;
+export function runControllers(pipeline: TestPipeline, ...controllers: readonly Controller[]): ControllerHarness {
+  const { services, clock } = pipeline;
   const informers = createInformers(services);
   const context = createControllerContext({
     client: createClient(services),
@@ -28,7 +28,7 @@ export function runControllers(made: World, ...controllers: readonly Controller[
   });
   const running = controllers.map((controller) => controller.start(context));
   return {
-    ...made,
+    ...pipeline,
     settle: () => context.activity.whenIdle(),
     stop() {
       for (const controller of running) controller.stop();

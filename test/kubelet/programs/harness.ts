@@ -6,8 +6,8 @@ import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../k
 import type { Folders } from "../../../kubelet/programs/folders.js";
 import type { ContainerAttempt, LogStorage } from "../../../kubelet/programs/types.js";
 import type { StartTime } from "../../containers/start-time.js";
+import { FakeControlPlane } from "../fake-control-plane.js";
 import { PODS } from "../one-pod.js";
-import { World } from "../world.js";
 import { fakeContainers } from "./containers.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
@@ -46,27 +46,37 @@ const folders: Folders = {
   remove() {},
 };
 
-export interface Inhabited {
-  readonly w: World;
+export interface KubeletHarness {
+  readonly cluster: FakeControlPlane;
   readonly logs: Record<string, string>;
   readonly containers: ReturnType<typeof fakeContainers>;
   readonly kubelet: Kubelet;
   /** Ends the kubelet, and starts another one. */
-  startOver(): Promise<void>;
+  restartKubelet(): Promise<void>;
   addPod(name: string, spec: object, metadata?: object): Promise<void>;
 }
 
-export interface InhabitedOptions {
+export interface KubeletHarnessOptions {
   readonly programs: Readonly<Record<string, Program>>;
-  readonly natures?: Readonly<Record<string, StartTime>>;
+  readonly startTimes?: Readonly<Record<string, StartTime>>;
   readonly pace?: Pace;
 }
 
-export async function inhabited({ programs, natures, pace = "instant" }: InhabitedOptions): Promise<Inhabited> {
-  const w = new World();
+export async function startKubeletHarness({
+  programs,
+  startTimes,
+  pace = "instant",
+}: KubeletHarnessOptions): Promise<KubeletHarness> {
+  const cluster = new FakeControlPlane();
   const logs = memoryLogs();
   const wake = (address: string): Promise<boolean> => kubelet.containerAccess.wakeAddress(address);
-  const containers = fakeContainers({ clock: w.clock, work: w.activity, programs, natures, wake });
+  const containers = fakeContainers({
+    clock: cluster.clock,
+    work: cluster.activity,
+    programs,
+    natures: startTimes,
+    wake,
+  });
   const kubelet = createKubelet({
     pace,
     programRuntime: {
@@ -75,27 +85,27 @@ export async function inhabited({ programs, natures, pace = "instant" }: Inhabit
       environment: { folders, dns: { address: "10.96.0.10", domain: "cluster.local" } },
     },
   });
-  let running = kubelet.start(w.ctx) as RunningController;
-  for (const node of defaultNodes(1)) await w.add(NODES, node);
+  let running = kubelet.start(cluster.ctx) as RunningController;
+  for (const node of defaultNodes(1)) await cluster.add(NODES, node);
   return {
-    w,
+    cluster,
     logs: logs.texts,
     containers,
     kubelet,
-    async startOver() {
+    async restartKubelet() {
       running.stop();
-      running = kubelet.start(w.ctx) as RunningController;
-      await w.settle();
+      running = kubelet.start(cluster.ctx) as RunningController;
+      await cluster.settle();
     },
     async addPod(name, spec, metadata = {}) {
-      await w.add(PODS, {
+      await cluster.add(PODS, {
         apiVersion: "v1",
         kind: "Pod",
         metadata: { name, namespace: "default", ...metadata },
         spec: { nodeName: "node-0", ...spec },
         status: { phase: "Pending", conditions: [] },
       });
-      await w.settle();
+      await cluster.settle();
     },
   };
 }
