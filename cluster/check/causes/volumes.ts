@@ -44,7 +44,7 @@ const formatTopology = ({ spec }: PersistentVolume): string =>
 
 /** Says how to replace the lost nodes of a volume. A new node can attach a zonal disk, but not a local one. */
 function replaceNodes(volume: PersistentVolume): Phrase {
-  const required = volume.spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions ?? [];
+  const required = volume.spec.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions ?? [];
   // CSI drivers have their own labels, such as topology.gke.io/zone.
   const isZonal = required.every(({ key, operator }) => /\/(?:zone|region)$/.test(key) && operator === "In");
   const zone = isZonal ? required.find(({ key }) => key.endsWith("/zone"))?.values?.[0] : undefined;
