@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { COMPARISONS, type Comparison, compareWithUpstream } from "./compare/compare.js";
+import { type BenchComparison, COMPARISONS, compareWithUpstream } from "./compare/compare.js";
 import { MEASUREMENTS, run } from "./run.js";
 import { comparisonTable, loadTable, table } from "./table.js";
 
@@ -69,7 +69,7 @@ const flags = program.opts<{
   pods?: number[];
   ceiling: boolean;
   beside?: string;
-  compare?: Comparison;
+  compare?: BenchComparison;
   coredns?: string;
   dnsperf?: string;
   seed: number;

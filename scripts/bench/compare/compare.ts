@@ -12,7 +12,7 @@ import { buildGoLoad, type GoFigures } from "./go-load.js";
 import { type ComparedServer, startUpstream } from "./upstream.js";
 
 export const COMPARISONS = ["startup", "rollout", "requests"] as const;
-export type Comparison = (typeof COMPARISONS)[number];
+export type BenchComparison = (typeof COMPARISONS)[number];
 
 /** One figure of mockube compared with the real control plane. */
 export interface UpstreamRatio {
@@ -40,7 +40,7 @@ export interface CompareOptions {
   /** The sizes of the rollouts, in pods. */
   readonly pods?: readonly number[];
   /** Default: all. */
-  readonly compare?: Comparison;
+  readonly compare?: BenchComparison;
   onProgress?(step: string): void;
 }
 
@@ -62,7 +62,7 @@ const NAMES: readonly (readonly [key: string, name: string])[] = [
 
 /** Measures mockube and the real control plane in turns, because the load of the machine changes over time. */
 export async function compareWithUpstream(options: CompareOptions): Promise<UpstreamRatio[]> {
-  const isSelected = (name: Comparison): boolean => (options.compare ?? name) === name;
+  const isSelected = (name: BenchComparison): boolean => (options.compare ?? name) === name;
   const mockube: ClusterStarter = (nodes) => startMockube(options.cli, nodes);
   const upstream: ClusterStarter = (nodes) => startKwokCluster(options.upstream, nodes);
   const inTurns = async (name: string, runs: number, measure: (start: ClusterStarter) => Promise<Figure[]>) => {
