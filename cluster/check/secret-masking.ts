@@ -26,8 +26,10 @@ function secretLinesOf(informers: Informers, { metadata, spec }: Pod): string[] 
 
 function maskValue(text: string, value: string): string {
   const masked = text.replaceAll(value, MASK);
-  const start = masked.indexOf(value.slice(0, MIN_TRUNCATED_LENGTH));
-  return start >= 0 && value.startsWith(masked.slice(start)) ? masked.slice(0, start) + MASK : masked;
+  const prefix = value.slice(0, MIN_TRUNCATED_LENGTH);
+  let start = masked.indexOf(prefix, masked.length - value.length);
+  while (start >= 0 && !value.startsWith(masked.slice(start))) start = masked.indexOf(prefix, start + 1);
+  return start >= 0 ? masked.slice(0, start) + MASK : masked;
 }
 
 /** Masks the current values of the Secrets that the pod references. */

@@ -12,6 +12,12 @@ describe("Secret values in findings", () => {
     ["a log with part of a value", script('echo "$TOKEN" | tail -2; exit 1'), '["***"]', "first\nhunter2\n"],
     ["a note", READ, "/*** in container main"],
     ["a truncated note", READ, "/*** in container main", "hunter2/x".repeat(50)],
+    [
+      "a truncated note that also has the start of the value elsewhere",
+      { command: ["sh", "-ec", "cat a-prefix-of-all-tokens-$TOKEN"] },
+      "tokens-*** in container main",
+      `a-prefix-of-all-tokens/${"hunter2/x".repeat(50)}`,
+    ],
     ["an overridden failure", { command: ["sh", "-c", `tool; : \${URL:?not $TOKEN}`] }, "URL: not ***"],
     ["a start error", { image: "busybox", command: ["$(TOKEN)"] }, "***"],
     [
