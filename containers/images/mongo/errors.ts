@@ -8,6 +8,7 @@ const CODES = {
   InvalidReplicaSetConfig: 93,
   NotYetInitialized: 94,
   NewReplicaSetConfigurationIncompatible: 103,
+  ConfigurationInProgress: 109,
   DuplicateKey: 11_000,
   NotWritablePrimary: 10_107,
   NotPrimaryOrSecondary: 13_436,

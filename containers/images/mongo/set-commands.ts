@@ -164,6 +164,11 @@ async function reconfigure({ server, target, command }: MongoCall): Promise<Mong
       `New config is rejected :: caused by :: Version of new configuration must be greater than old, but ${config.version} is not greater than ${old.version} for replica set ${old._id}`,
     );
   const host = isForced ? view.host : await checkQuorum(process, config, server.id, false);
+  if (requireConfig(server).version !== old.version)
+    throw new MongoError(
+      "ConfigurationInProgress",
+      "Cannot run replSetReconfig because the node is currently updating its configuration",
+    );
   server.configure({ ...config, version: Math.max(config.version, old.version + 1), term: view.term }, host);
   return { ok: 1 };
 }

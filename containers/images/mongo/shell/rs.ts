@@ -30,29 +30,39 @@ export class ReplicaSetHelper extends ShellObject {
     });
   };
 
-  private add = async (member: ScriptValue, isArbiter: boolean): Promise<MongoDocument> => {
+  /**
+   * Replaces the members, and starts again if another client has changed the configuration meanwhile. mongosh would fail
+   * then, but simulated pods call it at the same instant, whereas real ones rarely overlap.
+   */
+  private async changeMembers(change: (members: MongoDocument[]) => MongoDocument[]): Promise<MongoDocument> {
     const config = await this.config();
-    const members = membersOf(config);
-    const highestId = Math.max(-1, ...members.map((existing) => Number(existing._id)));
-    const added = {
-      _id: highestId + 1,
-      ...(typeof member === "string" ? { host: member } : asDocument(member)),
-      ...(isArbiter ? { arbiterOnly: true } : {}),
-    };
-    return this.reconfigure({ ...config, members: [...members, added] });
-  };
+    const version = Number(config.version);
+    const members = change(membersOf(config));
+    return this.adminCommand({ replSetReconfig: { ...config, members, version: version + 1 } }).catch(async (error) => {
+      if (Number((await this.config()).version) === version) throw error;
+      return this.changeMembers(change);
+    });
+  }
 
-  private remove = async (host: ScriptValue): Promise<MongoDocument> => {
-    const config = await this.config();
-    const members = membersOf(config);
-    const remaining = members.filter((existing) => existing.host !== host);
-    if (remaining.length === members.length)
+  private add = (member: ScriptValue, isArbiter: boolean): Promise<MongoDocument> =>
+    this.changeMembers((members) => [
+      ...members,
+      {
+        _id: Math.max(-1, ...members.map((existing) => Number(existing._id))) + 1,
+        ...(typeof member === "string" ? { host: member } : asDocument(member)),
+        ...(isArbiter ? { arbiterOnly: true } : {}),
+      },
+    ]);
+
+  private remove = (host: ScriptValue): Promise<MongoDocument> =>
+    this.changeMembers((members) => {
+      const remaining = members.filter((existing) => existing.host !== host);
+      if (remaining.length < members.length) return remaining;
       throw new ScriptError(
         "MongoshInvalidInputError",
         `Couldn't find ${String(host)} in ${JSON.stringify(members.map((existing) => existing.host))}. Is ${String(host)} a member of this replset?`,
       );
-    return this.reconfigure({ ...config, members: remaining });
-  };
+    });
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
     add: (member, isArbiter) => this.add(member, isArbiter === true),

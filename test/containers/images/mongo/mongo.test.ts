@@ -105,6 +105,15 @@ describe("mongo: a replica set", () => {
     for (const { container } of [third, back]) container.kill();
   });
 
+  it("loses no member when two are added at the same time", async () => {
+    const { start, script, run } = servers("race");
+    const [first] = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet=rs0")));
+    await script(first, "rs.initiate()");
+    const addBoth = `for i in 3 4; do mongosh --quiet --eval "rs.add('10.244.1.$i').ok" & done; wait`;
+    expect(await run(first, ["sh", "-c", addBoth])).toBe("1\n1");
+    expect(await script(first, "rs.conf().members.length")).toBe("3");
+  });
+
   it("adds and removes members", async () => {
     const { start, script, pass } = servers("grown");
     const all = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet=rs0")));
