@@ -2,8 +2,10 @@
  * The Redis images, and the startup and shutdown of `redis-server`. Log levels are Redis's own marks: `*` is a notice
  * and `#` a warning.
  */
+import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
+import { markPlaceholder } from "../kernel/network.js";
 import type { Signal } from "../kernel/signals.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
@@ -11,7 +13,7 @@ import { alpineSystem } from "./alpine.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { listenWhile } from "./listener.js";
+import { acceptConnections, listenWhile } from "./listener.js";
 import { folders as bitnamiFolders, run as bitnamiRunScript } from "./redis/bitnami.js";
 import { redisCli } from "./redis/cli.js";
 import { ClusterBus } from "./redis/cluster/bus.js";
@@ -70,6 +72,23 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, logLeve
   return 0;
 }
 
+/**
+ * Opens `tls-port` for TCP probes, if the files exist that Redis requires. TLS is not simulated, so a client that sends
+ * anything is disconnected. Source: tls.c, tlsConfigure.
+ */
+function openTlsPort({ process, config }: RedisServer): (() => void) | undefined {
+  const port = Number(config.get("tls-port"));
+  const exists = (setting: string): boolean =>
+    config.get(setting) !== "" && process.files.may(config.get(setting), "read");
+  const hasCa = config.get("tls-auth-clients") === "no" || exists("tls-ca-cert-file") || exists("tls-ca-cert-dir");
+  if (!port || !hasCa || !exists("tls-cert-file") || !exists("tls-key-file")) return undefined;
+  const accept = (connection: Duplex): void => {
+    markPlaceholder(connection);
+    connection.once("data", () => connection.destroy()).once("end", () => connection.end());
+  };
+  return acceptConnections(process, port, accept, config.bindHosts);
+}
+
 /** Runs the cluster bus and the replication link until a shutdown is requested. Returns the exit code. */
 async function runUntilShutdown(
   server: RedisServer,
@@ -78,12 +97,14 @@ async function runUntilShutdown(
 ): Promise<number> {
   const { process, log, isVersionAtLeast } = server;
   log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
+  const closeTlsPort = openTlsPort(server);
   const closeClusterBus = server.cluster?.open();
   try {
     const signal = await Promise.race([process.until(shutdownRequested), server.masterLink.run()]);
     return await shutDown(server, signal, logLevel);
   } finally {
     closeClusterBus?.();
+    closeTlsPort?.();
   }
 }
 

@@ -121,6 +121,17 @@ describe("a simulated server", () => {
   });
 
   it.each([
+    ["--tls-ca-cert-file /pem", EVERYONE],
+    ["--tls-auth-clients no --bind 127.0.0.1", LOOPBACK_ONLY],
+    ["--tls-auth-clients no --tls-key-file /missing", []],
+    ["--tls-auth-clients yes", []],
+  ])("opens Redis's TLS port only if it has the files that it needs: %s", async (options, clients) => {
+    const script = `touch /pem; redis-server --port 0 --tls-port 6380 --tls-cert-file /pem --tls-key-file /pem ${options}`;
+    const { containers } = await startScript("redis:7", script);
+    expect(await acceptedClients(containers, 6380)).toEqual(clients);
+  });
+
+  it.each([
     ["mongo:7", "mongod", '"Listening on","attr":{"address":"127.0.0.1"}'],
     ["busybox", "nc -lv -s 127.0.0.1 -p 80", "listening on 127.0.0.1:80 ..."],
     ["busybox", "httpd -p 127.0.0.1:80; netstat -tln", "0 127.0.0.1:80            0.0.0.0:*  "],
