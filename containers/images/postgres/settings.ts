@@ -2,6 +2,7 @@
 import type { Process } from "../../program.js";
 import { findOptionValue } from "../option.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
+import { findSyntaxError } from "./config-syntax.js";
 
 /** Matches `name=value` for settings that take effect, or that describe what the simulated server does anyway. */
 const SIMULATED_SETTING = /^(?:(?:port|listen_addresses)=.*|max_connections=100|timezone=(?:Etc\/)?UTC)$/;
@@ -19,7 +20,7 @@ function parseConfigFile(text: string): [name: string, value: string][] {
   return [...assignments].map(([, name, quoted, plain]) => [name.toLowerCase(), quoted ?? plain]);
 }
 
-export function readPostgresSettings(process: Process, args: readonly string[], folder: string): Map<string, string> {
+function parseArguments(args: readonly string[]): Map<string, string> {
   const fromArgs = new Map<string, string>();
   for (const arg of args) {
     // Matches `name=value`, optionally preceded by `-c` or `--`.
@@ -30,13 +31,27 @@ export function readPostgresSettings(process: Process, args: readonly string[], 
   if (port) fromArgs.set("port", port);
   const hosts = args.includes("-i") ? "*" : findOptionValue(args, "h", "host");
   if (hosts !== undefined) fromArgs.set("listen_addresses", hosts);
-  const config = readOptionalFile(process, fromArgs.get("config_file") ?? `${folder}/postgresql.conf`);
+  return fromArgs;
+}
+
+const configFileOf = (args: readonly string[], folder: string): string =>
+  parseArguments(args).get("config_file") ?? `${folder}/postgresql.conf`;
+
+export function findConfigError(process: Process, args: readonly string[], folder: string): string | undefined {
+  const path = configFileOf(args, folder);
+  // A skipped program in another container might have completed the file.
+  if (process.trace?.supervisor.options.knowledge.isInForeignVolume(path)) return undefined;
+  return findSyntaxError(path, readOptionalFile(process, path));
+}
+
+export function readPostgresSettings(process: Process, args: readonly string[], folder: string): Map<string, string> {
+  const config = readOptionalFile(process, configFileOf(args, folder));
   const overrides = readOptionalFile(process, `${folder}/postgresql.auto.conf`);
   const fromFile = new Map([["listen_addresses", "localhost"], ...parseConfigFile(config)]);
   // A file that is missing here, or an included one, which is not read, may set any address.
   if (config === "" || [...fromFile.keys()].some((name) => name.startsWith("include")))
     fromFile.set("listen_addresses", "*");
-  return new Map([...fromFile, ...parseConfigFile(overrides), ...fromArgs]);
+  return new Map([...fromFile, ...parseConfigFile(overrides), ...parseArguments(args)]);
 }
 
 /** Returns the hosts of `listen_addresses`. An empty list turns TCP off. */

@@ -5,6 +5,7 @@
 import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { readRequiredOptions } from "../mysql/settings.js";
+import { findConfigError } from "../postgres/settings.js";
 import { readSeed } from "./store.js";
 import { isAtLeast, type SqlDialect } from "./tokens.js";
 
@@ -126,6 +127,11 @@ const RULES: readonly StartupRule[] = [
     stages: ["server"],
     check: (startup) =>
       isOwnedByAnotherUser(startup) && `FATAL:  data directory "${startup.folder}" has wrong ownership`,
+  },
+  {
+    product: "PostgreSQL",
+    stages: ["server"],
+    check: ({ process, args, folder }) => findConfigError(process, args, folder),
   },
 ];
 

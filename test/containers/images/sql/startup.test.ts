@@ -5,6 +5,9 @@ import { databases } from "./servers.js";
 const REMOVED_OPTION = "--default-authentication-plugin=mysql_native_password";
 const SUBDIRECTORY = { PGDATA: "/var/lib/postgresql/data/18/pg" };
 const optionFile = (group: string, line: string) => `printf '[${group}]\\n${line}\\n' > /etc/mysql/conf.d/a.cnf`;
+const postgresConfig = (text: string) => ({
+  before: `cat > /tmp/pg.conf <<'EOF'\n${text}\nEOF\nexec docker-entrypoint.sh postgres -c config_file=/tmp/pg.conf`,
+});
 const MAKE_DIRECTORY_OLD = `sed -i 's/,"enforcesStartupRules":true//' \${PGDATA:-/var/lib/mysql}/mockube.json`;
 
 describe("startup rules", () => {
@@ -16,6 +19,8 @@ describe("startup rules", () => {
     ["mariadb:11", "mysqld", { before: "exec docker-entrypoint.sh mysqld" }],
     ["postgres:16", '"root" execution', { before: "exec postgres" }],
     ["postgres:16", "could not change permissions", { uid: 1000 }],
+    ["postgres:16", 'line 2, near token """', postgresConfig(`# a comment\nlog_statement = "ddl"`)],
+    ["postgres:16", "line 1, near end of line", postgresConfig("max_connections =")],
   ])("%s with %s", (image, message, mistake) => {
     it("fails on a new volume", async () => {
       const { container, log } = await databases().server(image, mistake);
@@ -42,6 +47,7 @@ describe("startup rules", () => {
     ["mysql:8.4", { before: optionFile("mariadb", "query_cache_size=0") }],
     ["mariadb:10.11", { before: "exec docker-entrypoint.sh mysqld --query-cache-size=0" }],
     ["postgres:16", { uid: 1000, env: SUBDIRECTORY }],
+    ["postgres:16", postgresConfig("listen_addresses '*' # all\r\nwork_mem=4MB\nauto.x = 'it''s #1'\ncost = -1.5e3")],
     ["postgres:16-alpine", { uid: 70, path: "/unused" }],
   ])("let %s start with a configuration that the real image accepts (case %#)", async (image, options) => {
     const { sql } = await databases().server(image, options);
