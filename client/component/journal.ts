@@ -41,6 +41,8 @@ export interface DecisionStatement {
   readonly fix?: Phrase;
   /** The root cause as a sentence, if `because` gives only its symptom. */
   readonly cause?: Phrase;
+  /** Set if the component waits for another one, whose own statement about the object then replaces this one. */
+  readonly isFallback?: true;
   /** The container or volume of a pod that the statement describes. */
   readonly container?: string;
   readonly volume?: string;
@@ -232,6 +234,11 @@ export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal
       sources.push(source);
       return () => void sources.splice(sources.indexOf(source), 1);
     },
-    decisionsAbout: (object) => sources.flatMap((source) => [...source(object)]),
+    decisionsAbout(object) {
+      const decisions = sources.flatMap((source) => [...source(object)]);
+      const isReplaced = ({ isFallback, about, by }: ControllerDecision): boolean =>
+        isFallback === true && decisions.some((other) => other.by !== by && isSameObject(other.about, about));
+      return decisions.filter((decision) => !isReplaced(decision));
+    },
   };
 }

@@ -39,6 +39,7 @@ export const explainProvisionerWait = (claim: PersistentVolumeClaim, provisioner
   rule: say`the provisioner of its class creates volumes`,
   unblocks: say`it provisions one, or you create a matching volume`,
   fix: say`if the claim stays Pending, run the provisioner ${provisioner}, or create a matching PersistentVolume`,
+  isFallback: true,
 });
 
 /** Explains a claim whose data source needs a volume populator. */

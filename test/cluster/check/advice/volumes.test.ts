@@ -59,6 +59,14 @@ function setOfClass(storageClassName: string) {
 
 const FAILURES: Failure[] = [
   {
+    name: "an access mode that the provisioner refuses",
+    options: { environment: "kind" },
+    breakWith: [apply(claim({ accessModes: ["ReadOnlyMany"] }), deployment(MOUNT, USES_CLAIM))],
+    object: "deployment/shop",
+    cause: /NodePath only supports ReadWriteOnce/,
+    follow: [says("correct what the message names in the claim"), remove("pvc/data"), apply(claim())],
+  },
+  {
     name: "a volume on a lost node",
     options: { nodes: 2 },
     breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
