@@ -481,6 +481,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "볼륨 {0}을(를) 마운트하는 컨테이너가 없어 클레임에 아무것도 저장되지 않습니다",
   "add {0} to the volumeMounts of the container that writes the data (volumeDevices for a block volume); this replaces the pods, so first copy the files that you need":
     "데이터를 쓰는 컨테이너의 volumeMounts(블록 볼륨은 volumeDevices)에 {0}을(를) 추가하세요. 파드가 교체되므로 필요한 파일을 먼저 복사하세요",
+  "the claim template {0} replaces the volume of that name, so nothing is stored on claim {1}":
+    "클레임 템플릿 {0}이(가) 같은 이름의 볼륨을 대체하므로 클레임 {1}에 아무것도 저장되지 않습니다",
+  "remove the volume. Or, to use claim {0}, create the StatefulSet again without the template; the data in its own claims is not copied":
+    "볼륨을 제거하세요. 클레임 {0}을(를) 사용하려면 템플릿 없이 StatefulSet을 다시 만드세요. 기존 클레임의 데이터는 복사되지 않습니다",
   "no container mounts the volume {0}, so none can read its files":
     "볼륨 {0}을(를) 마운트하는 컨테이너가 없어 파일을 읽을 수 없습니다",
   "add {0} to the volumeMounts of a container, or remove the volume":

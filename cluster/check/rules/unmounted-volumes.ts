@@ -1,12 +1,13 @@
 /** Reports volumes that no container uses. Such a claim binds and stays empty, while the data is lost with the pod. */
 import { isKind } from "../../../api/kinds/conventions.js";
+import { PERSISTENT_VOLUME_CLAIMS } from "../../../client/api.js";
 import { say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { podSpecField, templateOf } from "../workloads.js";
 
-export const checkUnmountedVolumes: CheckRule = (_context, subject) => {
+export const checkUnmountedVolumes: CheckRule = ({ informers }, subject) => {
   const { ref, object } = subject;
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
@@ -36,13 +37,22 @@ export const checkUnmountedVolumes: CheckRule = (_context, subject) => {
   }
   // A claim template replaces a volume of the same name.
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
+  const replaced: RawFinding[] = [];
   for (const { metadata } of templates) {
     const name = metadata?.name ?? "";
+    const claim = spec.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName;
+    // Many manifests have such a volume only as a placeholder, with a claim that does not exist.
+    if (claim && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(ref.namespace ?? "", claim))
+      replaced.push({
+        ...unmountedClaim(name, podSpecField(ref, `volumes[${name}]`)),
+        message: say`the claim template ${name} replaces the volume of that name, so nothing is stored on claim ${claim}`,
+        fix: say`remove the volume. Or, to use claim ${claim}, create the StatefulSet again without the template; the data in its own claims is not copied`,
+      });
     findings.set(name, unmountedClaim(name, `spec.volumeClaimTemplates[${name}]`));
   }
 
   for (const [{ volumeMounts = [], volumeDevices = [] }] of containersWithFields(spec)) {
     for (const { name } of [...volumeMounts, ...volumeDevices]) findings.delete(name);
   }
-  return [...findings.values()];
+  return [...findings.values(), ...replaced];
 };

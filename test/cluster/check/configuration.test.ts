@@ -36,6 +36,12 @@ describe("unmounted volumes", () => {
   it.each<[string, Manifest[], string[]]>([
     ["warns about a claim template", [statefulSet({ volumeMounts: [] })], ["spec.volumeClaimTemplates[data]"]],
     ["warns about a claim", [claim(), deployment({}, { volumes })], ["spec.template.spec.volumes[data]"]],
+    [
+      "warns about a claim that a claim template replaces",
+      [claim(), statefulSet(mount("data"), { volumes })],
+      ["spec.template.spec.volumes[data]"],
+    ],
+    ["accepts a replaced volume whose claim does not exist", [statefulSet(mount("data"), { volumes })], []],
     ["accepts a mount", [statefulSet(mount("data"))], []],
     ["accepts a device", [pod("app", { volumeDevices: [{ name: "data", devicePath: "/dev/x" }] }, { volumes })], []],
     [
