@@ -224,6 +224,7 @@ function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): st
     return lines;
   }
   if (!storedObject || problems.some(({ severity }) => severity === "error")) return [];
+  if (problems.length > 0 && !EXPLAINED_KINDS.has(object.kind)) return [];
   return [translate(describeIdleObject(object, storedObject))];
 }
 
@@ -234,7 +235,7 @@ function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string 
   // An error matters more than a wait that needs no fix, such as a CronJob's wait for its next run.
   const hasError = evidence.problems.some(({ severity }) => severity === "error");
   const lines =
-    hasError && !evidence.causes.some(({ fix }) => fix)
+    waitingLines.length === 0 || (hasError && !evidence.causes.some(({ fix }) => fix))
       ? [...problemLines, ...waitingLines]
       : [...waitingLines, ...problemLines.map((line) => `  ${line}`)];
   return [...lines, ...evidence.skippedNotes].join("\n");

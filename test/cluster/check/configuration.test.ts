@@ -263,7 +263,7 @@ describe("InvalidCorefile", () => {
       .toMatchObject([
         { code: "InvalidCorefile", object: { name: "coredns" }, message: expect.stringContaining("kubernets") },
       ]);
-    expect((await cluster.why("configmap/coredns", inSystem)).text).toContain("kubernets");
+    expect((await cluster.why("configmap/coredns", inSystem)).text).toMatch(/^warning: .*kubernets/);
     expect(await problems(cluster, "namespace=default")).toEqual([]);
 
     await setCorefile("kubernetes cluster.local");
