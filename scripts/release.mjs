@@ -26,6 +26,10 @@ const { values: options } = parseArgs({
     dist: { type: "string" },
   },
 });
+if (!existsSync(path.join(root, ".git"))) {
+  console.error("The packages can only be built in a Git clone, because they contain the files that Git tracks.");
+  process.exit(1);
+}
 const out = path.resolve(options.out);
 const git = (...args) =>
   execFileSync("git", args, { cwd: root, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();

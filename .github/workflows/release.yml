@@ -38,9 +38,10 @@ jobs:
       - name: Test the wheel in an empty project
         run: |
           cd "$(mktemp -d)"
-          cp "$GITHUB_WORKSPACE"/languages/python/example/{test_shop.py,shop.yaml} .
+          cp "$GITHUB_WORKSPACE"/languages/python/example/{pytest.ini,test_shop.py,shop.yaml} .
           python3 -m venv venv
-          venv/bin/pip install --quiet "$GITHUB_WORKSPACE"/packages/pytest_mockube-*.whl kubernetes
+          venv/bin/pip install --quiet "$GITHUB_WORKSPACE"/packages/pytest_mockube-*.whl \
+            --requirement "$GITHUB_WORKSPACE/languages/python/example/requirements.txt"
           venv/bin/pytest -q
       - uses: actions/upload-artifact@v4
         with:
