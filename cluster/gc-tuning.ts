@@ -4,7 +4,7 @@
  * - Compact the heap once the process is idle after heavy load. With 15,000 pods, resident memory falls from 320 MB to
  *   270 MB. Without this, V8 had released no memory after 45 s.
  * - Limit how far the heap grows between collections. In a benchmark with 310 MB of live objects, the heap peaks at
- *   650 MB instead of 1,300 MB. After 2,000 pods on Node 26, the process peaks at 250 MB instead of 325 MB.
+ *   650 MB instead of 1,300 MB. After 2,000 pods on Node 26, the process peaks at 265 MB instead of 330 MB.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
