@@ -121,7 +121,9 @@ describe.each([
   });
 
   it("resizes the terminal and interrupts the command on ^C", async () => {
-    const talk = await exec("stty size; sleep 3600", "stdin=1&stdout=1&tty=1");
+    // On a busy machine, the command can start before the size arrives.
+    const waitForSize = 'while [ "$(stty size)" = "24 80" ]; do sleep 0.01; done';
+    const talk = await exec(`${waitForSize}; stty size; sleep 3600`, "stdin=1&stdout=1&tty=1");
     talk.send("resize", '{"Width":132,"Height":43}\n');
     await pollUntil(
       () => talk.text("stdout"),
