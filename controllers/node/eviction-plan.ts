@@ -2,6 +2,10 @@ import type { Pod, Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { type Int64, secondsToMs } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
 
+/** Whether the pod has a toleration for each taint, however short. */
+export const toleratesAll = (pod: Pod, taints: readonly Taint[]): boolean =>
+  taints.every((taint) => pod.spec?.tolerations?.some((toleration) => tolerates(toleration, taint)));
+
 /**
  * How many milliseconds a pod tolerates the NoExecute taints, or undefined for forever. Source:
  * pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.

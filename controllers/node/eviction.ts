@@ -8,7 +8,7 @@ import { indexByNode } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
-import { getTolerationTime } from "./eviction-plan.js";
+import { getTolerationTime, toleratesAll } from "./eviction-plan.js";
 
 const NAME = "taint-eviction-controller";
 
@@ -57,13 +57,15 @@ class TaintEvictionSchedule {
     // Deleting a node neither schedules nor cancels an eviction.
     if (!node) return scheduled;
 
-    const tolerationMs = getTolerationTime(pod, noExecuteTaints(node));
+    const taints = noExecuteTaints(node);
+    const tolerationMs = getTolerationTime(pod, taints);
     if (tolerationMs === undefined) {
       this.cancel(key);
       return undefined;
     }
     if (scheduled) {
-      const mustEvictEarlier = tolerationMs === 0 && scheduled.dueAt > now;
+      // Even a toleration of 0 seconds keeps the scheduled time. Source: processPodOnNode.
+      const mustEvictEarlier = !toleratesAll(pod, taints) && scheduled.dueAt > now;
       if (!mustEvictEarlier) return scheduled;
       // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
       this.cancel(key);

@@ -6,7 +6,7 @@ import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { runMonitor } from "./monitor.js";
-import { missingEvictionTaint, planTaints } from "./plan.js";
+import { missingEvictionTaint, planTaints, withBetaLabels } from "./plan.js";
 
 export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
@@ -31,8 +31,8 @@ function withPlannedTaints(node: Node, now: string, mayEvict: boolean): Node | u
 }
 
 /**
- * Taints nodes according to their conditions, detects unresponsive nodes, and records Events when nodes are added or
- * removed. Source: pkg/controller/nodelifecycle.
+ * Taints nodes according to their conditions, maintains their beta labels, detects unresponsive nodes, and records
+ * Events when nodes are added or removed. Source: pkg/controller/nodelifecycle.
  */
 export const nodeLifecycleController: Controller = {
   name: "node-lifecycle-controller",
@@ -69,6 +69,7 @@ export const nodeLifecycleController: Controller = {
             .modify("", name, (current) => withPlannedTaints(current, now, mayEvict))
             .catch(ignoreErrors(isNotFound));
         }
+        if (withBetaLabels(node)) await client.modify("", name, withBetaLabels).catch(ignoreErrors(isNotFound));
 
         // An infinite delay means that evictions are paused. The monitor then requeues the node.
         return evictionDelayMs && Number.isFinite(evictionDelayMs) ? { requeueAfterMs: evictionDelayMs } : undefined;
@@ -76,7 +77,8 @@ export const nodeLifecycleController: Controller = {
     });
     const monitor = runMonitor(ctx, queue.add);
     const enqueue = (node: Node): void => {
-      if (missingEvictionTaint(node) || hasOutdatedTaints(node)) queue.add(node.metadata.name ?? "");
+      if (missingEvictionTaint(node) || hasOutdatedTaints(node) || withBetaLabels(node))
+        queue.add(node.metadata.name ?? "");
     };
 
     // `handle` immediately calls `add` for each existing node. In a resumed cluster, those nodes already have a

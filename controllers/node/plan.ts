@@ -75,3 +75,15 @@ export function planTaints(node: Node, now: string, mayEvict: boolean): Taint[] 
   const added = desired.filter((desiredTaint) => !taints.some((taint) => isSameTaint(desiredTaint, taint)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }
+
+/** The stable labels that also have a deprecated name, which starts with `beta.`. */
+const LABELS_WITH_BETA_NAME = ["kubernetes.io/os", "kubernetes.io/arch"];
+
+/** Copies the stable labels to their beta names. Returns undefined if nothing changes. Source: reconcileNodeLabels. */
+export function withBetaLabels(node: Node): Node | undefined {
+  const { labels = {} } = node.metadata;
+  const outdated = LABELS_WITH_BETA_NAME.filter((key) => key in labels && labels[`beta.${key}`] !== labels[key]);
+  if (outdated.length === 0) return undefined;
+  const betaLabels = Object.fromEntries(outdated.map((key) => [`beta.${key}`, labels[key]]));
+  return { ...node, metadata: { ...node.metadata, labels: { ...labels, ...betaLabels } } };
+}

@@ -49,6 +49,25 @@ describe("taint eviction", () => {
     expect(getTolerationTime(pod("p", ...tolerations), taints)).toBe(ms);
   });
 
+  it.each([
+    ["keeps a scheduled eviction for a new taint that is tolerated for 0 seconds", ["zero"], false],
+    ["evicts at once if another new taint is not tolerated at all", ["zero", "other"], true],
+  ])("%s", async (_, keys, isEvicted) => {
+    const cluster = new FakeControlPlane();
+    taintEvictionController.start(cluster.ctx);
+    await cluster.add(NODES, { metadata: { name: "n" }, spec: { taints: [taint] } });
+    const tolerate = (key: string, tolerationSeconds: number) => ({ key, operator: "Exists", tolerationSeconds });
+    await cluster.add(PODS, pod("p", tolerate("own", 900), tolerate("zero", 0)));
+    await cluster.advance(2_000);
+    const taints = [taint, ...keys.map((key) => ({ ...taint, key }))];
+    await cluster.ctx.client.resource(NODES).modify("", "n", (n) => ({ ...n, spec: { taints } }));
+    const isDeleting = (): boolean => Boolean(cluster.store(PODS).get("d", "p")?.metadata.deletionTimestamp);
+    await cluster.advance(897_000);
+    expect(isDeleting()).toBe(isEvicted);
+    await cluster.advance(1_000);
+    expect(isDeleting()).toBe(true);
+  });
+
   it("deletes pods when their toleration expires, cancels when the taint is removed, and emits Events", async () => {
     const cluster = new FakeControlPlane();
     taintEvictionController.start(cluster.ctx);

@@ -51,3 +51,22 @@ describe("node lifecycle taints", () => {
     ]);
   });
 });
+
+describe("node lifecycle labels", () => {
+  it("copies the OS and architecture labels to their beta names, and keeps a beta label without a source", async () => {
+    const cluster = new FakeControlPlane();
+    nodeLifecycleController.start(cluster.ctx);
+    const labelsOfNode = () => cluster.store(NODES).get("", "n")?.metadata.labels;
+    const labels = { "kubernetes.io/arch": "arm64", "beta.kubernetes.io/os": "linux" };
+    await cluster.add(NODES, { kind: "Node", metadata: { name: "n", labels }, spec: {} });
+    await cluster.settle();
+    expect(labelsOfNode()).toEqual({ ...labels, "beta.kubernetes.io/arch": "arm64" });
+
+    await cluster.ctx.client.resource(NODES).modify("", "n", (n) => ({
+      ...n,
+      metadata: { ...n.metadata, labels: { ...n.metadata.labels, "kubernetes.io/os": "windows" } },
+    }));
+    await cluster.settle();
+    expect(labelsOfNode()?.["beta.kubernetes.io/os"]).toBe("windows");
+  });
+});
