@@ -6,19 +6,22 @@
 import { compareQuantity } from "../../api/machinery/quantity.js";
 import {
   keyOf,
+  NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
   type PersistentVolumeClaim,
+  PODS,
   type Pod,
 } from "../../client/api.js";
-import type { Client } from "../../client/client.js";
+import { CHANGES_ONLY, type Client } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
+import { indexByNode } from "../../client/helpers/pod-util.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { atPace, type Pace } from "../pace.js";
-import { claimOf } from "./volumes.js";
+import { claimOf, claimsOf } from "./volumes.js";
 
 const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 /** How long a file system takes to grow. */
@@ -140,8 +143,8 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       }
     },
   });
-  const enqueue = (claim: PersistentVolumeClaim): void => {
-    if (pendingSizeOf(claim)) queue.add(keyOf(claim));
+  const enqueue = (claim: PersistentVolumeClaim | undefined): void => {
+    if (claim && pendingSizeOf(claim)) queue.add(keyOf(claim));
   };
   const unsubscribe = claims.handle({
     canWait: true,
@@ -149,6 +152,18 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     update: enqueue,
     delete: (claim) => void startedAt.delete(keyOf(claim)),
   });
+  // Nothing expands while a pod's Node is deleted, so catch up when it registers again.
+  const podsOn = indexByNode(ctx.informers.informer<Pod>(PODS));
+  const stopWatchingNodes = ctx.informers.informer(NODES).handle(
+    {
+      add({ metadata: { name: node = "" } }) {
+        for (const pod of podsOn(node)) {
+          for (const name of claimsOf(pod)) enqueue(claims.get(pod.metadata.namespace ?? "", name));
+        }
+      },
+    },
+    CHANGES_ONLY,
+  );
   return {
     startExpansionIfNeeded(pod, name) {
       const { namespace = "" } = pod.metadata;
@@ -158,6 +173,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     },
     stop() {
       unsubscribe();
+      stopWatchingNodes();
       queue.stop();
     },
   };

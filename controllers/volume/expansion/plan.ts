@@ -68,7 +68,10 @@ function chooseTargetSize(
   // The volume is already large enough, so only the node expansion or the status update remains.
   if (isWaitingForNode) return undefined;
   if (!state && lastAttemptedSize === undefined && isFileSystemPending(claim)) return undefined;
-  return sizeInProgress;
+  // The driver may have rounded a finished expansion up to the new request. external-resizer then repeats the finished
+  // one, which never brings the claim to its request.
+  const isFinished = quantityToNumber(sizeInProgress) <= quantityToNumber(claimCapacity(claim));
+  return isFinished ? requestedSize : sizeInProgress;
 }
 
 /** The size that the last resize attempt requested from the driver. */

@@ -115,6 +115,12 @@ describe("volume expansion planning", () => {
       resize("3Gi", false),
     ],
     ["does nothing with only a FileSystemResizePending condition", { ...grown, pending: true }, {}, { do: "nothing" }],
+    [
+      "moves on to a request that the driver had rounded the last one up to",
+      { asks: "5Gi", has: "5G", holds: "5Gi", allocated: "5G" },
+      {},
+      resize("5Gi", true),
+    ],
     ["resizes a claim whose PV already exceeds the request", { ...grown, holds: "4Gi" }, {}, resize("3Gi", true)],
   ])("%s", (_, state, memory, expected) =>
     expect(
@@ -397,6 +403,16 @@ describe("volume expansion end to end", () => {
     await grow("c", "1500Mi");
     expect(volumeOf("c").spec.capacity).toEqual({ storage: "2Gi" });
     expect(claimOf("c").status.capacity).toEqual({ storage: "1500Mi" });
+  });
+
+  it("finishes a request for the size that the driver had already rounded up to", async () => {
+    await make("c", "disk");
+    await run("p", "c");
+    await grow("c", "1500Mi");
+    await grow("c", "2Gi");
+    expect(claimOf("c").status.capacity).toEqual({ storage: "2Gi" });
+    expect(claimOf("c").status).not.toHaveProperty("conditions");
+    expect(volumeOf("c").metadata.annotations).not.toHaveProperty(["volume.alpha.kubernetes.io/pre-resize-capacity"]);
   });
 
   it.each([
