@@ -43,7 +43,14 @@ import { createAttachDetachController } from "../../controllers/volume/attachdet
 import { attributesClassProtectionController } from "../../controllers/volume/attributes-class/index.js";
 import type { VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { createVolumeController, driversOf, type Environment } from "../../controllers/volume/index.js";
+import { atPace, type Pace, type PacedDuration } from "../../kubelet/pace.js";
 import type { ServiceRanges } from "../../server/pipeline/resources/services.js";
+
+/**
+ * The longest time that volumes stay attached to a deleted node. At `brisk`, it ends before the pod garbage collector
+ * deletes the node's pods, so their replacements do not wait.
+ */
+const DELETED_NODE_LIMIT_MS: PacedDuration = { brisk: 30_000, real: Number.POSITIVE_INFINITY };
 
 /** The dependencies that the cluster provides to its controllers. */
 export interface ControllerDeps {
@@ -54,6 +61,8 @@ export interface ControllerDeps {
   readonly issueToken: TokenControllerOptions["issueToken"];
   readonly volumesDir: string;
   readonly environment: Environment;
+  /** Default: `instant`. */
+  readonly pace?: Pace;
   /** Absent if nodes are not simulated. */
   readonly kubelet?: Controller;
   /** Deletes a namespace's objects on aggregated API servers. */
@@ -137,6 +146,7 @@ export function createControllers({
   issueToken,
   volumesDir,
   environment,
+  pace = "instant",
   kubelet,
   deleteAggregatedObjects,
   fetchAggregatedApi,
@@ -159,7 +169,7 @@ export function createControllers({
     podGCController,
     schedulerController,
     createVolumeController({ volumesDir, environment, drivers, served }),
-    createAttachDetachController(drivers),
+    createAttachDetachController(drivers, atPace(DELETED_NODE_LIMIT_MS, pace)),
     attributesClassProtectionController,
     serviceCIDRController,
     endpointSliceController,

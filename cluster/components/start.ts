@@ -92,6 +92,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     issueToken: tokens.issueForSecret,
     volumesDir,
     environment,
+    pace: config.options.pace,
     kubelet: pods?.kubelet,
     deleteAggregatedObjects: (namespace) => server.aggregator.deleteNamespaceContent(namespace),
     fetchAggregatedApi: (request) => server.aggregator.read(request),

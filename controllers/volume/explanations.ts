@@ -1,5 +1,6 @@
 /** Explains to `mockube why` what claims and volumes are waiting for. Pure. */
 
+import type { VolumeAttachment } from "../../client/api.js";
 import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -266,3 +267,20 @@ export const explainAttachFailure = (volume: string, node: string, error: string
   because: verbatim(error),
   unblocks: say`the cause is fixed; it is retried with backoff`,
 });
+
+/** Explains that a volume stays attached to a deleted node. `detachAt` (ms) is Infinity while a pod there needs it. */
+export function explainDeletedNodeWait(
+  volume: string,
+  { metadata: { name = "" }, spec: { nodeName } }: VolumeAttachment,
+  detachAt: number,
+): DecisionStatement {
+  const isTimed = Number.isFinite(detachAt);
+  return {
+    about: volumeRef(volume),
+    state: say`is still attached to node ${nodeName}, which was deleted`,
+    because: say`the node has not confirmed the unmount`,
+    ...(isTimed && { next: { what: say`forced detach`, at: detachAt } }),
+    unblocks: isTimed ? say`the detach is forced` : say`its pods on that node have been gone for six minutes`,
+    fix: say`wait, or ${say`force the detach, which can corrupt data unless the node is really off: ${command("kubectl", "delete", "volumeattachment", name)}`}`,
+  };
+}

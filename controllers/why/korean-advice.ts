@@ -186,6 +186,7 @@ export const KOREAN_ADVICE: Readonly<Record<string, string>> = {
   "give each pod its own claim, run the pods on one node, or use a ReadWriteMany volume":
     "파드마다 별도의 클레임을 쓰거나, 파드를 한 노드에서 실행하거나, ReadWriteMany 볼륨을 사용하세요",
   "stop the old pod before the new one starts: {0}": "새 파드가 시작되기 전에 이전 파드가 중지되게 하세요: {0}",
+  "wait, or {0}": "기다리거나 {0}",
   "force the detach, which can corrupt data unless the node is really off: {0}":
     "강제로 분리하세요 (노드가 실제로 꺼져 있지 않으면 데이터가 손상될 수 있습니다): {0}",
 

@@ -439,6 +439,11 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "claim {0}/{1} is bound to it": "클레임 {0}/{1}이(가) 바인딩되어 있습니다",
   "the claim is deleted": "클레임을 삭제하면",
   "is not attached to {0}": "{0}에 연결되지 않았습니다",
+  "is still attached to node {0}, which was deleted": "삭제된 노드 {0}에 아직 연결되어 있습니다",
+  "the node has not confirmed the unmount": "노드가 마운트 해제를 확인해 주지 않았습니다",
+  "forced detach": "강제 분리",
+  "the detach is forced": "강제로 분리되면",
+  "its pods on that node have been gone for six minutes": "그 노드의 파드가 사라지고 6분이 지나면",
   "its volume exists, and has no claimRef to another claim": "볼륨이 있고 그 claimRef가 다른 클레임을 가리키지 않으면",
   "volume {0} is expanded, but its file system grows only while a pod mounts it":
     "볼륨 {0}은(는) 확장되었지만, 파일 시스템은 파드가 마운트해야 커집니다",

@@ -101,7 +101,8 @@ const affectsDetaching = (node: Node, old: Node): boolean =>
 /** Queues the volumes that a change to a pod, node or claim affects. Returns the functions that stop watching. */
 function watchVolumeUsers(
   { pods, nodes, claims, attachments }: AttachInformers,
-  volumeQueue: WorkQueue,
+  { volumeQueue, nodeQueue }: AttachDetachQueues,
+  controller: AttachDetach,
 ): (() => void)[] {
   const podsOn = indexByNode(pods);
   const enqueueForPod = (pod: Pod): void => {
@@ -138,6 +139,9 @@ function watchVolumeUsers(
     nodes.handle(
       {
         add(node) {
+          // A node that registers again has lost its `volumesAttached`. Source: nodeAdd.
+          const name = node.metadata.name ?? "";
+          if (attachments.byIndex(BY_NODE, name).length > 0) nodeQueue.add(name);
           enqueueAttachedTo(node);
           if (isControllerAttached(node)) enqueueForPodsOn(node);
         },
@@ -145,7 +149,10 @@ function watchVolumeUsers(
           if (isControllerAttached(node) !== isControllerAttached(old)) enqueueForPodsOn(node);
           if (affectsDetaching(node, old)) enqueueAttachedTo(node);
         },
-        delete: enqueueAttachedTo,
+        delete(node) {
+          controller.onNodeDeleted(node);
+          enqueueAttachedTo(node);
+        },
       },
       CHANGES_ONLY,
     ),
@@ -207,12 +214,18 @@ function watchStorageObjects(
   ];
 }
 
-/** The attach/detach controller of kube-controller-manager, and the drivers' external attachers. */
-export const createAttachDetachController = (installedDrivers: VolumeDriverLookup): Controller => ({
+/**
+ * The attach/detach controller of kube-controller-manager, and the drivers' external attachers. Volumes stay attached
+ * to a node for at most `deletedNodeLimitMs` after its deletion.
+ */
+export const createAttachDetachController = (
+  installedDrivers: VolumeDriverLookup,
+  deletedNodeLimitMs: number,
+): Controller => ({
   name: "attachdetach",
   start(ctx) {
     const informers = createIndexedInformers(ctx);
-    const controller = new AttachDetach(ctx, informers);
+    const controller = new AttachDetach(ctx, informers, deletedNodeLimitMs);
     const attacher = new ExternalAttacher(ctx, informers, installedDrivers);
     const queues = createQueues(ctx, controller, attacher);
     const { volumeQueue, nodeQueue, attachQueue, volumeFinalizerQueue } = queues;
@@ -227,7 +240,10 @@ export const createAttachDetachController = (installedDrivers: VolumeDriverLooku
     });
     const cleanups = [
       stopExplaining,
-      ...watchVolumeUsers(informers, volumeQueue),
+      ctx.journal.registerSource("attachdetach-controller", ({ kind, name }) =>
+        kind === "PersistentVolume" ? controller.explainDeletedNodes(name) : [],
+      ),
+      ...watchVolumeUsers(informers, queues, controller),
       ...watchStorageObjects(informers, queues, controller),
     ];
     return toRunningController(

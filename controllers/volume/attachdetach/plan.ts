@@ -16,6 +16,7 @@ export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
 const ATTACH_TIMEOUT_MS = 2 * 60_000;
 const FIRST_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 2 * 60_000 + 2_000;
+const NEVER = Number.POSITIVE_INFINITY;
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 /** The name of the VolumeAttachment of a volume to a node. */
@@ -37,9 +38,17 @@ export function allowsMultiAttach({ spec: { accessModes = [] } }: PersistentVolu
   return accessModes.length === 0 || accessModes.some((mode) => mode === "ReadWriteMany" || mode === "ReadOnlyMany");
 }
 
-/** Whether the node's status lists the volume as in use; false for a node that is gone. */
+/** Whether the node's status lists the volume as in use; false for an unknown node. */
 const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean =>
   node?.status?.volumesInUse?.includes(uniqueName) ?? false;
+
+/** A Node that was deleted while volumes were attached to it. */
+export interface DeletedNode {
+  /** Its `volumesInUse` still count, because nothing has confirmed an unmount. Source: nodeDelete. */
+  readonly lastSeen: Node;
+  /** The time (ms) at which its volumes are detached at the latest. Upstream has no such limit. */
+  readonly detachBy: number;
+}
 
 export interface AttachPlanInput {
   readonly features: Features;
@@ -50,6 +59,7 @@ export interface AttachPlanInput {
   /** The volume's attachments that this controller made. */
   readonly attachments: readonly VolumeAttachment[];
   node(name: string): Node | undefined;
+  deletedNode(name: string): DeletedNode | undefined;
   /** The time (ms) at which the last pod stopped needing the attachment. */
   unneededSince(attachment: VolumeAttachment): number;
   readonly now: number;
@@ -95,26 +105,29 @@ function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly 
   return `${prefix} for volume "${volume.metadata.name}" ${describeVolumeUsers(pod, users, features)}`;
 }
 
-/**
- * Milliseconds until an unneeded attachment may be deleted. Undefined if a Ready node still uses the volume, in which
- * case there is no timeout.
- */
-function detachDelay(attachment: VolumeAttachment, input: AttachPlanInput): number | undefined {
-  const node = input.node(attachment.spec.nodeName);
-  if (!isInUse(node, input.attachable)) return 0;
+/** Milliseconds until an unneeded attachment may be deleted. A Ready node that still uses the volume has no timeout. */
+function unmountDelay(attachment: VolumeAttachment, input: AttachPlanInput): number {
+  const { nodeName } = attachment.spec;
+  const node = input.node(nodeName);
+  if (!isInUse(node ?? input.deletedNode(nodeName)?.lastSeen, input.attachable)) return 0;
   if (node?.spec.taints?.some((taint) => taint.key === OUT_OF_SERVICE)) return 0;
-  if (node && isNodeReady(node)) return undefined;
-  return Math.max(0, input.unneededSince(attachment) + MAX_WAIT_FOR_UNMOUNT_MS - input.now);
+  if (node && isNodeReady(node)) return NEVER;
+  return input.unneededSince(attachment) + MAX_WAIT_FOR_UNMOUNT_MS - input.now;
+}
+
+/** Milliseconds until an attachment may be deleted. Infinity if only a change to an object can end the wait. */
+export function detachDelay(attachment: VolumeAttachment, isNeeded: boolean, input: AttachPlanInput): number {
+  const { nodeName } = attachment.spec;
+  const delayMs = isNeeded ? NEVER : unmountDelay(attachment, input);
+  const limitMs = (input.deletedNode(nodeName)?.detachBy ?? NEVER) - input.now;
+  return Math.max(0, Math.min(delayMs, limitMs));
 }
 
 const byAge = (a: Pod, b: Pod): number =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
   keyOf(a).localeCompare(keyOf(b));
 
-/**
- * Selects the attachments that no pod needs and that may be deleted now. `retryAfterMs` is the delay until the next one
- * may be deleted.
- */
+/** Selects the attachments that may be deleted now. `retryAfterMs` is the delay until the next one may be deleted. */
 function planDetachments(
   input: AttachPlanInput,
   podsByNode: ReadonlyMap<string, Pod[]>,
@@ -122,10 +135,10 @@ function planDetachments(
   const detach: VolumeAttachment[] = [];
   let retryAfterMs: number | undefined;
   for (const attachment of input.attachments) {
-    if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
-    const delayMs = detachDelay(attachment, input);
+    if (attachment.metadata.deletionTimestamp) continue;
+    const delayMs = detachDelay(attachment, podsByNode.has(attachment.spec.nodeName), input);
     if (delayMs === 0) detach.push(attachment);
-    else if (delayMs !== undefined) retryAfterMs = Math.min(retryAfterMs ?? delayMs, delayMs);
+    else if (delayMs !== NEVER) retryAfterMs = Math.min(retryAfterMs ?? delayMs, delayMs);
   }
   return { detach, retryAfterMs };
 }

@@ -1,6 +1,7 @@
 /** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/component/context.js";
+import type { DecisionStatement } from "../../../client/component/journal.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import { parseTime } from "../../../client/helpers/time.js";
@@ -12,6 +13,7 @@ import {
   PODS_BY_CLAIM,
   type Pod,
 } from "../api.js";
+import { explainDeletedNodeWait } from "../explanations.js";
 import {
   type AttachableVolume,
   BY_NODE,
@@ -26,8 +28,12 @@ import {
 } from "./api.js";
 import {
   type AttachPlan,
+  type AttachPlanInput,
+  allowsMultiAttach,
   attachmentName,
   attemptDeadline,
+  type DeletedNode,
+  detachDelay,
   needsVolumes,
   planAttachments,
   planVolumesAttached,
@@ -85,18 +91,37 @@ export class AttachDetach {
   private readonly reportedErrors = new Map<string, string>();
   /** For each attachment, the number of attempts that have timed out. */
   private readonly timedOutAttempts = new Map<string, number>();
+  /** As upstream, this is kept only in memory: after a restart, nothing says that their volumes were in use. */
+  private readonly deletedNodes = new Map<string, DeletedNode>();
 
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: AttachInformers,
+    private readonly deletedNodeLimitMs: number,
   ) {
     this.client = controllerClient(ctx.client, "attachdetach-controller");
     this.recorder = ctx.recorder("attachdetach-controller");
   }
 
+  /** Remembers a deleted node until its volumes are detached, or it registers again. */
+  onNodeDeleted(node: Node): void {
+    if (this.informers.attachments.byIndex(BY_NODE, nameOf(node)).length === 0) return;
+    this.deletedNodes.set(nameOf(node), { lastSeen: node, detachBy: this.ctx.clock.now() + this.deletedNodeLimitMs });
+  }
+
+  private findDeletedNode(name: string): DeletedNode | undefined {
+    return this.informers.nodes.get("", name) ? undefined : this.deletedNodes.get(name);
+  }
+
+  /** A pod on a deleted node keeps an existing attachment, but gets no new one, which no driver could carry out. */
+  private attachesTo(nodeName: string, csiVolume: AttachableVolume): boolean {
+    if (!this.findDeletedNode(nodeName)) return isControllerAttached(this.informers.nodes.get("", nodeName));
+    return this.informers.attachments.get("", attachmentName(csiVolume, nodeName)) !== undefined;
+  }
+
   /**
-   * Pods that need the volume, on nodes with controller-managed attachment. Only a claim that is bound to this volume
-   * counts. Source: util.go getPVCFromPVCExtractPV.
+   * Pods that need the volume, on any node. Only a claim that is bound to this volume counts. Source: util.go
+   * getPVCFromPVCExtractPV.
    */
   private findPodsUsing(volume: PersistentVolume): Pod[] {
     const ref = volume.spec.claimRef;
@@ -105,11 +130,7 @@ export class AttachDetach {
     const isBoundToVolume =
       claim.metadata.uid === ref.uid && claim.spec.volumeName === nameOf(volume) && claim.status?.phase === "Bound";
     if (!isBoundToVolume) return [];
-    return this.informers.pods
-      .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
-      .filter(
-        (pod) => needsVolumes(pod) && isControllerAttached(this.informers.nodes.get("", pod.spec.nodeName ?? "")),
-      );
+    return this.informers.pods.byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`).filter(needsVolumes);
   }
 
   private recordEvent(pod: Pod, type: "Normal" | "Warning", reason: string, text: string): void {
@@ -129,16 +150,49 @@ export class AttachDetach {
     // removed.
     if (requiresAttachment) {
       for (const volume of sameDiskVolumes) {
-        for (const pod of this.findPodsUsing(volume)) volumeByPod.set(pod, volume);
+        const pods = this.findPodsUsing(volume).filter((pod) => this.attachesTo(pod.spec.nodeName ?? "", csiVolume));
+        for (const pod of pods) volumeByPod.set(pod, volume);
       }
     }
     return { managedAttachments, volumeByPod };
   }
 
+  private planInput(
+    disk: Pick<AttachPlanInput, "volume" | "attachable" | "pods" | "attachments">,
+    now: number,
+  ): AttachPlanInput {
+    return {
+      ...disk,
+      features: this.ctx.release.features,
+      node: (name) => this.informers.nodes.get("", name),
+      deletedNode: (name) => this.findDeletedNode(name),
+      unneededSince: (attachment) => this.unneededSinceByAttachment.get(nameOf(attachment)) ?? now,
+      now,
+    };
+  }
+
+  /** Explains why the named volume is still attached to deleted nodes. */
+  explainDeletedNodes(name: string): DecisionStatement[] {
+    const volume = this.informers.volumes.get("", name);
+    const attachable = volume && translateToCsi(volume);
+    if (!volume || !attachable || this.deletedNodes.size === 0) return [];
+    // An attachment of a shared volume keeps no pod waiting, only the volume's deletion.
+    if (allowsMultiAttach(volume) && volume.status?.phase === "Bound") return [];
+
+    const { managedAttachments: attachments, volumeByPod } = this.findDiskUsage(volume, attachable);
+    const pods = [...volumeByPod.keys()];
+    const input = this.planInput({ volume, attachable, pods, attachments }, this.ctx.clock.now());
+    return attachments
+      .filter(({ spec, metadata }) => this.findDeletedNode(spec.nodeName) && !metadata.deletionTimestamp)
+      .map((attachment) => {
+        const delayMs = detachDelay(attachment, hasPodOnNode(pods, attachment.spec.nodeName), input);
+        return explainDeletedNodeWait(name, attachment, input.now + delayMs);
+      });
+  }
+
   /** Syncs the named volume together with all volumes that share its handle. */
   async syncVolume(name: string): Promise<ReconcileResult> {
-    const { volumes, nodes } = this.informers;
-    const syncedVolume = volumes.get("", name);
+    const syncedVolume = this.informers.volumes.get("", name);
     const csiVolume = syncedVolume && translateToCsi(syncedVolume);
     if (!syncedVolume || !csiVolume) return undefined;
 
@@ -163,16 +217,9 @@ export class AttachDetach {
     );
 
     this.trackUnneededAttachments(managedAttachments, pods, now);
-    const plan = planAttachments({
-      features: this.ctx.release.features,
-      volume: volumeToAttach,
-      attachable: csiVolume,
-      pods,
-      attachments: managedAttachments,
-      node: (nodeName) => nodes.get("", nodeName),
-      unneededSince: (attachment) => this.unneededSinceByAttachment.get(nameOf(attachment)) ?? now,
-      now,
-    });
+    const plan = planAttachments(
+      this.planInput({ volume: volumeToAttach, attachable: csiVolume, pods, attachments: managedAttachments }, now),
+    );
     for (const attachment of plan.detach) await this.detach(attachment, csiVolume);
     for (const node of plan.nodesToAttach) await this.attach(volumeUsedOnNode(node), csiVolume, node);
 
@@ -314,11 +361,15 @@ export class AttachDetach {
    */
   async syncNode(name: string): Promise<void> {
     const node = this.informers.nodes.get("", name);
+    // The volumes of a node that registers again have stayed attached, so they get no second Event.
+    const reported = (this.deletedNodes.get(name)?.lastSeen ?? node)?.status?.volumesAttached;
+    if (node || this.informers.attachments.byIndex(BY_NODE, name).length === 0) this.deletedNodes.delete(name);
+
     const attached = this.findAttachedVolumes(name);
     if (!node || !planVolumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
 
     for (const [uniqueName, volume] of attached) {
-      if (node.status?.volumesAttached?.some((listed) => listed.name === uniqueName)) continue;
+      if (reported?.some((listed) => listed.name === uniqueName)) continue;
       const podsOnNode = this.findPodsUsing(volume).filter((pod) => pod.spec.nodeName === name);
       const text = `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `;
       for (const pod of podsOnNode) this.recordEvent(pod, "Normal", "SuccessfulAttachVolume", text);

@@ -115,6 +115,14 @@ const FAILURES: Failure[] = [
     follow: [run("mockube node start")],
   },
   {
+    name: "Multi-Attach after the node was deleted",
+    options: { ...GKE, pace: "real" },
+    breakWith: [apply(statefulSet(MOUNT)), advance(20), removeNode, advance(10)],
+    object: SET,
+    cause: /is still attached to node \S+, which was deleted/,
+    follow: [says("can corrupt data"), run("kubectl delete volumeattachment")],
+  },
+  {
     name: "Multi-Attach in a rolling update",
     options: GKE,
     breakWith: [

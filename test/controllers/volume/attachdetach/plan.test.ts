@@ -44,6 +44,7 @@ const plan = (facts: Partial<AttachPlanInput>): AttachPlan =>
     pods: [],
     attachments: [],
     node: () => node(false),
+    deletedNode: () => undefined,
     unneededSince: () => 0,
     now: 0,
     ...facts,
