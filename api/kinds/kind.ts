@@ -338,6 +338,12 @@ export function groupOf(apiVersion = ""): string {
   return slash < 0 ? "" : apiVersion.slice(0, slash);
 }
 
+/**
+ * The names by which a reference, such as an owner reference or a scale target, can name a kind. Source: client-go's
+ * restmapper/discovery.go, which also maps each kind in lower case.
+ */
+export const referenceNamesOf = ({ kind }: { readonly kind: string }): string[] => [kind, kind.toLowerCase()];
+
 /** Returns the kind in its stored version, usually the kind itself. */
 export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
 

@@ -3,7 +3,7 @@
  * pkg/controller/podautoscaler/horizontal.go.
  */
 
-import { groupOf } from "../../api/kinds/kind.js";
+import { groupOf, referenceNamesOf } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
 import { METRICS_API_SERVICE_NAME } from "../../api/kinds/metrics/index.js";
 import type { Features } from "../../api/kinds/releases/types.js";
@@ -68,7 +68,9 @@ interface AutoscalerReconciler {
 async function fetchScale({ client, served }: AutoscalerDeps, hpa: Autoscaler): Promise<ResourceScale> {
   const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
   const group = groupOf(apiVersion);
-  const candidateResources = served.list().filter((resource) => resource.group === group && resource.kind === kind);
+  const candidateResources = served
+    .list()
+    .filter((resource) => resource.group === group && referenceNamesOf(resource).includes(kind));
   if (candidateResources.length === 0)
     throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
 
@@ -177,10 +179,9 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
 
-    const overlappingNames = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`);
     const owners = features.HPARewordedErrors
-      ? `more than one HPA (e.g. [${overlappingNames.slice(0, 2).join(" ")}])`
-      : `multiple HPAs: [${overlappingNames.join(" ")}]`;
+      ? `more than one HPA (e.g. [${overlapping.slice(0, 2).join(" ")}])`
+      : `multiple HPAs: [${overlapping.join(" ")}]`;
     return {
       reason: "AmbiguousSelector",
       message: `pods by selector ${text} are controlled by ${owners}`,

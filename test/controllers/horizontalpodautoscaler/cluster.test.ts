@@ -77,6 +77,15 @@ describe("HPA controller without metrics", () => {
     expect(await events("unknown")).toEqual(['FailedGetScale no matches for kind "Gadget" in group "apps"']);
   });
 
+  it("accepts a target's kind in lower case, but in no other spelling", async () => {
+    await at("apps", "v1", "deployments").create("kube-public", deployment("lower", 1));
+    await autoscalers().create("kube-public", autoscaler("lower", "lower", "deployment"));
+    await autoscalers().create("default", autoscaler("upper", "d", "DEPLOYMENT"));
+    await pass(15_000);
+    expect((await at("apps", "v1", "deployments").get("kube-public", "lower")).spec.replicas).toBe(2);
+    expect(await events("upper")).toEqual(['FailedGetScale no matches for kind "DEPLOYMENT" in group "apps"']);
+  });
+
   it("reports AmbiguousSelector until a second HPA for the same pods is deleted", async () => {
     await autoscalers().create("default", autoscaler("rival", "d"));
     await pass(15_000);
@@ -87,7 +96,7 @@ describe("HPA controller without metrics", () => {
       ).reason;
     expect(await reason()).toBe("AmbiguousSelector");
     expect(await events("rival")).toContain(
-      "AmbiguousSelector pods by selector app=d are controlled by multiple HPAs: [{h default} {rival default}]",
+      "AmbiguousSelector pods by selector app=d are controlled by multiple HPAs: [default/h default/rival]",
     );
     await autoscalers().delete("default", "rival");
     await pass(15_000);
