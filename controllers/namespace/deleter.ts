@@ -6,7 +6,7 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Namespace } from "../../api/kinds/schema/api/core.v1.js";
 import { NAMESPACES } from "../../client/api.js";
-import type { Client, Informer } from "../../client/client.js";
+import type { Client } from "../../client/client.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
@@ -37,6 +37,11 @@ function addFinalizerCounts(counts: Map<string, number>, objects: readonly ApiOb
   }
 }
 
+/** A background deletion changes a terminating object only by removing the garbage collector's finalizers. */
+const needsDeletion = ({ metadata }: ApiObject): boolean =>
+  !metadata.deletionTimestamp ||
+  metadata.finalizers?.some((name) => name === "orphan" || name === "foregroundDeletion") === true;
+
 export function createResourcesDeleter(ctx: ControllerContext, client: Client): ResourcesDeleter {
   const notes = ctx.journal.createNotes("namespace-controller", "Namespace");
 
@@ -61,28 +66,19 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, withConditions, "status");
   };
 
-  /** Deletes the objects of one resource, and returns what is left. */
-  const deleteAllOf = async (
-    resource: ServedResource,
-    namespace: string,
-  ): Promise<{ remainingObjects: readonly ApiObject[]; errors: string[] }> => {
-    const informer: Informer = ctx.informers.informer(resource);
-    const errors: string[] = [];
-    await Promise.all(
-      informer
-        .list(namespace)
-        .filter((object) => !object.metadata.deletionTimestamp)
-        .map(async (object) => {
-          try {
-            await client
-              .resource(resource)
-              .delete(namespace, object.metadata.name ?? "", { propagationPolicy: "Background" });
-          } catch (error) {
-            if (!isNotFound(error) && !isConflict(error)) errors.push(errorMessage(error));
-          }
-        }),
-    );
-    return { remainingObjects: informer.list(namespace), errors };
+  /** Deletes the objects of one resource. Returns the error of the first one that cannot be deleted. */
+  const deleteAllOf = async (resource: ServedResource, namespace: string): Promise<string | undefined> => {
+    const deleteObject = ({ metadata }: ApiObject): Promise<string | undefined> =>
+      client
+        .resource(resource)
+        .delete(namespace, metadata.name ?? "", { propagationPolicy: "Background" })
+        .then(
+          () => undefined,
+          (error) => (isNotFound(error) || isConflict(error) ? undefined : errorMessage(error)),
+        );
+    const objects = ctx.informers.informer(resource).list(namespace);
+    const errors = await Promise.all(objects.filter(needsDeletion).map(deleteObject));
+    return errors.find((error) => error !== undefined);
   };
 
   const deleteContents = async (resources: readonly ServedResource[], namespace: string): Promise<RemainingContent> => {
@@ -92,8 +88,10 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     const examples: NamedObject[] = [];
     await Promise.all(
       resources.map(async (resource) => {
-        const { remainingObjects, errors: resourceErrors } = await deleteAllOf(resource, namespace);
-        errors.push(...resourceErrors);
+        // Upstream sends one deletecollection request for each resource, and counts its objects only if that succeeds.
+        const error = await deleteAllOf(resource, namespace);
+        if (error !== undefined) errors.push(error);
+        const remainingObjects = error === undefined ? ctx.informers.informer(resource).list(namespace) : [];
         if (remainingObjects.length > 0)
           remaining.set(`${resource.resource}.${resource.group}`, remainingObjects.length);
         for (const object of remainingObjects.slice(0, MAX_NAMES_SHOWN))

@@ -114,17 +114,14 @@ function start(
       );
       const content = await deleter.deleteContents([podResource], name);
       // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
-      // in the conditions.
+      // in the conditions. Pods whose deletion is refused do not count as remaining.
       if (content.remaining.size > 0) {
-        await deleter.reportRemaining(namespace, { ...NO_CONTENT, errors: content.errors });
+        await deleter.reportRemaining(namespace, NO_CONTENT);
         return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE_SECONDS) };
       }
     }
 
-    const local = await deleter.deleteContents(
-      namespaced.filter((resource) => !isPods(resource)),
-      name,
-    );
+    const local = await deleter.deleteContents(namespaced, name);
     const aggregated = await deleteAggregatedObjects?.(name);
     const content = aggregated ? mergeContent(local, aggregated) : local;
     await deleter.reportRemaining(namespace, content);
