@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { KubeConfig } from "@kubernetes/client-node";
 
-export async function connect(kubeconfig) {
+export async function connect(kubeconfig, patchType = "application/strategic-merge-patch+json") {
   const config = new KubeConfig();
   config.loadFromFile(kubeconfig);
   const { server } = config.getCurrentCluster();
@@ -16,7 +16,7 @@ export async function connect(kubeconfig) {
   options.agent = new transport.Agent({ keepAlive: true });
 
   function open(method, path, body) {
-    const type = method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json";
+    const type = method === "PATCH" ? patchType : "application/json";
     const payload = body ? JSON.stringify(body) : "";
     const headers = { ...options.headers, "content-type": type, "content-length": Buffer.byteLength(payload) };
     return new Promise((resolve, reject) => {
