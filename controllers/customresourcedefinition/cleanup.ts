@@ -72,7 +72,8 @@ async function deleteAll(client: Client, ref: ResourceRef, items: readonly ApiOb
   for (const { metadata } of items) {
     if (metadata.deletionTimestamp) continue;
     try {
-      await resource.delete(metadata.namespace ?? "", metadata.name ?? "", { propagationPolicy: "Background" });
+      // Without a propagation policy, an orphan or foregroundDeletion finalizer of the object decides.
+      await resource.delete(metadata.namespace ?? "", metadata.name ?? "");
     } catch (error) {
       if (!isNotFound(error) && !isConflict(error)) errors.push(error);
     }

@@ -15,9 +15,17 @@ export function parseGraphKey(key: string): GraphKey {
   return { resource, namespace, name };
 }
 
+const referenceKey = ({ apiVersion, kind, name }: OwnerReference, namespace: string): string =>
+  `${apiVersion}|${kind}|${namespace}|${name}`;
+
 /** Maps each owner's UID to its dependents, even if the owner does not exist. */
 export class OwnerGraph {
   private readonly dependents = new Map<string, Map<string, GraphKey>>();
+  /**
+   * For each deleted owner that still has dependents, the references that were found to dangle. They still do when the
+   * owner's kind is no longer served. Source: absentOwnerCache.
+   */
+  private readonly danglingReferences = new Map<string, Set<string>>();
 
   link(graphKey: GraphKey, owners: readonly OwnerReference[] | undefined): void {
     const key = formatGraphKey(graphKey);
@@ -36,17 +44,19 @@ export class OwnerGraph {
     for (const { uid } of owners ?? []) {
       const dependents = this.dependents.get(uid);
       dependents?.delete(key);
-      if (dependents?.size === 0) this.dependents.delete(uid);
+      if (dependents?.size !== 0) continue;
+      this.dependents.delete(uid);
+      this.danglingReferences.delete(uid);
     }
   }
 
-  /** Lists the keys of all objects that have an owner reference. */
-  allDependents(): GraphKey[] {
-    const keys = new Map<string, GraphKey>();
-    for (const dependents of this.dependents.values()) {
-      for (const [key, graphKey] of dependents) keys.set(key, graphKey);
-    }
-    return [...keys.values()];
+  markDangling(ref: OwnerReference, namespace: string): void {
+    const references = this.danglingReferences.get(ref.uid) ?? new Set();
+    this.danglingReferences.set(ref.uid, references.add(referenceKey(ref, namespace)));
+  }
+
+  isDangling(ref: OwnerReference, namespace: string): boolean {
+    return this.danglingReferences.get(ref.uid)?.has(referenceKey(ref, namespace)) === true;
   }
 
   dependentsOf(uid: string | undefined): GraphKey[] {

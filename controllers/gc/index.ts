@@ -3,7 +3,7 @@
  * is queued when its owners change or disappear, or when it is being deleted with the orphan or foreground finalizer.
  * `planGarbageCollection` in plan.ts chooses an action, and this file performs it.
  */
-import { groupOf } from "../../api/kinds/kind.js";
+import { groupOf, referenceNamesOf } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
@@ -41,9 +41,14 @@ const USER = "system:serviceaccount:kube-system:generic-garbage-collector";
 const isIgnored = (resource: ResourceRef): boolean =>
   resource.resource === "events" && (resource.group === "" || resource.group === "events.k8s.io");
 
-/** These two functions give the same key, such as `apps/Deployment`, for a resource and for a reference to it. */
-const resourceKindKey = ({ group, kind }: WatchedResource["resource"]): string => `${group}/${kind}`;
+/** A reference's key, such as `apps/Deployment`, is one of the keys of the resource that it refers to. */
+const resourceKindKeys = (resource: WatchedResource["resource"]): string[] =>
+  referenceNamesOf(resource).map((kind) => `${resource.group}/${kind}`);
 const ownerKindKey = (ref: OwnerReference): string => `${groupOf(ref.apiVersion)}/${ref.kind}`;
+
+/** Returns the references to owners that `others` does not refer to. */
+const withoutOwners = (refs: readonly OwnerReference[], others: readonly OwnerReference[]): OwnerReference[] =>
+  refs.filter((ref) => !others.some(({ uid }) => uid === ref.uid));
 
 /** If the object is being deleted, returns the finalizer that the collector must remove. */
 function pendingFinalizer({ metadata }: ApiObject): string | undefined {
@@ -74,6 +79,11 @@ class GarbageCollector implements RunningController {
    * the served resources change.
    */
   private readonly dependentsOfUnservedOwners = new Set<string>();
+  /**
+   * The objects whose foreground deletion has begun, by UID. They stay here after their finalizer is removed, until they
+   * are gone. Source: graph.go deletingDependents.
+   */
+  private readonly foregroundDeletions = new Map<string | undefined, GraphKey>();
   private readonly queue;
   private readonly unsubscribe: (() => void) | undefined;
   private readonly stopExplaining: () => void;
@@ -104,33 +114,21 @@ class GarbageCollector implements RunningController {
   private onServedResourcesChange(): void {
     for (const key of this.dependentsOfUnservedOwners) this.queue.add(key);
     this.dependentsOfUnservedOwners.clear();
-
-    const addedMonitors = this.syncMonitors();
-    if (addedMonitors.length === 0) return;
-    // Owners of the newly served kinds can now be resolved.
-    const addedKinds = new Set(addedMonitors.map(({ resource }) => resourceKindKey(resource)));
-    for (const graphKey of this.graph.allDependents()) {
-      const refs = this.getObject(graphKey)?.metadata.ownerReferences;
-      if (refs?.some((ref) => addedKinds.has(ownerKindKey(ref)))) this.enqueue(graphKey);
-    }
+    this.syncMonitors();
   }
 
-  /**
-   * Stops the monitors of resources that are no longer served, and starts monitors for new resources. Returns the new
-   * monitors.
-   */
-  private syncMonitors(): ResourceMonitor[] {
+  /** Stops the monitors of resources that are no longer served, and starts monitors for new resources. */
+  private syncMonitors(): void {
     const wanted = this.resources.list().filter((resource) => !isIgnored(resource));
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
       const monitor: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
       this.monitors.set(groupResourceKey(resource), monitor);
-      this.monitorsByKind.set(resourceKindKey(resource), monitor);
+      for (const key of resourceKindKeys(resource)) this.monitorsByKind.set(key, monitor);
       return monitor;
     });
     // Add the handlers only after every monitor is registered. Otherwise an object could be processed before its
     // owner's kind has a monitor, and the owner would not be found.
     for (const monitor of added) this.startMonitor(monitor);
-    return added;
   }
 
   private startMonitor(monitor: ResourceMonitor): void {
@@ -147,7 +145,7 @@ class GarbageCollector implements RunningController {
     );
     monitor.stop = () => {
       removeHandler();
-      this.monitorsByKind.delete(resourceKindKey(monitor.resource));
+      for (const key of resourceKindKeys(monitor.resource)) this.monitorsByKind.delete(key);
     };
   }
 
@@ -182,8 +180,8 @@ class GarbageCollector implements RunningController {
 
   /** Looks up the owner of a dependent in `namespace`. `graphKey` is set only if the owner exists. */
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
-    const monitor = this.monitorsByKind.get(ownerKindKey(ref));
-    if (!monitor) return { owner: { kind: "unknown" } };
+    const monitor = this.findMonitor(ref);
+    if (!monitor) return { owner: { kind: this.graph.isDangling(ref, namespace) ? "absent" : "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
     if (monitor.resource.namespaced && !namespace) return { owner: { kind: "unknown" } };
@@ -196,49 +194,96 @@ class GarbageCollector implements RunningController {
     };
   }
 
+  /** Finds the monitor of an owner's kind, if the reference's apiVersion is served. Source: operations.go apiResource. */
+  private findMonitor(ref: OwnerReference): ResourceMonitor | undefined {
+    const monitor = this.monitorsByKind.get(ownerKindKey(ref));
+    return monitor && this.resources.serves?.(ref.apiVersion, monitor.resource.kind) !== false ? monitor : undefined;
+  }
+
   private onAdd(resource: string, object: ApiObject): void {
     const graphKey = this.graphKey(resource, object);
     const refs = object.metadata.ownerReferences;
     if (refs?.length) {
       this.graph.link(graphKey, refs);
-      // A new dependent of an owner in foreground deletion, such as a StatefulSet's recreated ControllerRevision,
-      // stays until another dependent is gone. Source: graph_builder.go addDependentToOwners.
-      const isOwnerGone = refs.some((ref) => this.resolveOwner(ref, graphKey.namespace).owner.kind === "absent");
-      if (isOwnerGone) this.enqueue(graphKey);
-      if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, refs);
+      this.checkNewReferences(graphKey, object, refs);
     }
-    if (pendingFinalizer(object)) this.enqueue(graphKey);
+    // After a restart or a restore, the object's dependents may be added later in this turn.
+    if (pendingFinalizer(object)) queueMicrotask(() => this.onFinalizationStart(graphKey));
   }
 
   private onUpdate(resource: string, object: ApiObject, old: ApiObject): void {
-    if (!sameReferences(object.metadata.ownerReferences, old.metadata.ownerReferences)) {
-      const graphKey = this.graphKey(resource, object);
-      this.graph.unlink(graphKey, old.metadata.ownerReferences);
-      this.graph.link(graphKey, object.metadata.ownerReferences);
-      if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, object.metadata.ownerReferences);
-      // A former owner may have been waiting for this object, and the new owners may not exist.
-      this.enqueueWaitingOwners(old);
-      this.enqueue(graphKey);
-    }
+    if (!sameReferences(object.metadata.ownerReferences, old.metadata.ownerReferences))
+      this.onReferencesChange(this.graphKey(resource, object), object, old);
     // Only the start of the deletion counts. Source: graph_builder.go deletionStartsWithFinalizer.
     const finalizer = pendingFinalizer(object);
-    if (finalizer && finalizer !== pendingFinalizer(old)) this.enqueue(this.graphKey(resource, object));
+    if (finalizer && finalizer !== pendingFinalizer(old)) this.onFinalizationStart(this.graphKey(resource, object));
+  }
+
+  private onReferencesChange(graphKey: GraphKey, object: ApiObject, old: ApiObject): void {
+    const refs = object.metadata.ownerReferences ?? [];
+    const oldRefs = old.metadata.ownerReferences ?? [];
+    this.graph.link(graphKey, refs);
+    this.graph.unlink(graphKey, withoutOwners(oldRefs, refs));
+
+    // Source: graph_builder.go addUnblockedOwnersToDeleteQueue.
+    const isBlocking = (ref: OwnerReference): boolean => ref.blockOwnerDeletion === true;
+    for (const ref of withoutOwners(oldRefs.filter(isBlocking), refs.filter(isBlocking))) {
+      const ownerKey = this.foregroundDeletions.get(ref.uid) ?? this.resolveOwner(ref, graphKey.namespace).graphKey;
+      if (ownerKey) this.enqueue(ownerKey);
+    }
+    this.checkNewReferences(graphKey, object, withoutOwners(refs, oldRefs));
+    // Upstream keeps retrying such an object, and so notices when its reference is corrected or removed.
+    if (this.dependentsOfUnservedOwners.delete(formatGraphKey(graphKey))) this.enqueue(graphKey);
+  }
+
+  /**
+   * Queues a dependent unless its new references name existing owners exactly. So a new dependent of an owner in
+   * foreground deletion, such as a StatefulSet's recreated ControllerRevision, stays until another dependent is gone.
+   * Source: graph_builder.go addDependentToOwners.
+   */
+  private checkNewReferences(graphKey: GraphKey, object: ApiObject, refs: readonly OwnerReference[]): void {
+    const suspectRefs = refs.filter(
+      (ref) =>
+        this.resolveOwner(ref, graphKey.namespace).owner.kind !== "there" ||
+        this.monitorsByKind.get(ownerKindKey(ref))?.resource.kind !== ref.kind,
+    );
+    if (suspectRefs.length === 0) return;
+    this.reportCrossNamespaceOwners(graphKey, object, suspectRefs);
+    this.enqueue(graphKey);
+  }
+
+  /**
+   * A foreground deletion begins with all dependents, including those that do not block it. Source: graph_builder.go
+   * processTransitions.
+   */
+  private onFinalizationStart(graphKey: GraphKey): void {
+    const object = this.getObject(graphKey);
+    if (object && isInForegroundDeletion(object)) {
+      this.foregroundDeletions.set(object.metadata.uid, graphKey);
+      for (const dependent of this.graph.dependentsOf(object.metadata.uid)) this.enqueue(dependent);
+    }
+    this.enqueue(graphKey);
   }
 
   private onDelete(resource: string, object: ApiObject): void {
     const graphKey = this.graphKey(resource, object);
-    this.graph.unlink(graphKey, object.metadata.ownerReferences);
+    const { uid, ownerReferences } = object.metadata;
+    this.graph.unlink(graphKey, ownerReferences);
     this.dependentsOfUnservedOwners.delete(formatGraphKey(graphKey));
-    for (const dependent of this.graph.dependentsOf(object.metadata.uid)) this.enqueue(dependent);
-    this.enqueueWaitingOwners(object);
+    this.foregroundDeletions.delete(uid);
+    for (const dependent of this.graph.dependentsOf(uid)) {
+      // The owner's CRD may be gone before the dependent's turn comes.
+      const ref = this.getObject(dependent)?.metadata.ownerReferences?.find((candidate) => candidate.uid === uid);
+      if (ref && this.resolveOwner(ref, dependent.namespace).owner.kind === "absent")
+        this.graph.markDangling(ref, dependent.namespace);
+      this.enqueue(dependent);
+    }
+    for (const ownerKey of this.findWaitingOwners(object)) this.enqueue(ownerKey);
   }
 
-  /** Queues the object's owners that are in foreground deletion, since they may be waiting for it. */
-  private enqueueWaitingOwners(object: ApiObject): void {
-    for (const ref of object.metadata.ownerReferences ?? []) {
-      const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
-      if (graphKey && owner.kind === "there" && isInForegroundDeletion(owner.object)) this.enqueue(graphKey);
-    }
+  /** Finds the object's owners that are in foreground deletion. They wait for it even if its reference is invalid. */
+  private findWaitingOwners(object: ApiObject): GraphKey[] {
+    return (object.metadata.ownerReferences ?? []).flatMap(({ uid }) => this.foregroundDeletions.get(uid) ?? []);
   }
 
   private getObject(graphKey: GraphKey): ApiObject | undefined {
@@ -248,12 +293,8 @@ class GarbageCollector implements RunningController {
   /** Looks up an object's owners. If an owner's API version is not served, also marks the object for a later retry. */
   private resolveOwners(graphKey: GraphKey, object: ApiObject): [OwnerReference, OwnerState][] {
     return (object.metadata.ownerReferences ?? []).map((ref) => {
-      const isServed = this.resources.serves?.(ref.apiVersion, ref.kind) ?? true;
-      if (isServed) return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
-      // Upstream looks up an owner in the reference's apiVersion (operations.go apiResource). That version is not
-      // served, so the owner's state is unknown.
-      this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
-      return [ref, { kind: "unknown" }];
+      if (!this.findMonitor(ref)) this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
+      return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
     });
   }
 
@@ -263,11 +304,10 @@ class GarbageCollector implements RunningController {
     const owners = this.resolveOwners(graphKey, object);
     const dependentKeys = this.graph.dependentsOf(object.metadata.uid);
     const dependents = dependentKeys.map((key) => this.getObject(key)).filter((dependent) => dependent !== undefined);
-    const decision = planGarbageCollection(object, owners, dependents);
+    const decision = planGarbageCollection(object, owners, dependents, ({ metadata }) =>
+      this.foregroundDeletions.has(metadata.uid),
+    );
     if (decision.do === "nothing") return;
-
-    const absentOwners = owners.filter(([, owner]) => owner.kind === "absent").map(([ref]) => ref);
-    this.reportCrossNamespaceOwners(graphKey, object, absentOwners);
     await this.applyDecision(graphKey, object, decision, dependentKeys).catch(ignoreErrors(isNotFound));
   }
 
@@ -291,14 +331,26 @@ class GarbageCollector implements RunningController {
         await Promise.all(dependents.map((key) => this.dropReferences(key, [object.metadata.uid ?? ""])));
         return this.dropFinalizer(graphKey, object, ORPHAN_FINALIZER);
       case "wait for dependents":
-        for (const key of dependents) this.enqueue(key);
+        for (const key of dependents) {
+          const dependent = this.getObject(key);
+          // Terminating dependents are left alone, or the members of a cycle would queue each other forever.
+          if (dependent && !dependent.metadata.deletionTimestamp && blocksDeletionOf(dependent, object))
+            this.enqueue(key);
+        }
         return;
       case "drop finalizer":
         return this.dropFinalizer(graphKey, object, FOREGROUND_FINALIZER);
       case "drop references":
         return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
+      case "unblock owners":
+        await this.unblockOwners(graphKey);
+        // If admission has undone the change, deciding again would never end.
+        if (sameReferences(this.getObject(graphKey)?.metadata.ownerReferences, object.metadata.ownerReferences))
+          return this.applyDecision(graphKey, object, { do: "delete", policy: "Foreground" }, dependents);
+        // Upstream's deletion now conflicts with that write, and is retried after a backoff, so the owners go first.
+        await Promise.all(this.findWaitingOwners(object).map((key) => this.reconcile(key)));
+        return this.enqueue(graphKey);
       case "delete":
-        if (decision.unblock) await this.unblockOwners(graphKey);
         await this.delete(graphKey, object, decision.policy);
         return this.recordDeletion(graphKey, object);
       default:
@@ -388,11 +440,7 @@ class GarbageCollector implements RunningController {
    * Records an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
    */
-  private reportCrossNamespaceOwners(
-    graphKey: GraphKey,
-    object: ApiObject,
-    refs: readonly OwnerReference[] = [],
-  ): void {
+  private reportCrossNamespaceOwners(graphKey: GraphKey, object: ApiObject, refs: readonly OwnerReference[]): void {
     for (const ref of refs) {
       if (!this.isOwnerInOtherNamespace(ref, graphKey.namespace)) continue;
       const { group, version, kind } = (this.monitors.get(graphKey.resource) as ResourceMonitor).resource;

@@ -23,8 +23,9 @@ export type GarbageDecision =
   | { readonly do: "drop finalizer" }
   /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
-  /** Delete the object. If `unblock` is true, first clear `blockOwnerDeletion` in its owner references. */
-  | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
+  /** Clear `blockOwnerDeletion` in the object's owner references, and then decide again. */
+  | { readonly do: "unblock owners" }
+  | { readonly do: "delete"; readonly policy: Propagation };
 
 const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
   object.metadata.finalizers?.includes(finalizer) ?? false;
@@ -55,6 +56,7 @@ export function planGarbageCollection(
   object: ApiObject,
   owners: readonly (readonly [OwnerReference, OwnerState])[],
   dependents: readonly ApiObject[],
+  hasBegunForegroundDeletion: (dependent: ApiObject) => boolean = isInForegroundDeletion,
 ): GarbageDecision {
   if (object.metadata.deletionTimestamp) return decideFinalization(object, dependents);
   if (owners.length === 0 || owners.some(([, owner]) => owner.kind === "unknown")) return { do: "nothing" };
@@ -66,11 +68,11 @@ export function planGarbageCollection(
   }
 
   const hasWaitingOwner = owners.some(([, owner]) => owner.kind === "there" && isInForegroundDeletion(owner.object));
+  if (!hasWaitingOwner || dependents.length === 0) return { do: "delete", policy: policyFromFinalizers(object) };
   // If one of this object's dependents is also in foreground deletion, the owner references may form a cycle. To avoid
   // a deadlock, this object then stops blocking its owners.
-  if (hasWaitingOwner && dependents.length > 0)
-    return { do: "delete", policy: "Foreground", unblock: dependents.some(isInForegroundDeletion) };
-  return { do: "delete", policy: policyFromFinalizers(object), unblock: false };
+  const mayDeadlock = owners.some(([ref]) => ref.blockOwnerDeletion) && dependents.some(hasBegunForegroundDeletion);
+  return mayDeadlock ? { do: "unblock owners" } : { do: "delete", policy: "Foreground" };
 }
 
 function policyFromFinalizers(object: ApiObject): Propagation {

@@ -34,7 +34,7 @@ describe("garbage collector decisions", () => {
         [ref("b"), absent],
       ],
       [],
-      { do: "delete", policy: "Background", unblock: false },
+      { do: "delete", policy: "Background" },
     ],
     [
       "removes the reference to one of two owners that is gone",
@@ -61,21 +61,21 @@ describe("garbage collector decisions", () => {
       me,
       [[ref("a"), there("a", foreground)]],
       [],
-      { do: "delete", policy: "Background", unblock: false },
+      { do: "delete", policy: "Background" },
     ],
     [
       "propagates foreground deletion to a dependent with dependents",
       me,
       [[ref("a"), there("a", foreground)]],
       [object("d")],
-      { do: "delete", policy: "Foreground", unblock: false },
+      { do: "delete", policy: "Foreground" },
     ],
     [
       "unblocks a cycle of foreground deletions",
       me,
-      [[ref("a"), there("a", foreground)]],
+      [[ref("a", { blockOwnerDeletion: true }), there("a", foreground)]],
       [object("d", foreground)],
-      { do: "delete", policy: "Foreground", unblock: true },
+      { do: "unblock owners" },
     ],
     [
       "only removes the reference during foreground deletion if another owner exists",
@@ -92,7 +92,7 @@ describe("garbage collector decisions", () => {
       object("me", { finalizers: ["orphan"] }),
       [[ref("a"), absent]],
       [],
-      { do: "delete", policy: "Orphan", unblock: false },
+      { do: "delete", policy: "Orphan" },
     ],
     [
       "skips an object that is already terminating",
