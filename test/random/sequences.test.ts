@@ -25,6 +25,19 @@ describe("a cluster under fixed action sequences", { timeout: 300_000 }, () => {
     ]));
   it("keeps its invariants when a DaemonSet's node is deleted, and recreated in a fork", () =>
     expectInvariants(["apply default agent 1 nginx:1.27", "remove-node node-0", "fork", "repair-node node-0", "rest"]));
+  it.each(["brisk", "real"] as const)("keeps its invariants when nodes with disks are deleted at the %s pace", (pace) =>
+    expectInvariants(
+      [
+        "apply default db 3 nginx:1.27; rest",
+        "write 0 a; remove-node node-0; rest",
+        "repair-node node-0; rest",
+        "save-snapshot; remove-node node-1; repair-node node-1; rest",
+        "remove-node node-2; restart 0; repair-node node-2; rest",
+        "remove-node node-0; restore 0; rest",
+      ],
+      { environment: "gke", pace },
+    ),
+  );
   it("keeps its invariants when the clock is set back while a pod starts", () =>
     expectInvariants(["apply default web 1 nginx:1.27", "set-clock -100000; rest"], { pace: "real" }));
   it("keeps its invariants when it restarts on an earlier clock while an init container runs", () =>
