@@ -44,7 +44,7 @@ const isBindCompleted = (claim: PersistentVolumeClaim): boolean =>
 export class BindingCycle {
   private readonly volumeWriter: VolumeWriter;
   readonly reservations: DeviceReservations;
-  /** The bindings that are waiting for each claim, by claim key. They are checked again when the claim changes. */
+  /** The waiting bindings, by the keys of their claims and the name of their node. A change rechecks them. */
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
   private readonly timers = new Set<Timer>();
   /** Maps the UID of each pod that is waiting for volumes or devices to a function that cancels the wait. */
@@ -68,10 +68,10 @@ export class BindingCycle {
   }
 
   /**
-   * Rechecks the bindings that are waiting for a PersistentVolumeClaim or ResourceClaim. Call this after a change to
-   * the claim, or to a volume or pod that refers to it.
+   * Rechecks the bindings that depend on a node, a PersistentVolumeClaim or a ResourceClaim. Call this after a change
+   * to the object, or to a volume or pod that refers to it. A node's key is its name.
    */
-  onClaimChange(key: string): void {
+  recheck(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
   }
 
@@ -192,16 +192,18 @@ export class BindingCycle {
             },
       );
     const claimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
-    await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.areClaimsBound(pod, node, choice));
+    await this.waitUntil(pod.metadata.uid ?? "", [node, ...claimKeys], () => this.areClaimsBound(pod, node, choice));
   }
 
   /** Whether all claims in `choice` are bound. Throws if the binding can no longer succeed. */
   private areClaimsBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
     const { namespace = "", name = "", uid } = pod.metadata;
+    if (!this.ctx.informers.informer(NODES).get("", node))
+      throw new Error(`binding volumes: failed to get node "${node}": node "${node}" not found`);
     if (this.ctx.informers.informer(PODS).get(namespace, name)?.metadata.uid !== uid)
       throw new Error(`binding volumes: pod does not exist any more: pod "${name}" not found`);
     const currentClaims = [
-      ...choice.bindings.map(({ claim, volume }) => this.verifyVolumeBinding(namespace, claim, volume)),
+      ...choice.bindings.map(({ claim, volume }) => this.verifyVolumeBinding(namespace, claim, volume, node)),
       ...choice.provisions.map((claim) => this.verifyProvisioning(namespace, claim, node)),
     ];
     return currentClaims.every(isBindCompleted);
@@ -212,6 +214,7 @@ export class BindingCycle {
     namespace: string,
     claim: PersistentVolumeClaim,
     volume: PersistentVolume,
+    node: string,
   ): PersistentVolumeClaim {
     const { informers } = this.ctx;
     const currentVolume = informers.informer(PERSISTENT_VOLUMES).get("", volume.metadata.name ?? "");
@@ -219,6 +222,7 @@ export class BindingCycle {
       throw new Error(
         `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
       );
+    this.verifyNodeAffinity(currentVolume, node);
     if (!currentVolume.spec.claimRef?.uid)
       throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
 
@@ -246,20 +250,24 @@ export class BindingCycle {
     // Recheck node affinity, because a cloned volume inherits the topology of its source.
     const { volumeName } = current.spec;
     const provisioned = volumeName ? informers.informer(PERSISTENT_VOLUMES).get("", volumeName) : undefined;
-    if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
-      throw new Error(
-        `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
-      );
+    if (provisioned) this.verifyNodeAffinity(provisioned, node);
     return current;
   }
 
+  private verifyNodeAffinity(volume: PersistentVolume, node: string): void {
+    if (!volumeFitsNode(volume, this.ctx.informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
+      throw new Error(
+        `binding volumes: pv "${volume.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
+      );
+  }
+
   /**
-   * Resolves once `condition` is true, rechecking it whenever a claim in `claimKeys` changes. Rejects if `condition`
+   * Resolves once `condition` is true, rechecking it whenever an object in `keys` changes. Rejects if `condition`
    * throws, or on timeout or cancellation.
    */
   private waitUntil(
     uid: string,
-    claimKeys: readonly string[],
+    keys: readonly string[],
     condition: () => boolean,
     timeout = VOLUME_TIMEOUT,
   ): Promise<void> {
@@ -273,7 +281,7 @@ export class BindingCycle {
         clock.clearTimeout(timer);
         this.timers.delete(timer);
         this.cancelByPodUid.delete(uid);
-        this.removeWaiter(waiter, claimKeys);
+        this.removeWaiter(waiter, keys);
         // Balances the `activity.end()` below.
         activity.begin();
         finish();
@@ -288,7 +296,7 @@ export class BindingCycle {
         },
       };
 
-      this.addWaiter(waiter, claimKeys);
+      this.addWaiter(waiter, keys);
       this.cancelByPodUid.set(uid, (error) => endWait(() => reject(error)));
       timer = clock.setTimeout(() => endWait(() => reject(new Error(timeout.message))), timeout.ms);
       this.timers.add(timer);
@@ -298,19 +306,19 @@ export class BindingCycle {
     });
   }
 
-  private addWaiter(waiter: BindingWaiter, claimKeys: readonly string[]): void {
-    for (const key of claimKeys) {
-      const claimWaiters = this.waiters.get(key) ?? new Set();
-      claimWaiters.add(waiter);
-      this.waiters.set(key, claimWaiters);
+  private addWaiter(waiter: BindingWaiter, keys: readonly string[]): void {
+    for (const key of keys) {
+      const waiters = this.waiters.get(key) ?? new Set();
+      waiters.add(waiter);
+      this.waiters.set(key, waiters);
     }
   }
 
-  private removeWaiter(waiter: BindingWaiter, claimKeys: readonly string[]): void {
-    for (const key of claimKeys) {
-      const claimWaiters = this.waiters.get(key);
-      claimWaiters?.delete(waiter);
-      if (claimWaiters?.size === 0) this.waiters.delete(key);
+  private removeWaiter(waiter: BindingWaiter, keys: readonly string[]): void {
+    for (const key of keys) {
+      const waiters = this.waiters.get(key);
+      waiters?.delete(waiter);
+      if (waiters?.size === 0) this.waiters.delete(key);
     }
   }
 }

@@ -7,13 +7,14 @@ import { type ClusterChangeListener, changeHandlers } from "./hints.js";
 import type { VolumeLimitListers } from "./limits.js";
 
 const storageResource = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
+const DRIVERS = storageResource("csidrivers");
 const CAPACITIES = storageResource("csistoragecapacities");
 const ATTACHMENTS = storageResource("volumeattachments");
 const BY_CLASS = "scheduler.class";
 const BY_NODE = "scheduler.node";
 
 export function csiListers(informers: Informers): CapacityListers & VolumeLimitListers {
-  const drivers = informers.informer<CSIDriver>(storageResource("csidrivers"));
+  const drivers = informers.informer<CSIDriver>(DRIVERS);
   const capacities = informers.informer<CSIStorageCapacity>(CAPACITIES);
   const nodes = informers.informer(CSI_NODES);
   const attachments = informers.informer<VolumeAttachment>(ATTACHMENTS);
@@ -27,11 +28,9 @@ export function csiListers(informers: Informers): CapacityListers & VolumeLimitL
   };
 }
 
-/**
- * Watches CSIStorageCapacities, CSINodes and VolumeAttachments. As upstream, changes of CSIDriver objects do not
- * requeue pods with claims (isSchedulableAfterCSIDriverChange).
- */
+/** Watches CSIDrivers, CSIStorageCapacities, CSINodes and VolumeAttachments. */
 export const watchCsi = (informers: Informers, onChange: ClusterChangeListener): (() => void)[] => [
+  informers.informer<CSIDriver>(DRIVERS).handle(changeHandlers("Driver", onChange), CHANGES_ONLY),
   informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", onChange), CHANGES_ONLY),
   informers.informer(CSI_NODES).handle(changeHandlers("CSINode", onChange), CHANGES_ONLY),
   informers.informer<VolumeAttachment>(ATTACHMENTS).handle(changeHandlers("Attachment", onChange), CHANGES_ONLY),

@@ -133,7 +133,8 @@ export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulingC
   const isBindable = (claim: PersistentVolumeClaim): boolean =>
     cluster.nodes.some(
       (node) =>
-        "bindings" in chooseVolumes({ bound: [], delayed: [claim], hasReadWriteOncePodConflict: false }, node, volumes),
+        "bindings" in
+        chooseVolumes({ bound: [], named: [], delayed: [claim], hasReadWriteOncePodConflict: false }, node, volumes),
     );
   return claims.delayed.filter((claim) => !isBindable(claim)).map((claim) => explainUnboundClaim(claim, volumes));
 }

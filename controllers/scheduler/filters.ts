@@ -3,12 +3,11 @@
  * if it does not. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
-import type { Selector } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
-import type { Pod } from "../volume/api.js";
 import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
+import type { DefaultSelector } from "./default-selector.js";
 import {
   type ClaimChoice,
   chooseDevices,
@@ -104,8 +103,7 @@ export interface SchedulingContext {
   readonly namespaceLabels: NamespaceLabels;
   readonly devices: DeviceListers;
   readonly nominations: Nominations;
-  /** Joins the selectors of the Services that select the pod; empty if there are none. */
-  serviceSelector(pod: Pod): Selector;
+  readonly defaultSelector: DefaultSelector;
   budgets(): readonly PodDisruptionBudget[];
 }
 

@@ -2,15 +2,20 @@
  * Queueing hints decide when to retry an unschedulable pod. For each plugin that can reject a pod, they list the
  * cluster changes that might remove the cause. This file has no side effects. Source: EventsToRegister of
  * pkg/scheduler/framework/plugins, with its queueing hints.
+ *
+ * Upstream's hints miss some changes, which leaves a pod Pending until the periodic retry. These must miss none: a hint
+ * may skip a change only if its plugin still rejects the nodes that it rejected before, and any new node.
  */
+
+import type { Namespace, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import type { VolumeAttachment } from "../../client/api.js";
+import type { CSIDriver, VolumeAttachment } from "../../client/api.js";
 import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import {
   annotation,
   BIND_COMPLETED_ANNOTATION,
-  claimKeysOf,
+  claimNameOf,
   hasAnnotation,
   keyOf,
   type Node,
@@ -23,24 +28,26 @@ import {
 import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures } from "./features.js";
-import { isPortTaken, type SchedulerPlugin, UNSCHEDULABLE_TAINT } from "./filters.js";
-import { type CSINode, mayNeedAttaching, volumeLimits } from "./limits.js";
-import { hostPorts, type PodInfo } from "./node-info.js";
-import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
-import { amountOf, fromResourceList, podRequests } from "./resources.js";
+import { isPortTaken, type SchedulerPlugin, type SchedulingContext, UNSCHEDULABLE_TAINT } from "./filters.js";
+import { type CSINode, driverOfClaim, mayNeedAttaching } from "./limits.js";
+import type { PodInfo } from "./node-info.js";
+import { affinityTerm } from "./pod-affinity.js";
+import { amountOf, fromResourceList } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { hasDiskConflict, ZONE_LABELS } from "./volumes.js";
 
 /** Maps each source of changes to the type of the changed object. */
 export interface HintResources {
   Node: Node;
-  /** A pod that has or had a node. */
-  Pod: Pod;
+  Namespace: Namespace;
+  /** A pod that is counted on a node, or was: it is bound, assumed or nominated. */
+  Pod: PodInfo;
   /** The waiting pod itself. */
   Self: Pod;
   Claim: PersistentVolumeClaim;
   Volume: PersistentVolume;
   Class: StorageClass;
+  Driver: CSIDriver;
   CSINode: CSINode;
   Capacity: CSIStorageCapacity;
   Attachment: VolumeAttachment;
@@ -57,7 +64,7 @@ interface HintChange<T> {
   readonly old?: T;
   /** The unschedulable pod that the change might help. */
   readonly waitingPod: PodInfo;
-  readonly namespaceLabels: NamespaceLabels;
+  readonly context: Pick<SchedulingContext, "namespaceLabels" | "volumes" | "devices">;
 }
 /** Returns true if the waiting pod should be retried after the change. */
 type Hint<T> = (change: HintChange<T>) => boolean;
@@ -66,7 +73,7 @@ type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 export const isEqual = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
 const wasAdded = ({ current, old }: HintChange<object>): boolean => !!current && !old;
 const wasDeleted = ({ current }: HintChange<object>): boolean => !current;
-const wasAddedOrUpdated = ({ current }: HintChange<object>): boolean => !!current;
+const always = (): boolean => true;
 
 /** Whether the object satisfies a condition after the change, but did not before or did not exist. */
 function becameTrue<T>({ current, old }: HintChange<T>, condition: (object: T) => boolean): boolean {
@@ -80,8 +87,10 @@ function wasAddedOrChanged<T>({ current, old }: HintChange<T>, select: (object: 
   return !old || !isEqual(select(current), select(old));
 }
 
-const labelsChanged = ({ current, old }: HintChange<Node>): boolean =>
-  !!current && !isEqual(current.metadata.labels, old?.metadata.labels);
+const labelsChanged = (change: HintChange<Node | Pod | Namespace>): boolean =>
+  wasAddedOrChanged(change, ({ metadata }) => metadata.labels);
+const allocatableChanged = (change: HintChange<Node>): boolean =>
+  wasAddedOrChanged(change, ({ status }) => status?.allocatable);
 const tolerationsChanged = ({ current, old }: HintChange<Pod>): boolean =>
   !!current && !isEqual(current.spec.tolerations, old?.spec.tolerations);
 
@@ -96,10 +105,15 @@ const requestedResourcesOf = ({ requests }: PodInfo): string[] =>
   ["cpu", "memory", "ephemeral-storage", ...requests.scalars.keys()].filter((name) => amountOf(requests, name) > 0);
 
 /** Whether the node's allocatable resources have grown, and are enough for the pod. */
-function hasGrown({ waitingPod, current, old }: HintChange<Node>): boolean {
+function hasGrown(change: HintChange<Node>): boolean {
+  const { waitingPod, current, old, context } = change;
   if (!current) return false;
-  const allocatable = fromResourceList(current.status?.allocatable);
   const requestedResources = requestedResourcesOf(waitingPod);
+  // Devices provide such a resource on the nodes that do not have it, so less can help too.
+  if ([...waitingPod.requests.scalars.keys()].some((name) => context.devices.classFor(name)))
+    return allocatableChanged(change);
+
+  const allocatable = fromResourceList(current.status?.allocatable);
   const maxPods = Number(current.status?.allocatable?.pods ?? 0);
   const isInsufficient = (name: string): boolean => amountOf(waitingPod.requests, name) > amountOf(allocatable, name);
   if (maxPods < 1 || requestedResources.some(isInsufficient)) return false;
@@ -110,33 +124,43 @@ function hasGrown({ waitingPod, current, old }: HintChange<Node>): boolean {
 }
 
 /** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
-function makesRoom({ waitingPod, current, old }: HintChange<Pod>): boolean {
+function makesRoom({ waitingPod, current, old }: HintChange<PodInfo>): boolean {
   if (!current) return true;
-  if (!old) return false;
-  const before = podRequests(old);
-  const after = podRequests(current);
-  return requestedResourcesOf(waitingPod).some((name) => amountOf(before, name) > amountOf(after, name));
-}
-
-function freesPort({ waitingPod, current, old }: HintChange<Pod>): boolean {
-  const ports = !current && old ? hostPorts(old) : [];
-  return waitingPod.ports.some((port) => isPortTaken(port, ports));
-}
-
-function freesVolume({ waitingPod, current, old }: HintChange<Pod>): boolean {
-  if (current || !old || old.metadata.namespace !== waitingPod.pod.metadata.namespace) return false;
-  return (
-    hasDiskConflict(waitingPod.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waitingPod.pvcKeys.includes(key))
+  if (!old || old.requests === current.requests) return false;
+  return requestedResourcesOf(waitingPod).some(
+    (name) => amountOf(old.requests, name) > amountOf(current.requests, name),
   );
 }
 
-/** Whether one of the waiting pod's claims was created, or its spec, deletion or binding state changed. */
+const freesPort = ({ waitingPod, current, old }: HintChange<PodInfo>): boolean =>
+  !current && !!old && waitingPod.ports.some((port) => isPortTaken(port, old.ports));
+
+const sharesClaim = (a: PodInfo, b: PodInfo): boolean => a.pvcKeys.some((key) => b.pvcKeys.includes(key));
+
+const freesVolume = ({ waitingPod, current, old }: HintChange<PodInfo>): boolean =>
+  !current && !!old && (hasDiskConflict(waitingPod.pod, [old]) || sharesClaim(waitingPod, old));
+
+const hasInlineVolume = ({ pod }: PodInfo): boolean =>
+  (pod.spec.volumes ?? []).some((volume) => !claimNameOf(pod, volume) && mayNeedAttaching(pod, volume));
+
+/** Whether a pod gave up attached volumes, or brought along one that the waiting pod then need not attach. */
+function changesAttachedVolumes({ waitingPod, current, old }: HintChange<PodInfo>): boolean {
+  if (!current) return !!old && (old.pvcKeys.length > 0 || hasInlineVolume(old));
+  return !old && (sharesClaim(waitingPod, current) || (hasInlineVolume(current) && hasInlineVolume(waitingPod)));
+}
+
+/** Whether any claim was deleted, or was bound to a volume that counts toward another driver's limit than its class. */
+const leavesDriver = ({ current, old, context: { volumes } }: HintChange<PersistentVolumeClaim>): boolean =>
+  !!old && (!current || driverOfClaim(old, volumes) !== driverOfClaim(current, volumes));
+
+/** Whether one of the waiting pod's claims was created, or its spec, owner, deletion or binding state changed. */
 function ownClaimChanged({ waitingPod, current, old }: HintChange<PersistentVolumeClaim>): boolean {
   if (!current || !waitingPod.pvcKeys.includes(keyOf(current))) return false;
   return (
     !old ||
     old.metadata.uid !== current.metadata.uid ||
     !isEqual(old.spec, current.spec) ||
+    !isEqual(old.metadata.ownerReferences, current.metadata.ownerReferences) ||
     old.status?.phase !== current.status?.phase ||
     old.metadata.deletionTimestamp !== current.metadata.deletionTimestamp ||
     hasAnnotation(old, BIND_COMPLETED_ANNOTATION) !== hasAnnotation(current, BIND_COMPLETED_ANNOTATION) ||
@@ -149,20 +173,10 @@ const classTopologiesChanged = (change: HintChange<StorageClass>): boolean =>
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
-const migratedPluginsChanged = ({ current, old }: HintChange<CSINode>): boolean =>
-  !!current &&
-  (!old || current.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
+const migratedPluginsChanged = (change: HintChange<CSINode>): boolean =>
+  wasAddedOrChanged(change, ({ metadata }) => metadata.annotations?.[MIGRATED_PLUGINS]);
 
-const hasNewDriver = ({ current, old }: HintChange<CSINode>): boolean =>
-  (current?.spec.drivers ?? []).some(({ name }) => !old?.spec.drivers?.some((driver) => driver.name === name));
-
-/** Whether a driver's volume limit has increased. A missing limit counts as 0. */
-function hasHigherLimit({ current, old }: HintChange<CSINode>): boolean {
-  if (!current) return false;
-  if (!old) return true;
-  const before = volumeLimits(old);
-  return [...volumeLimits(current)].some(([driver, limit]) => limit > (before.get(driver) ?? 0));
-}
+const specChanged = ({ current, old }: HintChange<CSINode | CSIDriver>): boolean => !isEqual(current?.spec, old?.spec);
 
 /** Whether a CSIStorageCapacity was added, or now allows larger volumes. A missing limit ranks below 0. */
 function hasMoreCapacity({ current, old }: HintChange<CSIStorageCapacity>): boolean {
@@ -170,68 +184,47 @@ function hasMoreCapacity({ current, old }: HintChange<CSIStorageCapacity>): bool
   return !old || (volumeLimit(current) ?? -1) > (volumeLimit(old) ?? -1);
 }
 
-/** Whether the changed pod started or stopped matching a spread constraint of the waiting pod. */
-function changesSpread({ waitingPod, current, old }: HintChange<Pod>): boolean {
-  if ((current ?? old)?.metadata.namespace !== waitingPod.pod.metadata.namespace) return false;
-  const selectsPod = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
-    !!pod && constraint.matches(pod.metadata.labels ?? {});
+/**
+ * Whether a spread constraint of the waiting pod started or stopped counting the changed pod. Terminating pods are not
+ * counted.
+ */
+function changesSpread({ waitingPod, current, old }: HintChange<PodInfo>): boolean {
+  if ((current ?? old)?.pod.metadata.namespace !== waitingPod.pod.metadata.namespace) return false;
+  const countsPod = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
+    !!pod && !pod.metadata.deletionTimestamp && constraint.matches(pod.metadata.labels ?? {});
   return spreadConstraints(waitingPod.pod, "DoNotSchedule").some(
-    (constraint) => selectsPod(constraint, current) !== selectsPod(constraint, old),
+    (constraint) => countsPod(constraint, current?.pod) !== countsPod(constraint, old?.pod),
   );
 }
 
 /**
- * Whether a node change affects the waiting pod's topology spread. That is the case if the node's topology labels
- * changed, or if it has all those labels and its taints changed.
+ * Whether a node change affects the waiting pod's topology spread. Only nodes with all topology labels count, and their
+ * other labels and their taints decide whether they are included.
  */
-function changesSpreadDomains({ waitingPod, current, old }: HintChange<Node>): boolean {
-  const keys = spreadConstraints(waitingPod.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
-  /** The node's values for the topology keys, or undefined if it lacks any of them. */
-  const domains = (node: Node | undefined): string[] | undefined => {
-    const values = keys.flatMap((key) => node?.metadata.labels?.[key] ?? []);
-    return node && values.length === keys.length ? values : undefined;
-  };
-  const before = domains(old);
-  const after = domains(current);
-  return !isEqual(before, after) || (!!after && !isEqual(old?.spec?.taints, current?.spec?.taints));
+function changesSpreadDomains(change: HintChange<Node>): boolean {
+  const { waitingPod, current, old } = change;
+  const constraints = spreadConstraints(waitingPod.pod, "DoNotSchedule");
+  const hasTopologyLabels = (node: Node | undefined): boolean =>
+    constraints.every(({ topologyKey }) => node?.metadata.labels?.[topologyKey] !== undefined);
+  if (!hasTopologyLabels(old) && !hasTopologyLabels(current)) return false;
+  return !current || labelsChanged(change) || !isEqual(old?.spec?.taints, current.spec?.taints);
 }
 
-/**
- * Whether the changed pod now satisfies the waiting pod's affinity, or an anti-affinity conflict between the two pods
- * has ended.
- */
-function changesAffinity({ waitingPod, current, old, namespaceLabels }: HintChange<Pod>): boolean {
-  const matchesAllTerms = (terms: PodInfo["requiredAffinity"], owner: Pod, pod: Pod | undefined): boolean =>
-    !!pod && terms.length > 0 && terms.every((term) => affinityTerm(term, owner, namespaceLabels).matches(pod));
-  const startsMatchingAffinity =
-    matchesAllTerms(waitingPod.requiredAffinity, waitingPod.pod, current) &&
-    !matchesAllTerms(waitingPod.requiredAffinity, waitingPod.pod, old);
-  const stopsMatchingAntiAffinity =
-    matchesAllTerms(waitingPod.requiredAntiAffinity, waitingPod.pod, old) &&
-    !matchesAllTerms(waitingPod.requiredAntiAffinity, waitingPod.pod, current);
-  if (startsMatchingAffinity || stopsMatchingAntiAffinity) return true;
+/** Whether the changed pod may now satisfy the waiting pod's affinity, or has stopped conflicting with it. */
+function changesAffinity({ waitingPod, current, old, context }: HintChange<PodInfo>): boolean {
+  const matches = (term: PodAffinityTerm, owner: PodInfo, other: PodInfo | undefined): boolean =>
+    !!other && affinityTerm(term, owner.pod, context.namespaceLabels).matches(other.pod);
+  const isPartner = (other: PodInfo | undefined): boolean =>
+    waitingPod.requiredAffinity.every((term) => matches(term, waitingPod, other));
 
-  // The anti-affinity of a deleted pod may have excluded the waiting pod.
-  if (current || !old) return false;
-  const oldAntiAffinity = old.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return matchesAllTerms(oldAntiAffinity, old, waitingPod.pod);
-}
+  // One pod must match all affinity terms. If no such pod is left, a pod that matches its own terms may go anywhere.
+  if (isPartner(current) ? !isPartner(old) : isPartner(old) && isPartner(waitingPod)) return true;
 
-/**
- * Whether a node change may satisfy the waiting pod's inter-pod affinity rules. For affinity, the node must have
- * entered a topology domain. For anti-affinity, it must be new or have left a domain.
- */
-function changesAffinityDomains({ waitingPod, current, old }: HintChange<Node>): boolean {
-  if (!current) return false;
-  const labelOf = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
-  const enteredDomain = (key: string): boolean =>
-    labelOf(current, key) !== undefined && labelOf(current, key) !== labelOf(old, key);
-  const leftDomain = (key: string): boolean =>
-    labelOf(old, key) !== undefined && labelOf(current, key) !== labelOf(old, key);
-  return (
-    waitingPod.requiredAffinity.some(({ topologyKey }) => enteredDomain(topologyKey)) ||
-    waitingPod.requiredAntiAffinity.some(({ topologyKey }) => !old || leftDomain(topologyKey))
-  );
+  // Each anti-affinity term excludes nodes on its own, whichever of the two pods has it.
+  const stopsMatching = (term: PodAffinityTerm): boolean =>
+    matches(term, waitingPod, old) && !matches(term, waitingPod, current);
+  if (waitingPod.requiredAntiAffinity.some(stopsMatching)) return true;
+  return !current && !!old && old.requiredAntiAffinity.some((term) => matches(term, old, waitingPod));
 }
 
 const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
@@ -253,27 +246,36 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeResourcesFit: {
     Node: hasGrown,
     Pod: makesRoom,
-    Self: makesRoom,
+    Self: (change) =>
+      wasAddedOrChanged(change, (pod) => [pod.spec.containers, pod.spec.initContainers, pod.spec.resources]),
     DeviceClass: ({ current, waitingPod }) =>
       !!current && resourcesOfClass(current).some((name) => waitingPod.requests.scalars.has(name)),
   },
   VolumeRestrictions: {
-    Node: wasAdded,
+    // The pods of a deleted node no longer hold their ReadWriteOncePod claims.
+    Node: (change) => wasAdded(change) || wasDeleted(change),
     Pod: freesVolume,
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
   },
   NodeVolumeLimits: {
-    Pod: ({ current, old }) =>
-      !current && !!old && (old.spec.volumes ?? []).some((volume) => mayNeedAttaching(old, volume)),
-    Claim: (change) => wasAdded(change) && ownClaimChanged(change),
-    CSINode: (change) => hasHigherLimit(change) || hasNewDriver(change),
+    Node: wasAdded,
+    Pod: changesAttachedVolumes,
+    Claim: (change) => (wasAdded(change) && ownClaimChanged(change)) || leavesDriver(change),
+    // A claim that already names a new volume now counts toward that volume's driver. No claim names a provisioned
+    // volume yet.
+    Volume: (change) => wasDeleted(change) || (wasAdded(change) && !change.current?.spec.claimRef?.uid),
+    Class: wasDeleted,
+    Driver: specChanged,
+    CSINode: specChanged,
     Attachment: wasDeleted,
   },
   VolumeBinding: {
     Node: labelsChanged,
     Claim: ownClaimChanged,
-    Volume: wasAddedOrUpdated,
+    // Even a deletion can help: a claim gets no other volume while one is reserved for it.
+    Volume: always,
     Class: classTopologiesChanged,
+    Driver: specChanged,
     CSINode: migratedPluginsChanged,
     Capacity: hasMoreCapacity,
   },
@@ -289,17 +291,21 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   PodTopologySpread: {
     Node: changesSpreadDomains,
     Pod: changesSpread,
-    Self: (change) => changesSpread(change) || tolerationsChanged(change),
+    Self: (change) => labelsChanged(change) || tolerationsChanged(change),
   },
   InterPodAffinity: {
-    Node: changesAffinityDomains,
+    // A node takes its pods along when it enters or leaves a topology domain, and their terms can name any label.
+    Node: (change) => wasDeleted(change) || labelsChanged(change),
+    // A new namespace has no pods yet.
+    Namespace: (change) => !wasAdded(change) && labelsChanged(change),
     Pod: changesAffinity,
-    Self: ({ current, old }) => !isEqual(current?.metadata.labels, old?.metadata.labels),
+    Self: labelsChanged,
   },
   DynamicResources: {
-    Node: (change) =>
-      labelsChanged(change) || !isEqual(change.current?.status?.allocatable, change.old?.status?.allocatable),
-    DeviceClass: wasAddedOrUpdated,
+    Node: (change) => labelsChanged(change) || allocatableChanged(change),
+    // After a deletion, another class may provide an extended resource, or a pool may have become valid.
+    DeviceClass: always,
+    ResourceSlice: always,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
     ResourceClaim: ({ current, old, waitingPod }) => {
       if (current?.status?.allocation || !old) return false;
@@ -307,7 +313,6 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
       const wasClaimDeleted = !current;
       return wasAllocated || (wasClaimDeleted && isClaimForPod(waitingPod.pod, old));
     },
-    ResourceSlice: wasAddedOrUpdated,
   },
   NodeDeclaredFeatures: {
     Node: (change) => wasAddedOrChanged(change, declaredFeatures),

@@ -65,10 +65,10 @@ const uniqueVolumeName = (driver: string, handle: string): string => `${driver}/
 /** Counts an in-tree volume toward its CSI driver, unless the node has no CSINode. */
 function addInTreeVolume(
   source: core.PersistentVolumeSpec | core.Volume,
-  csiNode: CSINode | undefined,
+  hasCsiNode: boolean,
   counted: CountedVolumes,
 ): void {
-  const inTree = csiNode && inTreeVolume(source);
+  const inTree = hasCsiNode && inTreeVolume(source);
   if (!inTree) return;
   const [plugin, volumeId] = inTree;
   const driver = migratedDriver(plugin);
@@ -80,7 +80,7 @@ function addInTreeVolume(
  */
 function driverOfUnboundClaim(
   claim: PersistentVolumeClaim,
-  csiNode: CSINode | undefined,
+  hasCsiNode: boolean,
   listers: VolumeListers,
 ): string | undefined {
   const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
@@ -88,41 +88,48 @@ function driverOfUnboundClaim(
   const replacementDriver = migratedDriver(provisioner);
   if (!replacementDriver) return provisioner;
   // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
-  return csiNode && COUNTED_PLUGINS.has(provisioner) ? replacementDriver : undefined;
+  return hasCsiNode && COUNTED_PLUGINS.has(provisioner) ? replacementDriver : undefined;
 }
 
 function addClaimVolume(
   claim: PersistentVolumeClaim,
-  csiNode: CSINode | undefined,
+  hasCsiNode: boolean,
   listers: VolumeListers,
   counted: CountedVolumes,
 ): void {
   const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
   if (!volume) {
-    const driver = driverOfUnboundClaim(claim, csiNode, listers);
+    const driver = driverOfUnboundClaim(claim, hasCsiNode, listers);
     if (driver) counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
     return;
   }
   const { csi } = volume.spec;
   if (csi) counted.set(uniqueVolumeName(csi.driver, csi.volumeHandle), csi.driver);
-  else addInTreeVolume(volume.spec, csiNode, counted);
+  else addInTreeVolume(volume.spec, hasCsiNode, counted);
+}
+
+/** The driver toward whose limit a claim counts on a node that has a CSINode. */
+export function driverOfClaim(claim: PersistentVolumeClaim, listers: VolumeListers): string | undefined {
+  const counted: CountedVolumes = new Map();
+  addClaimVolume(claim, true, listers, counted);
+  return [...counted.values()][0];
 }
 
 /**
  * Adds the pod's attachable volumes to `counted`. Skips a claim that is missing or belongs to another pod, because
  * other plugins reject the pod in those cases.
  */
-function addPodVolumes(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
+function addPodVolumes(pod: Pod, hasCsiNode: boolean, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const claimName = claimNameOf(pod, volume);
     if (claimName === undefined) {
-      addInTreeVolume(volume, csiNode, counted);
+      addInTreeVolume(volume, hasCsiNode, counted);
       continue;
     }
     const claim = listers.claim(pod.metadata.namespace ?? "", claimName);
     if (!claim) continue;
     const belongsToOtherPod = volume.ephemeral && !claimIsForPod(pod, claim);
-    if (!belongsToOtherPod) addClaimVolume(claim, csiNode, listers, counted);
+    if (!belongsToOtherPod) addClaimVolume(claim, hasCsiNode, listers, counted);
   }
 }
 
@@ -157,7 +164,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   if (limits.size === 0) return false;
 
   const neededVolumes: CountedVolumes = new Map();
-  addPodVolumes(pod, csiNode, listers, neededVolumes);
+  addPodVolumes(pod, csiNode !== undefined, listers, neededVolumes);
   if (neededVolumes.size === 0) return false;
 
   const attachments = listers.attachments(node.name);
@@ -166,7 +173,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
     return false;
 
   const attached: CountedVolumes = new Map();
-  for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode, listers, attached);
+  for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode !== undefined, listers, attached);
   for (const name of attached.keys()) neededVolumes.delete(name);
   // A volume that no pod uses any more still counts toward the limit until it is detached.
   addAttachedVolumes(attachments, listers, attached);
@@ -181,7 +188,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
 export function findMissingDriver(pod: Pod, node: NodeInfo, listers: VolumeListers): string | undefined {
   const csiNode = listers.csiNode(node.name);
   const neededVolumes: CountedVolumes = new Map();
-  addPodVolumes(pod, csiNode, listers, neededVolumes);
+  addPodVolumes(pod, csiNode !== undefined, listers, neededVolumes);
   return [...neededVolumes.values()].find(
     (driver) =>
       listers.driver(driver)?.spec.preventPodSchedulingIfMissing &&

@@ -5,9 +5,11 @@
 
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
+import { NodeImages } from "./image-score.js";
 import { mayNeedAttaching } from "./limits.js";
-import { MatchingPods, type PodMatcher, type PodsByNode } from "./matching-pods.js";
+import { MatchingPods, type Placement, type PodMatcher, type PodsByNode } from "./matching-pods.js";
 import { PlacedPreferences } from "./preferences.js";
 import {
   addResources,
@@ -39,8 +41,6 @@ export interface PodInfo {
   readonly requiredAntiAffinity: readonly PodAffinityTerm[];
   /** The keys of the pod's PersistentVolumeClaims. */
   readonly pvcKeys: readonly string[];
-  /** The UID of the pod's controller, or "" if it has none. Pods with the same owner are spread as a group. */
-  readonly ownerUid: string;
 }
 
 const isSamePort = (a: HostPort, b: HostPort): boolean =>
@@ -99,7 +99,6 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     requiredAffinity: orSharedEmpty(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     requiredAntiAffinity: orSharedEmpty(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     pvcKeys: orSharedEmpty(claimKeysOf(pod)),
-    ownerUid: (pod.metadata.ownerReferences ?? []).find((owner) => owner.controller)?.uid ?? "",
   };
 }
 
@@ -169,24 +168,21 @@ export class NodeInfo {
   }
 }
 
-const NO_PODS: PodsByNode = new Map();
-
 export class ClusterInfo {
   private readonly byName = new Map<string, NodeInfo>();
-  /** The number of non-terminating pods, by owner UID and node. */
-  private readonly podCountsByOwner = new Map<string, Map<NodeInfo, number>>();
   private sortedNodes: NodeInfo[] | undefined;
   /** The node of each counted pod. */
-  private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
-  /** The number of pods that use each PersistentVolumeClaim, by claim key. */
+  private readonly placements = new Map<string, Placement>();
+  /** The number of pods on existing nodes that use each PersistentVolumeClaim, by claim key. */
   private readonly claimUsers = new Map<string, number>();
   /**
    * The placed pods that have required anti-affinity. Only these pods can conflict with a new pod that has no affinity
    * rules of its own.
    */
-  readonly podsWithAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  readonly podsWithAntiAffinity = new Map<string, Placement>();
   readonly preferences = new PlacedPreferences();
-  private readonly matching = new MatchingPods();
+  readonly images = new NodeImages();
+  private readonly matching = new MatchingPods(this.placements);
 
   /** Nodes that exist, in name order. */
   get nodes(): readonly NodeInfo[] {
@@ -212,55 +208,54 @@ export class ClusterInfo {
 
   setNode(node: Node): void {
     const info = this.getOrCreateNode(node.metadata.name ?? "");
-    if (!info.node) this.sortedNodes = undefined;
+    if (!info.node) {
+      this.sortedNodes = undefined;
+      for (const pod of info.pods.values()) this.adjustClaimUsers(pod, 1);
+    }
+    const oldImages = info.node?.status?.images;
+    if (!semanticEqual(oldImages, node.status?.images)) this.images.replace(info, oldImages, node.status?.images);
     info.setNode(node);
   }
 
   /** Removes a node. Its pods stay in the cache, because the node may come back. */
   removeNode(name: string): void {
     const info = this.byName.get(name);
-    if (!info) return;
+    if (!info?.node) return;
+    for (const pod of info.pods.values()) this.adjustClaimUsers(pod, -1);
+    this.images.replace(info, info.node.status?.images);
     info.setNode(undefined);
     this.sortedNodes = undefined;
     if (info.pods.size === 0) this.byName.delete(name);
   }
 
-  private adjustCounts(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+  private adjustCounts(placement: Placement, sign: 1 | -1): void {
+    const { info, node } = placement;
     node.adjustTotals(info, sign);
-    this.adjustOwnerCount(info, node, sign);
-    this.matching.onPodChange(info, node, sign);
+    this.matching.onPodChange(placement, sign);
     this.preferences.onPodChange(info, node, sign);
+    if (node.node) this.adjustClaimUsers(info, sign);
   }
 
-  private adjustOwnerCount({ ownerUid, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
-    if (!ownerUid || pod.metadata.deletionTimestamp) return;
-    const pods = this.podCountsByOwner.get(ownerUid) ?? new Map<NodeInfo, number>();
-    const sum = (pods.get(node) ?? 0) + sign;
-    if (sum === 0) pods.delete(node);
-    else pods.set(node, sum);
-    if (pods.size === 0) this.podCountsByOwner.delete(ownerUid);
-    else this.podCountsByOwner.set(ownerUid, pods);
-  }
-
-  /** Counts an owner's pods by node, excluding terminating ones. */
-  countOwnedPods(owner: string): PodsByNode {
-    return this.podCountsByOwner.get(owner) ?? NO_PODS;
+  private adjustClaimUsers({ pvcKeys }: PodInfo, sign: 1 | -1): void {
+    for (const claim of pvcKeys) {
+      const users = (this.claimUsers.get(claim) ?? 0) + sign;
+      if (users > 0) this.claimUsers.set(claim, users);
+      else this.claimUsers.delete(claim);
+    }
   }
 
   /** Counts the matching pods of a namespace by node, excluding terminating ones. */
   countMatchingPods(namespace: string, matcher: PodMatcher): PodsByNode {
-    return this.matching.countsFor(namespace, matcher, this.byName.values());
+    return this.matching.countsFor(namespace, matcher);
   }
 
   /** Adds a pod to a node, replacing any earlier entry for it. */
   setPod(info: PodInfo, nodeName: string): void {
     this.removePod(info.key);
-    const node = this.getOrCreateNode(nodeName);
-    this.adjustCounts(info, node, 1);
-    const placement = { node, info };
+    const placement = { node: this.getOrCreateNode(nodeName), info };
+    this.adjustCounts(placement, 1);
     this.placements.set(info.key, placement);
     if (info.requiredAntiAffinity.length) this.podsWithAntiAffinity.set(info.key, placement);
-    for (const claim of info.pvcKeys) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
   /**
@@ -275,23 +270,21 @@ export class ClusterInfo {
   removePod(key: string): void {
     const placement = this.placements.get(key);
     if (!placement) return;
-    this.adjustCounts(placement.info, placement.node, -1);
+    this.adjustCounts(placement, -1);
     this.placements.delete(key);
     this.podsWithAntiAffinity.delete(key);
-    for (const claim of placement.info.pvcKeys) {
-      const users = (this.claimUsers.get(claim) ?? 0) - 1;
-      if (users > 0) this.claimUsers.set(claim, users);
-      else this.claimUsers.delete(claim);
-    }
     // The entry of a missing Node is kept only while pods are assigned to it.
     if (!placement.node.node && placement.node.pods.size === 0) this.byName.delete(placement.node.name);
   }
 
-  nodeOfPod(key: string): NodeInfo | undefined {
-    return this.placements.get(key)?.node;
+  placementOf(key: string): Placement | undefined {
+    return this.placements.get(key);
   }
 
-  /** Whether any pod that is assigned to a node uses this PersistentVolumeClaim. */
+  /**
+   * Whether a pod uses this PersistentVolumeClaim. Pods on a deleted node do not count, because upstream's snapshot of
+   * the cluster leaves them out.
+   */
   claimInUse(key: string): boolean {
     return this.claimUsers.has(key);
   }

@@ -22,15 +22,16 @@ export class Nominations {
     this.podsByNode.set(node, nominated);
   }
 
-  /** Removes a pod's nomination. Returns whether it had one. */
-  delete(key: string): boolean {
+  /** Removes a pod's nomination. Returns the pod as it was nominated, if it was. */
+  delete(key: string): PodInfo | undefined {
     const node = this.nodeByPod.get(key);
-    if (node === undefined) return false;
+    if (node === undefined) return undefined;
     this.nodeByPod.delete(key);
     const nominated = this.podsByNode.get(node);
+    const info = nominated?.get(key);
     nominated?.delete(key);
     if (nominated?.size === 0) this.podsByNode.delete(node);
-    return true;
+    return info;
   }
 
   /** The node a pod is nominated for. */

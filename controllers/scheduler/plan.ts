@@ -26,6 +26,8 @@ export interface NoFit {
   readonly filterMessage: string;
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
+  /** Further plugins whose rejection kept the pod from preempting others. */
+  readonly preemptionPlugins?: readonly SchedulerPlugin[];
   /** The pod's new nominated node. "" clears the nomination, and undefined leaves it unchanged. */
   readonly nominatedNode?: string;
   /** The pods to evict from the nominated node, highest priority first. */
@@ -55,7 +57,7 @@ function postFilter(
   claimsMessage: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
-): Pick<NoFit, "message" | "nominatedNode" | "victims"> {
+): Pick<NoFit, "message" | "nominatedNode" | "victims" | "preemptionPlugins"> {
   const preemption = planPreemption(info, context.cluster.nodes.length, rejected, context);
   const isReworded = context.features.RewordedPostFilterMessages;
   if ("victims" in preemption) {
@@ -69,6 +71,7 @@ function postFilter(
   return {
     message: `${filterMessage}. ${claimsPart}${preemption.message}`,
     ...(losesNomination ? { nominatedNode: "" } : {}),
+    preemptionPlugins: preemption.plugins,
     victims: [],
   };
 }

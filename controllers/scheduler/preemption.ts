@@ -7,7 +7,7 @@ import type { PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
-import { type Rejection, rerunFilters, type SchedulingContext } from "./filters.js";
+import { type Rejection, rerunFilters, type SchedulerPlugin, type SchedulingContext } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The reason in the DisruptionTarget condition of a victim. */
@@ -36,8 +36,11 @@ interface PreemptionCandidate {
 
 export type Preemption =
   | PreemptionCandidate
-  /** Preemption is not possible. `nomination` says whether the pod keeps its nominated node. */
-  | { readonly message: string; readonly nomination: "stays" | "ends" };
+  /**
+   * Preemption is not possible. `nomination` says whether the pod keeps its nominated node, and `plugins` are those
+   * that rejected a node even without its lower-priority pods.
+   */
+  | { readonly message: string; readonly nomination: "stays" | "ends"; readonly plugins: readonly SchedulerPlugin[] };
 
 const lowerPriorityPods = (info: PodInfo, node: NodeInfo): PodInfo[] =>
   [...node.pods.values()].filter((other) => other.priority < info.priority);
@@ -120,7 +123,7 @@ function selectVictims(
   info: PodInfo,
   node: NodeInfo,
   context: SchedulingContext,
-): PreemptionCandidate | { readonly reasons: readonly string[] } {
+): PreemptionCandidate | { readonly reasons: readonly string[]; readonly plugin?: SchedulerPlugin } {
   const { cluster } = context;
   const potentialVictims = lowerPriorityPods(info, node).sort(byImportance);
   if (potentialVictims.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
@@ -133,7 +136,7 @@ function selectVictims(
   };
   try {
     const verdictWithoutVictims = rerunFilters(info, node, context);
-    if ("reasons" in verdictWithoutVictims) return { reasons: verdictWithoutVictims.reasons };
+    if ("reasons" in verdictWithoutVictims) return verdictWithoutVictims;
 
     const [violating, nonViolating] = splitByBudget(potentialVictims, context.budgets());
     const victims: PodInfo[] = [];
@@ -195,7 +198,7 @@ export function planPreemption(
   context: SchedulingContext,
 ): Preemption {
   const ineligibility = ineligibilityReason(info, rejected, context);
-  if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays" };
+  if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays", plugins: [] };
 
   const potentialNodes = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
@@ -204,9 +207,11 @@ export function planPreemption(
   );
   const candidates: PreemptionCandidate[] = [];
   const nodeCountByReason = new Map<string, number>();
+  const plugins: SchedulerPlugin[] = [];
   for (const node of potentialNodes) {
     const result = selectVictims(info, node, context);
     if ("reasons" in result) {
+      if (result.plugin) plugins.push(result.plugin);
       for (const reason of result.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
     } else {
       candidates.push(result);
@@ -220,5 +225,6 @@ export function planPreemption(
   return {
     message: `preemption: 0/${nodeCount} nodes are available: ${formatReasonCounts(nodeCountByReason)}.`,
     nomination: "ends",
+    plugins,
   };
 }

@@ -113,6 +113,10 @@ export class SchedulingQueue {
     for (const [key, { info, plugins }] of this.parked) if (mayHelp(info, plugins)) this.add(key);
   }
 
+  activateIfUnschedulable(key: string): void {
+    if (this.parked.has(key)) this.add(key);
+  }
+
   /** Activates an unschedulable pod if a change to the pod itself may help it. */
   onPodUpdate(info: PodInfo, mayHelp: (plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     const parked = this.parked.get(info.key);

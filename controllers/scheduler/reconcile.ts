@@ -98,7 +98,7 @@ export class Scheduler implements RunningController {
     this.registerHandlers();
 
     const flushUnschedulable = (): void => {
-      this.queue.activateStale(MAX_UNSCHEDULABLE_MS);
+      this.retryUnschedulable(MAX_UNSCHEDULABLE_MS);
       this.flushTimer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
     };
     this.flushTimer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
@@ -114,6 +114,11 @@ export class Scheduler implements RunningController {
     this.binding.stop();
   }
 
+  /** Retries the unschedulable pods that have waited for at least `minWaitMs`. */
+  retryUnschedulable(minWaitMs = 0): void {
+    this.queue.activateStale(minWaitMs);
+  }
+
   private getPod(key: string): Pod | undefined {
     const { namespace, name } = splitKey(key);
     return this.cache.pods.get(namespace, name);
@@ -122,13 +127,16 @@ export class Scheduler implements RunningController {
   /** Retries the unschedulable pods that the change may help. */
   private readonly onClusterChange: ClusterChangeListener = (resource, current, old) =>
     this.queue.activateMatching((waitingPod, plugins) =>
-      shouldRequeuePod(resource, plugins, {
-        current,
-        old,
-        waitingPod,
-        namespaceLabels: this.cache.context.namespaceLabels,
-      }),
+      shouldRequeuePod(resource, plugins, { current, old, waitingPod, context: this.cache.context }),
     );
+
+  /**
+   * Retries the pods that wait for their victims on a node, after it has changed or lost a pod. Whichever plugin
+   * rejected them, they may have to preempt again.
+   */
+  private retryNominatedPods(node: string): void {
+    for (const { key } of this.cache.nominations.podsOn(node)) this.queue.activateIfUnschedulable(key);
+  }
 
   /**
    * Registers the informer handlers. The pod handlers are added last, so that nodes are already in the cache when the
@@ -138,7 +146,14 @@ export class Scheduler implements RunningController {
     const { pods, devices } = this.cache;
     this.cleanups.push(
       this.ctx.journal.registerSource(NAME, (object) => this.explain(object)),
-      ...this.cache.watch(this.onClusterChange, (claim) => this.binding.onClaimChange(claim)),
+      ...this.cache.watch(
+        this.onClusterChange,
+        (claim) => this.binding.recheck(claim),
+        (node) => {
+          this.binding.recheck(node);
+          this.retryNominatedPods(node);
+        },
+      ),
       devices.claims.handle({
         add: (claim) => this.onDeviceClaim(claim),
         update: (claim) => this.onDeviceClaim(claim),
@@ -169,10 +184,11 @@ export class Scheduler implements RunningController {
     // A pod can be replaced without a deletion event.
     const wasReplaced = old !== undefined && old.metadata.uid !== pod.metadata.uid;
     if (wasReplaced) this.onPodGone(old);
+    const previous = wasReplaced ? undefined : old;
 
     if (isPodTerminal(pod)) this.onPodGone(pod);
-    else if (pod.spec.nodeName) this.onAssignedPod(pod, wasReplaced ? undefined : old);
-    else if (usesDefaultScheduler(pod)) this.onPendingPod(pod, old);
+    else if (pod.spec.nodeName) this.onAssignedPod(pod, previous);
+    else if (usesDefaultScheduler(pod)) this.onPendingPod(pod, previous);
   }
 
   private onAssignedPod(pod: Pod, old: Pod | undefined): void {
@@ -180,24 +196,41 @@ export class Scheduler implements RunningController {
     this.dequeue(key);
     this.cache.assumedPodUids.delete(key);
 
-    const oldAssignedPod = old?.spec.nodeName ? old : undefined;
-    const isCachedOnNode = this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName;
-    if (oldAssignedPod && isCachedOnNode && !affectsScheduling(pod, oldAssignedPod)) {
+    const isCachedOnNode = this.cache.cluster.placementOf(key)?.node.name === pod.spec.nodeName;
+    if (old?.spec.nodeName && isCachedOnNode && !affectsScheduling(pod, old)) {
       this.cache.cluster.renewPod(key, pod);
       return;
     }
     this.lastPlacedPod = podInfo(pod, key, this.lastPlacedPod);
-    this.cache.cluster.setPod(this.lastPlacedPod, pod.spec.nodeName ?? "");
-    this.onClusterChange("Pod", pod, oldAssignedPod);
+    this.place(this.lastPlacedPod, pod.spec.nodeName ?? "");
+  }
+
+  /**
+   * Counts a bound or assumed pod on a node. The hints get the difference from what the cache held, because that is
+   * what the unschedulable pods were checked against.
+   */
+  private place(info: PodInfo, node: string): void {
+    const { cluster } = this.cache;
+    const previous = cluster.placementOf(info.key);
+    const stays = previous?.node.name === node;
+    if (previous && !stays) this.removeFromNode(info.key);
+    cluster.setPod(info, node);
+    this.nominate(info, NO_NOMINATION);
+    this.onClusterChange("Pod", info, stays ? previous.info : undefined);
   }
 
   private onPendingPod(pod: Pod, old: Pod | undefined): void {
     const key = keyOf(pod);
-    if (pod.metadata.deletionTimestamp || isGated(pod) || this.waitsForDevices(pod)) {
-      this.dequeue(key);
+    if (this.cache.assumedPodUids.has(key)) {
+      const node = this.cache.cluster.placementOf(key)?.node.name;
+      if (node && old && affectsScheduling(pod, old)) this.place(podInfo(pod), node);
       return;
     }
-    if (this.cache.assumedPodUids.has(key)) return;
+    if (pod.metadata.deletionTimestamp || isGated(pod) || this.waitsForDevices(pod)) {
+      this.dequeue(key);
+      if (pod.metadata.deletionTimestamp) this.nominate(podInfo(pod), NO_NOMINATION);
+      return;
+    }
 
     // Adopt the nomination in the pod's status. It may come from another component, or from this scheduler before a
     // restart.
@@ -208,25 +241,25 @@ export class Scheduler implements RunningController {
       this.queue.add(key);
     } else if (old && hasNewSpecOrLabels(pod, old)) {
       const waitingPod = podInfo(pod);
-      const { namespaceLabels } = this.cache.context;
+      this.nominate(waitingPod, this.cache.nominations.nodeOf(key) ?? NO_NOMINATION);
       this.queue.onPodUpdate(waitingPod, (plugins) =>
-        shouldRequeuePod("Self", plugins, { current: pod, old, waitingPod, namespaceLabels }),
+        shouldRequeuePod("Self", plugins, { current: pod, old, waitingPod, context: this.cache.context }),
       );
     }
   }
 
-  /** Nominates a node for the pod; "" clears the nomination. Releasing a node may make other pods schedulable. */
+  /**
+   * Nominates a node for the pod; "" clears the nomination. Releasing a node may make other pods schedulable, and so may
+   * a new spec or new labels of a pod that keeps its node.
+   */
   private nominate(info: PodInfo, node: string): void {
-    const previousNode = this.cache.nominations.nodeOf(info.key) ?? "";
-    if (previousNode === node) return;
-    if (node) this.cache.nominations.set(info, node);
-    else this.cache.nominations.delete(info.key);
-    if (previousNode) this.onNodeReleased(info.pod);
-  }
-
-  /** Call this when a pod releases its assigned or nominated node. */
-  private onNodeReleased(pod: Pod): void {
-    this.onClusterChange("Pod", undefined, pod);
+    const { nominations } = this.cache;
+    const previousNode = nominations.nodeOf(info.key);
+    const previous = nominations.delete(info.key);
+    if (node) nominations.set(info, node);
+    if (!previous) return;
+    if (previousNode !== node) this.onClusterChange("Pod", undefined, previous);
+    else if (hasNewSpecOrLabels(info.pod, previous.pod)) this.onClusterChange("Pod", info, previous);
   }
 
   /** Whether the pod must wait for its ResourceClaims before it is scheduled. Source: dynamicresources PreEnqueue. */
@@ -234,7 +267,7 @@ export class Scheduler implements RunningController {
     pod.spec.resourceClaims !== undefined && deviceClaims(pod, this.cache.context.devices) === undefined;
 
   private onDeviceClaim(claim: ResourceClaim): void {
-    this.binding.onClaimChange(keyOf(claim));
+    this.binding.recheck(keyOf(claim));
     for (const pod of podsUsingClaim(this.cache.pods, keyOf(claim))) {
       // A failed binding also updates the claim. That update must not cut the pod's backoff short.
       if (this.queue.isInBackoff(keyOf(pod))) continue;
@@ -248,19 +281,21 @@ export class Scheduler implements RunningController {
     const key = keyOf(pod);
     this.dequeue(key);
     if (this.cache.assumedPodUids.get(key) === pod.metadata.uid) this.cache.assumedPodUids.delete(key);
-    this.removeFromNode(pod);
-    for (const claim of claimKeysOf(pod)) this.binding.onClaimChange(claim);
+    this.removeFromNode(key);
+    const nominated = this.cache.nominations.delete(key);
+    if (nominated) this.onClusterChange("Pod", undefined, nominated);
+    for (const claim of claimKeysOf(pod)) this.binding.recheck(claim);
     if (usesClaims(pod)) {
-      for (const name of podClaimNames(pod)) this.binding.onClaimChange(`${pod.metadata.namespace}/${name}`);
+      for (const name of podClaimNames(pod)) this.binding.recheck(`${pod.metadata.namespace}/${name}`);
     }
   }
 
-  private removeFromNode(pod: Pod): void {
-    const key = keyOf(pod);
-    const wasPlaced = this.cache.cluster.nodeOfPod(key) !== undefined;
-    if (wasPlaced) this.cache.cluster.removePod(key);
-    const wasNominated = this.cache.nominations.delete(key);
-    if (wasNominated || wasPlaced) this.onNodeReleased(pod);
+  private removeFromNode(key: string): void {
+    const placement = this.cache.cluster.placementOf(key);
+    if (!placement) return;
+    this.cache.cluster.removePod(key);
+    this.onClusterChange("Pod", undefined, placement.info);
+    this.retryNominatedPods(placement.node.name);
   }
 
   /** Removes a pod from the queue, and clears its `mockube why` notes. */
@@ -312,6 +347,7 @@ export class Scheduler implements RunningController {
       this.handleUnschedulable(info, plan);
     } else {
       this.cache.assume(info, plan.node.name, plan.choice);
+      this.place(info, plan.node.name);
       this.runInBackground(this.bind(info, plan.node.name, plan.choice));
     }
   }
@@ -336,13 +372,21 @@ export class Scheduler implements RunningController {
 
   private handleUnschedulable(
     info: PodInfo,
-    { message, filterMessage, plugins, nominatedNode, victims, claimToDeallocate: claimToRelease }: NoFit,
+    {
+      message,
+      filterMessage,
+      plugins,
+      preemptionPlugins = [],
+      nominatedNode,
+      victims,
+      claimToDeallocate: claimToRelease,
+    }: NoFit,
   ): void {
     const { pod, key } = info;
     // Changing a nomination reactivates parked pods. Change it before this pod is parked, so that the pod does not
     // reactivate itself.
     if (nominatedNode !== undefined) this.nominate(info, nominatedNode);
-    this.queue.addUnschedulable(info, plugins);
+    this.queue.addUnschedulable(info, new Set([...plugins, ...preemptionPlugins]));
 
     const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.cache.context) : [];
     this.notes.record(key, [
@@ -367,6 +411,7 @@ export class Scheduler implements RunningController {
   /** Clears a pod's nominated node, because a higher-priority pod needs the capacity. */
   private async displace(info: PodInfo): Promise<void> {
     this.nominate(info, NO_NOMINATION);
+    this.queue.activateIfUnschedulable(info.key);
     const clearNomination = (current: Pod): Pod | undefined => {
       if (!current.status?.nominatedNodeName) return undefined;
       const { nominatedNodeName: _, ...status } = current.status;
@@ -394,6 +439,9 @@ export class Scheduler implements RunningController {
     } catch (error) {
       if (this.stopped) return;
       this.cache.forgetChoice(choice);
+      // No object changes if the chosen volumes or devices were not written yet.
+      if (pendingClaimKeys.length > 0 || choice.devices)
+        this.queue.activateMatching((_, plugins) => plugins.has("VolumeBinding") || plugins.has("DynamicResources"));
       return this.handleBindingError(info, choice, error);
     }
     this.cache.forgetChoice(choice);
@@ -419,7 +467,7 @@ export class Scheduler implements RunningController {
     const current = this.getPod(key);
     // The pod has a node despite the error, so it stays in the cache.
     if (current?.spec.nodeName) return;
-    this.removeFromNode(pod);
+    this.removeFromNode(key);
     if (!current || current.metadata.uid !== pod.metadata.uid) return;
 
     this.queue.retry(key);

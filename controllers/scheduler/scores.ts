@@ -6,6 +6,7 @@
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import { scoreAffinity } from "./affinity-score.js";
 import type { SchedulingContext } from "./filters.js";
+import { scoreImages } from "./image-score.js";
 import { preferredNodeScore } from "./node-affinity.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import type { SchedulerResources } from "./resources.js";
@@ -107,7 +108,7 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
   {
     name: "PodTopologySpread",
     weight: 2,
-    score: ({ info, nodes, context }) => scoreSpread(info, nodes, context.cluster, context.serviceSelector),
+    score: ({ info, nodes, context }) => scoreSpread(info, nodes, context.cluster, context.defaultSelector),
   },
   {
     name: "InterPodAffinity",
@@ -123,6 +124,11 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
     name: "NodeResourcesBalancedAllocation",
     weight: 1,
     score: ({ info, nodes }) => nodes.map((node) => balanceScore(info, node)),
+  },
+  {
+    name: "ImageLocality",
+    weight: 1,
+    score: ({ info, nodes, context }) => scoreImages(info.pod, nodes, context.cluster),
   },
 ];
 

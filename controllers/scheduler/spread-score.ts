@@ -4,8 +4,8 @@
  */
 
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
-import type { Selector } from "../../api/kinds/labels.js";
 import type { Pod } from "../volume/api.js";
+import type { DefaultSelector } from "./default-selector.js";
 import type { PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
@@ -15,13 +15,6 @@ const DEFAULT_CONSTRAINTS = [
   { topologyKey: HOSTNAME_LABEL, maxSkew: 3 },
   { topologyKey: ZONE_LABEL, maxSkew: 5 },
 ] as const;
-
-/** Kinds whose selectors match exactly the pods that they own. */
-const SPREAD_OWNERS: ReadonlySet<string> = new Set([
-  "v1 ReplicationController",
-  "apps/v1 ReplicaSet",
-  "apps/v1 StatefulSet",
-]);
 
 interface ScoredConstraint {
   readonly topologyKey: string;
@@ -40,28 +33,11 @@ function explicitConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[]
   }));
 }
 
-/**
- * Builds the default constraints, which spread a pod among its owner's pods or else among its Services' pods. Source:
- * helper/spread.go DefaultSelector.
- */
-function defaultConstraints(
-  { pod, ownerUid }: PodInfo,
-  cluster: ClusterInfo,
-  serviceSelector: (pod: Pod) => Selector,
-): ScoredConstraint[] {
+/** Builds the default constraints, which spread a pod among the pods that both its Services and its owner select. */
+function defaultConstraints(pod: Pod, cluster: ClusterInfo, defaultSelector: DefaultSelector): ScoredConstraint[] {
+  const selector = defaultSelector(pod);
+  if (!selector) return [];
   const includes = (node: NodeInfo): boolean => matchesNodeAffinity(pod, node);
-  const hasSpreadOwner = pod.metadata.ownerReferences?.some(
-    ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
-  );
-  if (hasSpreadOwner)
-    return DEFAULT_CONSTRAINTS.map((constraint) => ({
-      ...constraint,
-      includes,
-      pods: cluster.countOwnedPods(ownerUid),
-    }));
-
-  const selector = serviceSelector(pod);
-  if (selector.isEmpty) return [];
   const pods = cluster.countMatchingPods(pod.metadata.namespace ?? "", selector);
   return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods }));
 }
@@ -115,19 +91,16 @@ function penaltiesToScores(penalties: readonly number[]): number[] {
   return rounded.map((penalty) => (max === 0 ? 100 : Math.floor((100 * (max + min - penalty)) / max)));
 }
 
-/**
- * Scores each feasible node from 0 to 100 by topology spread. `serviceSelector` merges the selectors of the pod's
- * Services.
- */
+/** Scores each feasible node from 0 to 100 by topology spread. */
 export function scoreSpread(
   info: PodInfo,
   nodes: readonly NodeInfo[],
   cluster: ClusterInfo,
-  serviceSelector: (pod: Pod) => Selector,
+  defaultSelector: DefaultSelector,
 ): number[] {
   const usesDefaultConstraints = !info.pod.spec.topologySpreadConstraints?.length;
   const constraints = usesDefaultConstraints
-    ? defaultConstraints(info, cluster, serviceSelector)
+    ? defaultConstraints(info.pod, cluster, defaultSelector)
     : explicitConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
 

@@ -40,6 +40,7 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
         minDomains: constraint.minDomains ?? 1,
         honorAffinity: (constraint.nodeAffinityPolicy ?? "Honor") === "Honor",
         honorTaints: constraint.nodeTaintsPolicy === "Honor",
+        requiredLabels: constraint.labelSelector?.matchLabels ?? {},
         matches: (labels) => selector.matches(labels) && (labelKeySelector?.matches(labels) ?? true),
         toString: () => `${selector.matchesNothing ? "none" : selector};${labelKeySelector ?? ""}`,
         empty: !labelKeySelector && selector.isEmpty,

@@ -3,11 +3,9 @@
  * written yet.
  */
 
-import { selectorFromSet } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
-import { NAMESPACES, POD_DISRUPTION_BUDGETS, SERVICES } from "../../client/api.js";
+import { NAMESPACES, POD_DISRUPTION_BUDGETS } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
-import { indexServices } from "../runtime/endpoints/pods.js";
 import {
   CLASSES,
   claimClass,
@@ -26,6 +24,8 @@ import {
   volumeClass,
 } from "../volume/api.js";
 import { csiListers, watchCsi } from "./csi.js";
+import { createDefaultSelector } from "./default-selector.js";
+import { declaredFeatures } from "./features.js";
 import type { SchedulingChoice, SchedulingContext } from "./filters.js";
 import { type ClusterChangeListener, changeHandlers, isEqual } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
@@ -41,7 +41,8 @@ const isRelevantChange = (node: Node, old: Node): boolean =>
   node.spec?.unschedulable !== old.spec?.unschedulable ||
   !isEqual(node.spec?.taints, old.spec?.taints) ||
   !isEqual(node.metadata.labels, old.metadata.labels) ||
-  !isEqual(node.status?.allocatable, old.status?.allocatable);
+  !isEqual(node.status?.allocatable, old.status?.allocatable) ||
+  !isEqual(declaredFeatures(node), declaredFeatures(old));
 
 export class SchedulerCache {
   readonly cluster = new ClusterInfo();
@@ -74,7 +75,6 @@ export class SchedulerCache {
     this.devices = new DeviceInventory(informers, now, features);
     const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
     const namespaces = informers.informer(NAMESPACES);
-    const servicesOf = indexServices(informers.informer(SERVICES));
     this.volumes.addIndex(VOLUMES_BY_USE, (volume) => {
       const ref = volume.spec.claimRef;
       return [volumeIndexKey(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
@@ -84,8 +84,7 @@ export class SchedulerCache {
       features,
       cluster: this.cluster,
       nominations: this.nominations,
-      // Merges the selectors of all Services that select the pod.
-      serviceSelector: (pod) => selectorFromSet(Object.assign({}, ...servicesOf(pod).map(({ spec }) => spec.selector))),
+      defaultSelector: createDefaultSelector(informers),
       budgets: () => budgets.list(),
       devices: this.devices,
       namespaceLabels: (name) => namespaces.get("", name)?.metadata.labels,
@@ -102,31 +101,40 @@ export class SchedulerCache {
 
   /**
    * Watches all resources except pods, starting with nodes, and returns unsubscribe functions. Calls `onClaimChange`
-   * whenever a claim or its volume changes.
+   * whenever a claim or its volume changes, and `onNodeChange` whenever a node changes in a way that matters.
    */
-  watch(onChange: ClusterChangeListener, onClaimChange: (key: string) => void): (() => void)[] {
+  watch(
+    onChange: ClusterChangeListener,
+    onClaimChange: (key: string) => void,
+    onNodeChange: (name: string) => void,
+  ): (() => void)[] {
+    const onNode = (name = "", current: Node | undefined, old?: Node): void => {
+      onNodeChange(name);
+      onChange("Node", current, old);
+    };
     const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (current ?? old)?.spec.claimRef;
       if (ref?.name) onClaimChange(`${ref.namespace}/${ref.name}`);
       onChange("Volume", current, old);
     };
-    const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
-      onClaimChange(keyOf(claim));
-      onChange("Claim", claim, old);
+    const onClaim = (current: PersistentVolumeClaim | undefined, old?: PersistentVolumeClaim): void => {
+      const claim = current ?? old;
+      if (claim) onClaimChange(keyOf(claim));
+      onChange("Claim", current, old);
     };
     return [
       this.informers.informer(NODES).handle({
         add: (node) => {
           this.cluster.setNode(node);
-          onChange("Node", node);
+          onNode(node.metadata.name, node);
         },
         update: (node, old) => {
           this.cluster.setNode(node);
-          if (isRelevantChange(node, old)) onChange("Node", node, old);
+          if (isRelevantChange(node, old)) onNode(node.metadata.name, node, old);
         },
         delete: (node) => {
           this.cluster.removeNode(node.metadata.name ?? "");
-          onChange("Node", undefined, node);
+          onNode(node.metadata.name, undefined, node);
         },
       }),
       this.classes.handle(changeHandlers("Class", onChange)),
@@ -134,11 +142,11 @@ export class SchedulerCache {
         { add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) },
         CHANGES_ONLY,
       ),
-      // Deleting a claim cannot make a pod schedulable, so no pod is requeued.
       this.claims.handle(
-        { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => onClaimChange(keyOf(claim)) },
+        { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => onClaim(undefined, claim) },
         CHANGES_ONLY,
       ),
+      this.informers.informer(NAMESPACES).handle(changeHandlers("Namespace", onChange), CHANGES_ONLY),
       ...this.devices.watch(onChange),
       ...watchCsi(this.informers, onChange),
     ];
@@ -160,13 +168,11 @@ export class SchedulerCache {
   }
 
   /**
-   * Records the pod's node, volumes and devices in the cache before they are written to the API, so that later
-   * scheduling decisions take them into account.
+   * Marks the pod as assumed, and records its volumes and devices in the cache before they are written to the API, so
+   * that later scheduling decisions take them into account.
    */
   assume(info: PodInfo, node: string, choice: SchedulingChoice): void {
     this.assumedPodUids.set(info.key, info.pod.metadata.uid ?? "");
-    this.nominations.delete(info.key);
-    this.cluster.setPod(info, node);
     for (const { claim, volume } of choice.bindings)
       this.assumedVolumes.set(volume.metadata.name ?? "", {
         ...volume,

@@ -64,6 +64,8 @@ export function withCache(listers: VolumeListers): VolumeListers {
 
 export interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[];
+  /** The bound claims that the pod names directly. VolumeZone ignores the claims of ephemeral volumes. */
+  readonly named: readonly PersistentVolumeClaim[];
   /** Unbound claims that wait until their pod has a node. */
   readonly delayed: readonly PersistentVolumeClaim[];
   /** Whether another pod uses one of the ReadWriteOncePod claims. */
@@ -148,6 +150,7 @@ export function podClaims(pod: Pod, listers: VolumeListers): PodClaims | ClaimRe
   if ("reason" in restrictions) return restrictions;
 
   const bound: PersistentVolumeClaim[] = [];
+  const named: PersistentVolumeClaim[] = [];
   const delayed: PersistentVolumeClaim[] = [];
   let hasUnboundImmediateClaim = false;
   for (const volume of pod.spec.volumes ?? []) {
@@ -159,12 +162,14 @@ export function podClaims(pod: Pod, listers: VolumeListers): PodClaims | ClaimRe
     if (isFullyBound(claim)) bound.push(claim);
     else if (waitsForFirstConsumer(claim, listers)) delayed.push(claim);
     else hasUnboundImmediateClaim = true;
+    if (isFullyBound(claim) && !volume.ephemeral) named.push(claim);
   }
   if (hasUnboundImmediateClaim) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
 
   return (
-    checkBoundVolumesExist(bound, listers) ?? {
+    checkBoundVolumesExist(named, listers) ?? {
       bound,
+      named,
       delayed,
       hasReadWriteOncePodConflict: restrictions.hasReadWriteOncePodConflict,
     }
@@ -184,6 +189,7 @@ export const NO_CHOICE: VolumeChoice = { bindings: [], provisions: [] };
 
 const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
+const VOLUME_MISSING = "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)";
 const NOT_ENOUGH_STORAGE = "node(s) did not have enough free storage";
 
 /**
@@ -205,12 +211,14 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   });
 }
 
-function boundVolumesFitNode(claims: PodClaims, node: NodeInfo, listers: VolumeListers): boolean {
+/** Returns the reason for the first bound claim whose volume is missing or does not fit the node, if there is one. */
+function boundVolumeFailure(claims: PodClaims, node: NodeInfo, listers: VolumeListers): string | undefined {
   for (const claim of claims.bound) {
     const volume = listers.volume(claim.spec.volumeName ?? "");
-    if (volume && !volumeFitsNode(volume, node.labels)) return false;
+    if (!volume) return VOLUME_MISSING;
+    if (!volumeFitsNode(volume, node.labels)) return NODE_CONFLICT;
   }
-  return true;
+  return undefined;
 }
 
 /**
@@ -267,7 +275,8 @@ export function chooseVolumes(
   listers: VolumeListers,
 ): VolumeChoice | { readonly reasons: string[] } {
   const reasons: string[] = [];
-  if (!boundVolumesFitNode(claims, node, listers)) reasons.push(NODE_CONFLICT);
+  const boundFailure = boundVolumeFailure(claims, node, listers);
+  if (boundFailure !== undefined) reasons.push(boundFailure);
 
   const choice = matchDelayedClaims(claims, node, listers);
   if (!choice) return { reasons: [...reasons, BIND_CONFLICT] };
@@ -281,17 +290,17 @@ export const ZONE_LABELS = [ZONE_LABEL, REGION_LABEL, BETA_ZONE_LABEL, BETA_REGI
 
 /**
  * Whether a bound volume's zone labels exclude the node (the VolumeZone filter). A label can list several zones, joined
- * by `__`. A node without zone labels never conflicts.
+ * by `__`, and is ignored if one of them is empty. A node without zone labels never conflicts.
  */
 export function zonesConflict(claims: PodClaims, node: NodeInfo, listers: VolumeListers): boolean {
-  if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
-  for (const claim of claims.bound) {
+  if (claims.named.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
+  for (const claim of claims.named) {
     const volume = listers.volume(claim.spec.volumeName ?? "");
     for (const key of ZONE_LABELS) {
-      const zones = volume?.metadata.labels?.[key];
-      if (zones === undefined) continue;
+      const zones = volume?.metadata.labels?.[key]?.split("__");
+      if (zones === undefined || zones.includes("")) continue;
       const value = node.labels[key] ?? node.labels[BETA_TO_GA[key] ?? key];
-      if (value === undefined || !zones.split("__").includes(value)) return true;
+      if (value === undefined || !zones.includes(value)) return true;
     }
   }
   return false;

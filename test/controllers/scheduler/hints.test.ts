@@ -4,6 +4,7 @@ import { type HintResources, shouldRequeuePod } from "../../../controllers/sched
 import { podInfo } from "../../../controllers/scheduler/node-info.js";
 import type { Pod } from "../../../controllers/volume/api.js";
 import { claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
+import { schedulingContext } from "./support.js";
 
 type Of = ReturnType<typeof pod>;
 const containers = (cpu: string, port?: number) => ({
@@ -131,12 +132,10 @@ describe("scheduler queueing hints", () => {
       pod("p", withClaim("c")),
       [
         ["Volume", volume("v")],
+        ["Volume", undefined, volume("v")],
         ["Node", node("n", { labels: a }), node("n")],
       ],
-      [
-        ["Volume", undefined, volume("v")],
-        ["Node", node("n", { cpu: "8" }), node("n")],
-      ],
+      [["Node", node("n", { cpu: "8" }), node("n")]],
     ],
     [
       "a volume conflict",
@@ -160,7 +159,7 @@ describe("scheduler queueing hints", () => {
       [
         ["Pod", pod("x", {}, a)],
         ["Pod", undefined, pod("x", {}, b)],
-        ["Node", node("n")],
+        ["Node", node("n", { cpu: "8" }), node("n")],
       ],
     ],
     [
@@ -193,12 +192,16 @@ describe("scheduler queueing hints", () => {
       ],
     ],
   ])("requeues a pod only on relevant changes after rejection for %s", (_title, plugin, waiting, helps, doesNot) => {
+    const asChanged = (what: string, object: object | undefined) => {
+      const changed = object && inDefault(object as { metadata: object });
+      return changed && what === "Pod" ? podInfo(changed as Pod) : changed;
+    };
     const verdict = ([what, now, old]: Change): boolean =>
       shouldRequeuePod(what, new Set([plugin]), {
-        current: now && inDefault(now as { metadata: object }),
-        old: old && inDefault(old as { metadata: object }),
+        current: asChanged(what, now),
+        old: asChanged(what, old),
         waitingPod: podInfo(inDefault(waiting) as unknown as Pod),
-        namespaceLabels: () => ({}),
+        context: schedulingContext({}),
       } as never);
     expect([helps.map(verdict), doesNot.map(verdict)]).toEqual([helps.map(() => true), doesNot.map(() => false)]);
   });
@@ -207,7 +210,7 @@ describe("scheduler queueing hints", () => {
     const news = {
       current: node("n", { labels: a }),
       waitingPod: podInfo(inDefault(pod("p", { nodeSelector: a })) as unknown as Pod),
-      namespaceLabels: () => ({}),
+      context: schedulingContext({}),
     } as never;
     expect(shouldRequeuePod("Node", new Set<SchedulerPlugin>(["NodePorts", "NodeAffinity"]), news)).toBe(true);
     expect(shouldRequeuePod("Node", new Set(), news)).toBe(true);

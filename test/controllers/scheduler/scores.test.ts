@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { selectorFromSet } from "../../../api/kinds/labels.js";
+import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
 import { ClusterInfo, type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { balanceScore } from "../../../controllers/scheduler/scores.js";
 import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
@@ -46,7 +46,7 @@ describe("NodeResourcesBalancedAllocation", () => {
 });
 
 describe("PodTopologySpread", () => {
-  const web = () => selectorFromSet({ app: "web" });
+  const web = () => joinSelectors({ app: "web" });
   const spread = (topologyKey: string, maxSkew = 1) =>
     pod("new", {
       topologySpreadConstraints: [
@@ -68,7 +68,7 @@ describe("PodTopologySpread", () => {
   it("spreads the pods of a Service without constraints, also where nodes have no zone", () => {
     const { cluster, nodes } = clusterWith([4, 3, 2, 1]);
     expect(scoreSpread(infoOf(pod("new")), nodes, cluster, web)).toEqual([44, 66, 77, 100]);
-    expect(scoreSpread(infoOf(pod("new")), nodes, cluster, () => selectorFromSet({}))).toEqual([0, 0, 0, 0]);
+    expect(scoreSpread(infoOf(pod("new")), nodes, cluster, () => joinSelectors({}))).toEqual([0, 0, 0, 0]);
   });
 
   it("spreads by node and zone without constraints, also where nodes have no zone", () => {
@@ -91,33 +91,6 @@ describe("PodTopologySpread", () => {
     const [a, b, c] = scoreSpread(infoOf(pod("new")), nodes, cluster, web) as [number, number, number];
     expect(a).toBe(b);
     expect(c).toBeLessThan(a);
-  });
-
-  it("groups pods by ReplicaSet or by Service for the default constraints", () => {
-    const owned = (name: string, kind: string, labels: Record<string, string>) => {
-      const base = pod(name, {}, labels);
-      return {
-        ...base,
-        metadata: {
-          ...base.metadata,
-          ownerReferences: [{ apiVersion: "apps/v1", kind, name: "owner", uid: "owner", controller: true }],
-        },
-      };
-    };
-    const others = [
-      [pod("b"), "node-1"],
-      [pod("c"), "node-1"],
-    ] as const;
-    const web = { app: "web" };
-    const chosen = (kind: string, services?: Record<string, string>): string =>
-      schedulingMessage(owned("new", kind, web), { placed: [[owned("a", kind, web), "node-0"], ...others], services });
-    // without a group, the node with fewer pods is chosen
-    expect([chosen("DaemonSet"), chosen("DaemonSet", web), chosen("ReplicaSet"), chosen("StatefulSet", web)]).toEqual([
-      "on node-0",
-      "on node-1",
-      "on node-1",
-      "on node-1",
-    ]);
   });
 });
 

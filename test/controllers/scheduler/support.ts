@@ -1,10 +1,10 @@
 /** Builds the scheduler's view of a cluster from a short description, and schedules a pod in it. */
 
-import { selectorFromSet } from "../../../api/kinds/labels.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
+import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
 import type { SchedulingContext } from "../../../controllers/scheduler/filters.js";
 import type { CSINode } from "../../../controllers/scheduler/limits.js";
 import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
@@ -49,7 +49,7 @@ export interface ClusterState {
 const inDefault = (p: ReturnType<typeof pod>): Pod =>
   ({ ...p, metadata: { ...p.metadata, namespace: "default" } }) as unknown as Pod;
 
-function schedulingContext(state: ClusterState): SchedulingContext {
+export function schedulingContext(state: ClusterState): SchedulingContext {
   const cluster = new ClusterInfo();
   for (const n of state.nodes ?? [node("node-0"), node("node-1")]) cluster.setNode(n as unknown as Node);
   const nominations = new Nominations();
@@ -68,7 +68,7 @@ function schedulingContext(state: ClusterState): SchedulingContext {
     nominations,
     budgets: () => (state.budgets ?? []) as PodDisruptionBudget[],
     namespaceLabels: () => ({}),
-    serviceSelector: () => selectorFromSet(state.services),
+    defaultSelector: () => joinSelectors(state.services ?? {}),
     devices: {
       claim: (_, name) => named<ResourceClaim>(state.devices).get(name),
       isPending: () => false,
