@@ -1,9 +1,15 @@
 import { ApiError, type Client } from "../../client/index.js";
 import { interceptClient } from "../../client/interceptor.js";
 import { customError } from "../../server/errors.js";
+import { replacesResponse, stageOf, totalDelayMs } from "../../server/faults/combine.js";
 import { createFaultError } from "../../server/faults/errors.js";
-import { commitsFirst, parseDelay, type RequestFault } from "../../server/faults/options.js";
-import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
+import type { RequestFault } from "../../server/faults/options.js";
+import {
+  type FaultTarget,
+  hitsAt,
+  type RequestFaults,
+  type TriggeredRequestFault,
+} from "../../server/faults/requests.js";
 
 /**
  * Creates an in-process client that is subject to injected faults. A built-in component's client (`isBuiltIn`) is
@@ -43,29 +49,35 @@ export const faultInjectingClient = (
   );
 
 async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run: () => Promise<R>): Promise<R> {
-  const chosen = faults.tryTrigger(target);
-  if (!chosen) return run();
-  const { fault } = chosen.effect;
-  const undoAndRethrow = (error: unknown): never => {
-    chosen.undo();
+  // An in-process client cannot read stale data, and has no watches.
+  const hits = faults.trigger(target, ({ fault }) => stageOf(fault) !== "data");
+  if (hits.length === 0) return run();
+  const [requestHits, responseHits] = [hitsAt("request", hits), hitsAt("response", hits)];
+  if (requestHits.length > 0) await disrupt(requestHits, target);
+  const result = await run().catch((error: unknown) => {
+    for (const hit of responseHits) hit.undo();
     throw error;
-  };
-  const committedResult = commitsFirst(fault) ? { answer: await run().catch(undoAndRethrow) } : undefined;
-  chosen.confirm();
-  if (fault.hold) await chosen.effect.ended;
-  const { delay } = fault;
-  if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
-  const error = injectedError(fault, target);
-  if (error) throw error;
-  return committedResult ? committedResult.answer : run();
+  });
+  for (const hit of responseHits) hit.confirm();
+  await disrupt(responseHits, target);
+  return result;
+}
+
+/** Waits for the holds and delays among these faults, and then throws the error of the one that fails the call. */
+async function disrupt(hits: readonly TriggeredRequestFault[], target: FaultTarget): Promise<void> {
+  await hits.find(({ effect }) => effect.fault.hold)?.effect.ended;
+  const faults = hits.map(({ effect }) => effect.fault);
+  const delayMs = totalDelayMs(faults);
+  if (delayMs !== undefined) await new Promise((resolve) => setTimeout(resolve, delayMs).unref());
+  const failure = faults.find(replacesResponse);
+  if (failure) throw injectedError(failure, target);
 }
 
 /** client-go's message for an error that is not a Status. Source: apimachinery errors.NewGenericServerResponse. */
 const TOO_MANY_REQUESTS_MESSAGE = "the server has received too many requests and has asked us to try again later";
 
-function injectedError(fault: RequestFault, target: FaultTarget): Error | undefined {
-  if (fault.reset) return new Error("connection reset by peer");
-  if (fault.error === undefined) return undefined;
+function injectedError(fault: RequestFault, target: FaultTarget): Error {
+  if (fault.error === undefined) return new Error("connection reset by peer");
   const error = createFaultError(fault, target);
   // Only a "too many requests" error is not an ApiError, because the server sends it without a Status.
   return error instanceof ApiError ? error : customError(error.code, "TooManyRequests", TOO_MANY_REQUESTS_MESSAGE);

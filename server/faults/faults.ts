@@ -38,7 +38,7 @@ interface FaultEntry<Target, Effect> extends HitCount {
 const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean =>
   times !== undefined && hits >= times;
 
-/** The faults of one cluster, in the order in which they were added. The first match wins. */
+/** The faults of one cluster, in the order in which they were added. */
 export class Faults<Target, Effect> {
   private readonly entries = new Map<string, FaultEntry<Target, Effect>>();
   /** The number of faults that can still hit. */

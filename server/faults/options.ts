@@ -275,12 +275,6 @@ export const typesOf = (fault: RequestFault): FaultTypeName[] =>
 /** Whether the write is stored before the fault applies. */
 export const commitsFirst = (fault: RequestFault): boolean => fault.committed === true || fault.hold === true;
 
-/** Names what a fault does to a watch's events. Returns undefined for a fault that affects only a response. */
-export function streamEffectOf({ watch, lag, stale }: RequestFault): string | undefined {
-  if (lag !== undefined) return "lag";
-  return stale === undefined ? watch : "stale";
-}
-
 /** Returns the verbs that a fault of this type is able to affect. */
 function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
   const verbsOfType = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);

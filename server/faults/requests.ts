@@ -1,5 +1,6 @@
+import { excludes, type FaultStage, preempts, stageOf } from "./combine.js";
 import { type FaultHit, type FaultRule, Faults, type HitCount } from "./faults.js";
-import { commitsFirst, defaultVerbs, FAULT_TYPES, type RequestFault, streamEffectOf, typesOf } from "./options.js";
+import { commitsFirst, defaultVerbs, FAULT_TYPES, type RequestFault, typesOf } from "./options.js";
 import type { ServedKinds } from "./resources.js";
 import { compileRequestSelection, type Selectable } from "./selection.js";
 
@@ -24,6 +25,13 @@ interface AddedFault {
 
 /** A fault that was triggered by a request. */
 export type TriggeredRequestFault = FaultHit<AddedFault>;
+
+/** Returns the hits that apply at one stage of a request. */
+export const hitsAt = (stage: FaultStage, hits: readonly TriggeredRequestFault[]): TriggeredRequestFault[] =>
+  hits.filter(({ effect }) => stageOf(effect.fault) === stage);
+
+/** Whether a fault also applies to the watches that were requested before it was added. */
+const hitsOpenWatches = ({ watch, lag }: RequestFault): boolean => watch !== undefined || lag !== undefined;
 
 /** A watch that a client has open. */
 export interface OpenWatch {
@@ -62,9 +70,8 @@ export class RequestFaults {
       ended: new Promise<void>((resolve) => this.onEnded.set(id, resolve)),
     };
     const count = this.faults.add(id, compileFaultRule(added, this.kinds));
-    if (fault.watch === undefined && fault.lag === undefined) return count;
+    if (!hitsOpenWatches(fault)) return count;
 
-    // A watch fault also applies to the watches that are already open.
     for (const watch of [...this.watches]) {
       const triggered = this.faults.tryTrigger(watch.target, (effect) => effect === added);
       if (triggered) watch.applyFault(triggered);
@@ -80,27 +87,31 @@ export class RequestFaults {
     for (const watch of [...this.watches]) watch.onFaultEnded(id);
   }
 
-  /** Returns the fault that a request triggers, if any. */
-  tryTrigger(target: FaultTarget): TriggeredRequestFault | undefined {
-    return this.faults.tryTrigger(target);
+  /**
+   * Returns the faults that a request triggers, in the order in which they were added, and counts their hits. `canApply`
+   * leaves out the faults that the caller cannot carry out.
+   */
+  trigger(target: FaultTarget, canApply: (added: AddedFault) => boolean = () => true): TriggeredRequestFault[] {
+    const hits: TriggeredRequestFault[] = [];
+    const isCandidate = (added: AddedFault): boolean =>
+      canApply(added) &&
+      // Earlier faults have seen this request, and must not count it twice toward `skip` or `chance`.
+      hits.every(({ effect }) => effect.sequence < added.sequence && !excludes(effect.fault, added.fault));
+    for (let hit = this.faults.tryTrigger(target, isCandidate); hit; hit = this.faults.tryTrigger(target, isCandidate))
+      hits.push(hit);
+
+    const preempted = hits.filter((hit) => hits.some(({ effect }) => preempts(effect.fault, hit.effect.fault)));
+    for (const hit of preempted) hit.undo();
+    return hits.filter((hit) => !preempted.includes(hit));
   }
 
-  /** Returns `first`, and the other faults that a new watch triggers: one for each effect, until one ends the watch. */
-  combineWith(first: TriggeredRequestFault, target: FaultTarget): TriggeredRequestFault[] {
-    const hits = [first];
-    for (;;) {
-      const effects = hits.map(({ effect }) => streamEffectOf(effect.fault));
-      if (effects.includes("cut") || effects.includes("gone")) return hits;
-      const next = this.faults.tryTrigger(target, (added) => {
-        const effect = streamEffectOf(added.fault);
-        // Earlier faults have seen this request, and must not count it twice toward `skip` or `chance`.
-        return (
-          added.sequence > hits[hits.length - 1].effect.sequence && effect !== undefined && !effects.includes(effect)
-        );
-      });
-      if (!next) return hits;
-      hits.push(next);
-    }
+  /**
+   * Returns a function that triggers the watch faults that are added from now on. A watch that is being delayed is
+   * neither new nor open, and would miss them.
+   */
+  triggerLater(target: FaultTarget): () => TriggeredRequestFault[] {
+    const { addedCount } = this;
+    return () => this.trigger(target, ({ sequence, fault }) => sequence >= addedCount && hitsOpenWatches(fault));
   }
 
   /**
@@ -137,7 +148,7 @@ function compileFaultRule(effect: AddedFault, kinds: ServedKinds): FaultRule<Fau
   };
 }
 
-/** The audit annotation that names the fault that a request triggered. */
+/** The audit annotation that names the faults that a request triggered. */
 export const FAULT_ANNOTATION = "mockube.dev/fault";
 
 /** Describes a triggered fault, as in `fault-1: error 504, committed`. */

@@ -10,12 +10,14 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
+import { replacesResponse, totalDelayMs } from "../faults/combine.js";
 import { createFaultError } from "../faults/errors.js";
-import { commitsFirst, type ErrorFault, parseDelay, streamEffectOf } from "../faults/options.js";
+import { type ErrorFault, parseDelay } from "../faults/options.js";
 import {
   describeHit,
   FAULT_ANNOTATION,
   type FaultTarget,
+  hitsAt,
   type OpenWatch,
   type RequestFaults,
   type TriggeredRequestFault,
@@ -29,7 +31,7 @@ import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
 import { booleanParameter, type ListQuery } from "./query.js";
 import type { StreamClock } from "./watch-stream.js";
 
-/** Serves a resource request, applying the first fault that matches it. Throws ApiErrors. */
+/** Serves a resource request, applying the faults that it triggers. Throws ApiErrors. */
 export async function serveWithFaults(
   faults: RequestFaults,
   server: DispatchServices,
@@ -45,54 +47,68 @@ export async function serveWithFaults(
     if (kind) target = { ...target, name: await auditBodyAndReadName(request, kind, kinds.release) };
   }
 
-  const triggered = faults.tryTrigger(target);
-  if (!triggered) return serve(server);
-  if (!streamEffectOf(triggered.effect.fault))
-    return disruptResponse(triggered, target, server, reply, () => serve(server));
+  const hits = faults.trigger(target);
+  if (hits.length === 0) return serve(server);
 
-  const triggeredFaults = faults.combineWith(triggered, target);
-  const stale = triggeredFaults.find(({ effect }) => effect.fault.stale !== undefined);
-  if (!stale) return serve({ ...server, triggeredFaults });
-  annotateFault(request, stale);
-  const store = createStaleStore(server.services.store, stale.effect.revision);
-  return serve({ ...server, services: { ...server.services, store }, triggeredFaults, resumeStaleWatch: store.resume });
+  const triggerLateFaults = faults.triggerLater(target);
+  const requestHits = hitsAt("request", hits);
+  annotateFaults(request, requestHits);
+  if (!(await delayRequest(requestHits, server, reply))) {
+    // The client has left, so only the delays have had an effect.
+    for (const hit of hits) if (!requestHits.includes(hit) || hit.effect.fault.delay === undefined) hit.undo();
+    return void reply.hijack();
+  }
+  if (failRequest(requestHits, target, reply)) return;
+
+  const responseHits = hitsAt("response", hits);
+  if (responseHits.length === 0) return serve(withDataFaults(server, request, [...hits, ...triggerLateFaults()]));
+
+  const response = await bufferResponse(reply, () => serve(server), responseHits);
+  // The response was streamed, so the faults cannot apply.
+  if (!response) return;
+  for (const hit of responseHits) hit.confirm();
+  annotateFaults(request, hits);
+  if (!(await delayRequest(responseHits, server, reply))) return void reply.hijack();
+  if (!failRequest(responseHits, target, reply)) response.send();
 }
 
-/** Applies a fault that delays the response, replaces it with an error, or resets the connection. */
-async function disruptResponse(
-  triggered: TriggeredRequestFault,
-  target: FaultTarget,
+/** Returns the services with which a read or watch is served under these faults. */
+function withDataFaults(
   server: DispatchServices,
+  request: FastifyRequest,
+  triggeredFaults: readonly TriggeredRequestFault[],
+): DispatchServices {
+  const stale = triggeredFaults.find(({ effect }) => effect.fault.stale !== undefined);
+  if (!stale) return { ...server, triggeredFaults };
+  annotateFaults(request, triggeredFaults);
+  const store = createStaleStore(server.services.store, stale.effect.revision);
+  return { ...server, services: { ...server.services, store }, triggeredFaults, resumeStaleWatch: store.resume };
+}
+
+/** Waits for the holds and delays among these faults. Returns false if the client has disconnected meanwhile. */
+async function delayRequest(
+  hits: readonly TriggeredRequestFault[],
+  { clock, services: { waitExternal } }: DispatchServices,
   reply: FastifyReply,
-  serve: () => Promise<void>,
-): Promise<void> {
-  const { request } = reply;
-  const { fault } = triggered.effect;
-  const response = commitsFirst(fault) ? await bufferResponse(reply, serve, triggered) : undefined;
-  // The response was streamed, so the fault cannot apply.
-  if (commitsFirst(fault) && !response) return;
-  triggered.confirm();
-  annotateFault(request, triggered);
-
-  if (fault.hold) {
-    await triggered.effect.ended;
-    if (reply.raw.destroyed) return void reply.hijack();
+): Promise<boolean> {
+  const hold = hits.find(({ effect }) => effect.fault.hold);
+  if (hold) {
+    await hold.effect.ended;
+    if (reply.raw.destroyed) return false;
   }
+  const delayMs = totalDelayMs(hits.map(({ effect }) => effect.fault));
+  if (delayMs === undefined) return true;
+  const wait = (): Promise<boolean> => pause(clock, delayMs, reply);
+  return waitExternal ? waitExternal(wait) : wait();
+}
 
-  if (fault.delay !== undefined) {
-    const { delay } = fault;
-    const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
-    const { waitExternal } = server.services;
-    const isStillConnected = await (waitExternal ? waitExternal(wait) : wait());
-    if (!isStillConnected) return void reply.hijack();
-  }
-
-  if (fault.error !== undefined) return sendFaultError(fault, target, reply);
-  if (fault.reset) {
-    reply.hijack();
-    return resetConnection(request.raw.socket);
-  }
-  return response ? response.send() : serve();
+/** Responds with an error or resets the connection, if one of these faults says so. Returns whether it did. */
+function failRequest(hits: readonly TriggeredRequestFault[], target: FaultTarget, reply: FastifyReply): boolean {
+  const fault = hits.map(({ effect }) => effect.fault).find(replacesResponse);
+  if (!fault) return false;
+  if (fault.error !== undefined) sendFaultError(fault, target, reply);
+  else resetConnection(reply.hijack().request.raw.socket);
+  return true;
 }
 
 const DECODE_ONLY_CONTEXT: RequestContext = {
@@ -166,18 +182,18 @@ export function registerWatch(
   output: DelayedOutput,
   onGone: () => void,
 ): () => void {
-  /** The faults that are keeping events from this watch. */
+  /** The faults that have hit this watch, and have not ended. */
   let activeFaults = [...triggeredFaults];
   const watch: OpenWatch = {
     get target() {
       return target();
     },
     applyFault(triggered) {
-      annotateFault(request, triggered);
+      if (!activeFaults.includes(triggered)) activeFaults.push(triggered);
+      annotateFaults(request, activeFaults);
       const { fault } = triggered.effect;
       if (fault.watch === "cut") return resetConnection(request.raw.socket);
       if (fault.watch === "gone") return onGone();
-      if (!activeFaults.includes(triggered)) activeFaults.push(triggered);
       output.setDelay(watchDelayOf(activeFaults));
     },
     onFaultEnded(id) {
@@ -198,9 +214,10 @@ export function registerWatch(
   return () => unregister?.();
 }
 
-/** Writes the fault into the audit log. */
-const annotateFault = (request: FastifyRequest, triggered: TriggeredRequestFault): void =>
-  request.audit?.annotate(FAULT_ANNOTATION, describeHit(triggered));
+/** Writes the faults into the audit log. */
+function annotateFaults(request: FastifyRequest, hits: readonly TriggeredRequestFault[]): void {
+  if (hits.length > 0) request.audit?.annotate(FAULT_ANNOTATION, hits.map(describeHit).join("; "));
+}
 
 interface BufferedResponse {
   send(): void;
@@ -208,12 +225,12 @@ interface BufferedResponse {
 
 /**
  * Serves a request, but intercepts `reply.send` to hold back the response. If the handler throws or streams its
- * response, the fault cannot apply, and is not counted as triggered.
+ * response, the faults cannot apply, and are not counted as triggered.
  */
 async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,
-  triggered: TriggeredRequestFault,
+  hits: readonly TriggeredRequestFault[],
 ): Promise<BufferedResponse | undefined> {
   const { send } = reply;
   const originalHeaderNames = new Set(Object.keys(reply.getHeaders()));
@@ -225,14 +242,14 @@ async function bufferResponse(
   try {
     await serve();
   } catch (error) {
-    triggered.undo();
+    for (const hit of hits) hit.undo();
     throw error;
   } finally {
     reply.send = send;
   }
 
   if (!body) {
-    triggered.undo();
+    for (const hit of hits) hit.undo();
     return undefined;
   }
 

@@ -152,4 +152,20 @@ describe("faults and built-in controllers", () => {
     await cluster.time?.settle();
     expect(await pods(app)).toBe(1);
   });
+
+  it("combines faults of different types in a controller's requests", async () => {
+    const selection = { verb: "create", resource: "pods", user: "system:serviceaccount:*", times: 1 } as const;
+    const delay = cluster.fault({ ...selection, delayMs: 1 });
+    const hold = cluster.fault({ ...selection, hold: true });
+    const error = cluster.fault({ ...selection, error: 504, committed: true });
+    const labels = { app: "combined" };
+    const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "nginx" }] } };
+    await api.request("POST", "/apis/apps/v1/namespaces/default/replicasets", {
+      body: { metadata: { name: "combined" }, spec: { selector: { matchLabels: labels }, template } },
+    });
+    await expect.poll(() => pods("combined")).toBe(1);
+    expect([delay.hits, hold.hits, error.hits]).toEqual([1, 1, 1]);
+    await hold.end();
+    await expect.poll(() => cluster.events("replicaset/combined")).toMatchObject([{ reason: "FailedCreate" }]);
+  });
 });

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { AuditEvent, Fault, FaultOptions } from "../../../cluster/index.js";
+import type { RequestFault } from "../../../server/faults/options.js";
 import { pollUntil } from "../../support/cluster.js";
 import { CORE_DEFAULT, configMap, failure, MERGE, type Method, type RequestOptions, useTestServer } from "./support.js";
 
@@ -386,6 +387,94 @@ describe("watch faults", () => {
     );
     await longLag.end();
     expect((await open).slice(-2).map(({ object }) => object.metadata.name)).toEqual(["late-1", "late-2"]);
+  });
+});
+
+describe("faults of different types", () => {
+  const CONFIG_MAPS = `${CORE_DEFAULT}/configmaps`;
+  const post = (name: string) => code("post", CONFIG_MAPS, { body: configMap(name) });
+  const hitsOf = (faults: readonly Fault[]): number[] => faults.map(({ hits }) => hits);
+  const watchUntil = (name: string) =>
+    server.api.watch(`${CONFIG_MAPS}?watch=1&fieldSelector=metadata.name=${name}`, (seen) => seen.length > 0);
+  const watchStarted = () =>
+    pollUntil(
+      () => events.some(({ verb, stage }) => verb === "watch" && stage === "ResponseStarted"),
+      (hasStarted) => hasStarted,
+    );
+  let watchCount = 0;
+  const inBothOrders = (first: RequestFault, second: RequestFault): RequestFault[][] => [
+    [first, second],
+    [second, first],
+  ];
+
+  it.each([...inBothOrders({ delayMs: 1 }, { lag: "1h" }), ...inBothOrders({ delayMs: 1 }, { watch: "silent" })])(
+    "holds back the events of a new watch under %j and %j",
+    async (...options) => {
+      // The name keeps the faults away from the watches that other tests have left open.
+      const name = `combined-${++watchCount}`;
+      const faults = options.map((option) => fault({ ...option, verb: "watch", name }));
+      const open = watchUntil(name);
+      await watchStarted();
+      expect(hitsOf(faults)).toEqual([1, 1]);
+      await post(name);
+      expect(await Promise.race([open, get200(CONFIG_MAPS).then(() => "held")])).toBe("held");
+      for (const injected of faults) await injected.end();
+      expect(await open).toMatchObject([{ type: "ADDED" }]);
+    },
+  );
+
+  it("applies a watch fault that was added while the watch was being delayed", async () => {
+    const delay = fault({ verb: "watch", delayMs: 200 });
+    const open = watchUntil("never");
+    await delay.waitForHits();
+    const gone = fault({ watch: "gone", name: "never" });
+    expect([await open, gone.hits]).toMatchObject([[{ object: { code: 410 } }], 1]);
+  });
+
+  it.each([...inBothOrders({ delayMs: 1 }, { error: 500 }), ...inBothOrders({ delayMs: 1 }, { error: 500, delay: 1 })])(
+    "delays and fails a request under %j and %j",
+    async (...options) => {
+      const faults = options.map(fault);
+      expect([await code("get", CONFIG_MAPS), ...hitsOf(faults)]).toEqual([500, 1, 1]);
+      expect(events[0]?.annotations?.["mockube.dev/fault"]).toMatch(`; ${faults[1].id}: `);
+    },
+  );
+
+  it("serves a delayed read from the stale state", async () => {
+    const faults = [fault({ delayMs: 1, verb: "get" }), fault({ stale: "all" })];
+    await post("after-stale");
+    expect([await code("get", `${CONFIG_MAPS}/after-stale`), ...hitsOf(faults)]).toEqual([404, 1, 1]);
+  });
+
+  it.each<[RequestFault, Method, string]>([
+    [{ stale: "all" }, "get", ""],
+    [{ lagMs: 1 }, "get", "?watch=1&timeoutSeconds=1"],
+    [{ delayMs: 1, committed: true }, "delete", "?labelSelector=none"],
+  ])("does not spend %j on a request that an error keeps from being served", async (options, method, query) => {
+    const path = `/api/v1/namespaces/kube-public/configmaps${query}`;
+    const faults = [fault({ ...options, namespace: "kube-public", times: 1 }), fault({ error: 500, times: 1 })];
+    expect([await code(method, path), ...hitsOf(faults)]).toEqual([500, 0, 1]);
+    expect([await code(method, path), ...hitsOf(faults)]).toEqual([200, 1, 1]);
+  });
+
+  it("delays a write, stores it, holds its response and then fails it", async () => {
+    const faults = [fault({ error: 504, committed: true }), fault({ hold: true }), fault({ delayMs: 1 })];
+    expect([await post("BAD"), ...hitsOf(faults)]).toEqual([422, 0, 0, 1]);
+    const response = post("all-three");
+    await faults[1].waitForHits();
+    await server.cluster.get("configmap/all-three");
+    await faults[1].end();
+    expect([await response, ...hitsOf(faults)]).toEqual([504, 1, 1, 2]);
+  });
+
+  it("queues faults that cannot apply together in the order in which they were added", async () => {
+    const held = fault({ hold: true, times: 1 });
+    fault({ reset: true, times: 1 });
+    fault({ error: 500, times: 1 });
+    const first = post("queued");
+    await held.waitForHits();
+    await held.end();
+    expect([await first, await post("queued"), await post("queued")]).toEqual([201, "ECONNRESET", 500]);
   });
 });
 
