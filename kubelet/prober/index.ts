@@ -56,10 +56,12 @@ function isExiting(container: ContainerRuntime, probe: Probe): boolean {
 }
 
 /** Whether the probe will keep succeeding without a change to the container, so that it needs no timer. */
-function isSteady({ type, annotated }: ProbeTask, worker: ProbeWorker, predicted: ProbeResult | undefined): boolean {
+function isSteady(task: ProbeTask, worker: ProbeWorker, predicted: ProbeResult | undefined): boolean {
+  const { container, type, annotated } = task;
   if (predicted?.result !== "success" && predicted?.result !== "unknown") return false;
   if (type === "liveness") return !annotated && worker.failures === 0;
-  return worker.hasPassed && worker.successes > 0;
+  // A container that has lost its readiness needs `successThreshold` rounds to get it back.
+  return worker.hasPassed && worker.successes > 0 && container.ready;
 }
 
 /** Whether `settle()` need not wait for the probe, because it is not expected to change anything. */
@@ -180,7 +182,10 @@ export class Prober {
     container.probes[type] ??= createWorker(container, type, probe, { now, pace, isAnnotated: !!task.annotated });
     const worker = container.probes[type];
     const predicted = predictResult(view, task);
+    const wasParked = worker.isParked;
     worker.isParked = isSteady(task, worker, predicted);
+    // Count the periods from the overdue round, or the next would follow too soon and reach the threshold early.
+    if (wasParked && !worker.isParked) worker.roundAt = Math.max(worker.roundAt, now);
     if (worker.isParked || worker.isInFlight) return undefined;
 
     // A result can change at once if the pod has opened a port, or if a placeholder has taken over.

@@ -75,6 +75,8 @@ export function applyResult(
     if (result.isWarning) events.push(createProbeWarningEvent(container, name, result.output));
     applySuccess(task, worker, result, attempt);
   } else if (attempt.isEarly) {
+    // The failure does not count, but the successes that make a container ready must be consecutive.
+    if (result.result === "failure") worker.successes = 0;
     if (worker.needsRecheck && type === "readiness") container.ready = false;
   } else if (result.result === "error") {
     events.push(unhealthyEvent(container, `${name} probe errored and resulted in unknown state`, result.output));

@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { applyResult } from "../../kubelet/prober/results.js";
+import { createWorker } from "../../kubelet/prober/worker.js";
+import type { ContainerRuntime } from "../../kubelet/runtime-manager/runtime.js";
 import type { FakeControlPlane } from "./fake-control-plane.js";
-import { onePod, statusOf } from "./one-pod.js";
+import { onePod, PODS, statusOf } from "./one-pod.js";
 
 const HTTP = { httpGet: { path: "/", port: 80 }, periodSeconds: 5, failureThreshold: 2 };
 
@@ -24,7 +27,55 @@ const probeEvents = (cluster: FakeControlPlane): string[] =>
     .filter((e) => ["Unhealthy", "Killing"].includes(e.reason))
     .map((e) => `${e.type} ${e.reason} ${e.message}`);
 
+/** Sets or removes the annotation that makes a probe fail. */
+async function annotate(cluster: FakeControlPlane, what: string, value?: string): Promise<void> {
+  const annotations = value === undefined ? {} : { [`simulate.mockube.dev/${what}`]: value };
+  await cluster.ctx.client
+    .resource(PODS)
+    .modify("default", "p", (pod) => ({ ...pod, metadata: { ...pod.metadata, annotations } }));
+  await cluster.settle();
+}
+
+describe("thresholds of probes that were predicted to keep succeeding", () => {
+  it("counts successes up to successThreshold again after a failure", async () => {
+    const cluster = await run({ ready: "0s" }, { readinessProbe: { ...HTTP, successThreshold: 3 } });
+    await cluster.advance(60_000);
+    await annotate(cluster, "ready", "never");
+    await cluster.advance(10_000);
+    await annotate(cluster, "ready", "0s");
+    await cluster.advance(10_000);
+    expect(now(cluster)).toEqual(["running", true, false, 0]);
+    await cluster.advance(5_000);
+    expect(now(cluster)).toEqual(["running", true, true, 0]);
+  });
+
+  it.each([
+    ["readinessProbe", "ready", "never"],
+    ["livenessProbe", "live", "0s"],
+  ])("leaves a whole period between the failures of a %s", async (field, what, value) => {
+    const cluster = await run({}, { [field]: HTTP });
+    await cluster.advance(64_000);
+    await annotate(cluster, what, value);
+    await cluster.advance(4_999);
+    expect([probeEvents(cluster).length, ...now(cluster)]).toEqual([1, "running", true, true, 0]);
+    await cluster.advance(1);
+    expect(now(cluster)).not.toEqual(["running", true, true, 0]);
+  });
+});
+
 describe("probe periods and thresholds", () => {
+  it("needs consecutive successes, even if only an early attempt fails between them", () => {
+    const probe = { ...HTTP, successThreshold: 2 };
+    const container = { spec: { name: "c" }, runningSince: 0, ready: false } as ContainerRuntime;
+    const worker = createWorker(container, "readiness", probe, { now: 0, pace: "instant", isAnnotated: false });
+    const task = { container, type: "readiness", probe, annotated: undefined } as const;
+    const readiness = (["success", "failure", "success", "success"] as const).map((result) => {
+      applyResult(task, worker, { result, output: "" }, { startedAt: 0, isEarly: true, listenCount: 0 });
+      return container.ready;
+    });
+    expect(readiness).toEqual([false, false, false, true]);
+  });
+
   it("probes readiness each period, emits an Event per failure, and honours successThreshold", async () => {
     const cluster = await run(
       { ready: "12s" },
