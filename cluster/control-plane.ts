@@ -29,6 +29,7 @@ import { SkipHistory } from "./check/skip-history.js";
 import { WriteLoopDetector } from "./check/write-loops.js";
 import { lazyNodeLeases } from "./components/lazy-node-leases.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
+import { quietAfterStop } from "./components/quiet-log.js";
 import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
 import { createStartupGates } from "./components/startup-gates.js";
 import { createChildForks } from "./copies/fork/child-forks.js";
@@ -393,7 +394,7 @@ export function createControlPlane(
       client,
       informers,
       clock,
-      log,
+      log: quietAfterStop(log, shutdown),
       random,
       activity,
       heartbeats,

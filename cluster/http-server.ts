@@ -46,6 +46,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, isRea
     }),
     extraMetrics: () => plane.controllerContext.queueMetrics.text() + (plane.dns?.metrics.text() ?? ""),
     control: plane.controlRoutes(),
+    isStopping: () => plane.childForks.isClosed,
     onInternalError: (error, request) =>
       log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
   };

@@ -94,7 +94,7 @@ interface ApiServerOptions {
 
 export type HttpOptions = Pick<
   AppOptions,
-  "clock" | "streamingRuntime" | "audit" | "faults" | "tls" | "onInternalError"
+  "clock" | "streamingRuntime" | "audit" | "faults" | "tls" | "isStopping" | "onInternalError"
 > &
   Pick<NonResourceOptions, "address" | "isReady" | "flags" | "recorder" | "control" | "extraMetrics">;
 
@@ -182,7 +182,8 @@ function createAppOptions(
   httpOptions: HttpOptions,
 ): AppOptions {
   const { services, aggregator, serverMetrics } = parts;
-  const { clock, streamingRuntime, audit, faults, tls, onInternalError, ...nonResourceOptions } = httpOptions;
+  const { clock, streamingRuntime, audit, faults, tls, isStopping, onInternalError, ...nonResourceOptions } =
+    httpOptions;
   const flowControl = new FlowControl(store, clock);
   const openIdDocuments = (socket?: Socket) => tokens?.openIdDocuments?.(nonResourceOptions.address(socket));
   const nonResource = nonResourceHandler({
@@ -193,7 +194,18 @@ function createAppOptions(
     serverMetrics,
     ...nonResourceOptions,
   });
-  return { ...parts, flowControl, clock, streamingRuntime, audit, faults, tls, onInternalError, nonResource };
+  return {
+    ...parts,
+    flowControl,
+    clock,
+    streamingRuntime,
+    audit,
+    faults,
+    tls,
+    isStopping,
+    onInternalError,
+    nonResource,
+  };
 }
 
 export function createApiServer(options: ApiServerOptions): ApiServer {

@@ -223,3 +223,7 @@ export const isConflict = (e: unknown): boolean => hasReason(e, "Conflict");
 export const isInvalid = (e: unknown): boolean => hasReason(e, "Invalid");
 export const isBadRequest = (e: unknown): boolean => hasReason(e, "BadRequest");
 export const isForbidden = (e: unknown): boolean => hasReason(e, "Forbidden");
+
+/** The response to a request that arrives while the server stops. Source: apiserver pkg/server/filters waitgroup.go. */
+export const shuttingDown = (): ApiError =>
+  new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, { "retry-after": "1" });

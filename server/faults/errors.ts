@@ -8,6 +8,7 @@ import {
   notFound,
   OPTIMISTIC_LOCK_MESSAGE,
   type StatusDetails,
+  shuttingDown,
   timeout,
   unauthorized,
 } from "../errors.js";
@@ -86,10 +87,7 @@ function defaultError(code: number, { verb, group, resource, name }: Selectable)
       // etcd's error when it has no leader, which the API server passes on
       return bareInternalError("etcdserver: request timed out");
     case 503:
-      // Source: apiserver pkg/server/filters waitgroup.go
-      return new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, {
-        "retry-after": "1",
-      });
+      return shuttingDown();
     case 504:
       return timeout("request did not complete within requested timeout - context deadline exceeded");
     default:

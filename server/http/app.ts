@@ -10,7 +10,7 @@ import { storageKey } from "../../api/kinds/kind.js";
 import { servesResource } from "../../api/kinds/releases/index.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { isUpstreamResource } from "../../api/kinds/upstream.js";
-import { messageOrRethrow, publicMessage } from "../../api/machinery/engine-errors.js";
+import { isEngineError, messageOrRethrow, publicMessage } from "../../api/machinery/engine-errors.js";
 import { StorageError } from "../../storage/errors.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
@@ -20,7 +20,15 @@ import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
-import { ApiError, badRequest, bareInternalError, internalError, methodNotSupported, unauthorized } from "../errors.js";
+import {
+  ApiError,
+  badRequest,
+  bareInternalError,
+  internalError,
+  methodNotSupported,
+  shuttingDown,
+  unauthorized,
+} from "../errors.js";
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
@@ -70,6 +78,8 @@ export interface AppOptions {
   readonly faults?: RequestFaults;
   /** The TLS key and certificate. Absent in tests that call the app directly. */
   readonly tls?: TlsOptions;
+  /** Whether the server has begun to stop. Default: false. */
+  isStopping?(): boolean;
   /** Called for unexpected errors, each of which is a bug. */
   onInternalError?(error: unknown, request: FastifyRequest): void;
 }
@@ -406,7 +416,7 @@ async function sendError(
   reply: FastifyReply,
 ): Promise<void> {
   if (error instanceof TooManyRequests) return sendTooManyRequests(reply, error);
-  const apiError = error instanceof ApiError ? error : translateStorageError(error);
+  const apiError = toApiError(options, error);
   if (!apiError) options.onInternalError?.(error, request);
   const { status, headers } = apiError ?? internalError(publicMessage(error));
   if (reply.raw.headersSent) {
@@ -414,6 +424,14 @@ async function sendError(
     return;
   }
   await sendStatus(reply, status, tryNegotiate(request), headers);
+}
+
+/** Returns the response for an error, or undefined if the error is unexpected. */
+function toApiError({ isStopping }: AppOptions, error: unknown): ApiError | undefined {
+  if (error instanceof ApiError) return error;
+  // A stop closes the store, the threads and the containers under the requests that use them.
+  if (isStopping?.() && !isEngineError(error)) return shuttingDown();
+  return translateStorageError(error);
 }
 
 /** Converts a storage error to the API error that etcd would cause. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
