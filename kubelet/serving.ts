@@ -28,6 +28,9 @@ export interface ServingOptions {
   now(): number;
 }
 
+/** The runtime has no such running container, whatever the pod's status says. */
+export class ContainerNotFoundError extends Error {}
+
 /** The exit code of a shell that does not find the command. */
 const NOT_FOUND_EXIT_CODE = 127;
 const NOT_EXECUTABLE_EXIT_CODE = 126;
@@ -54,7 +57,7 @@ const failedExecution = (code: number, refusal: string): ProcessSession & { read
 export function createStreamingRuntime({ containerAccess, logs, containers, pod: getPod, now }: ServingOptions) {
   const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
     const container = await containerAccess.container(uid, name);
-    if (!container) throw new Error(`container not found ("${name}")`);
+    if (!container) throw new ContainerNotFoundError(`container not found ("${name}")`);
     return container;
   };
   return {

@@ -4,7 +4,7 @@ import { labelSelectorAsSelector, selectorFromSet } from "../../api/kinds/labels
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Pod as CorePod } from "../../api/kinds/schema/api/core.v1.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
-import { PODS, type Pod } from "../../client/api.js";
+import { NODES, PODS, type Pod } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import { resolveContainer } from "../../server/streams/location.js";
 import type { ContainerReference } from "../../server/streams/pods.js";
@@ -47,6 +47,15 @@ function podSelectorOf(object: ApiObject & { spec?: { selector?: LabelSelector }
   if (isKind(object, "Service") || isKind(object, "ReplicationController"))
     return selectorFromSet(object.spec.selector ?? {});
   return labelSelectorAsSelector(object.spec.selector);
+}
+
+/**
+ * Returns the end of a message that names the pod's node as the cause, if that does not exist. The pod's status stays
+ * as it was until the pod is collected, so it does not tell.
+ */
+export function explainLostNode({ informers }: CallContext, { spec }: CorePod): string | undefined {
+  const name = spec?.nodeName;
+  return name && !informers.informer(NODES).get("", name) ? `: its node ${name} does not exist` : undefined;
 }
 
 interface PodTarget {

@@ -1,10 +1,11 @@
 import { Readable } from "node:stream";
+import { ContainerNotFoundError } from "../../kubelet/serving.js";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
 import { createDeferred } from "../deferred.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
-import { findContainer } from "./container.js";
+import { explainLostNode, findContainer } from "./container.js";
 import type { CallContext } from "./context.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
@@ -48,8 +49,11 @@ export const createExecCall = (context: CallContext): Exec =>
     if (!context.streamingRuntime) throw badRequest("exec: no kubelet runs in this cluster");
 
     const { pod, target } = await findContainer(context, reference, options.namespace, options.container);
-    if (!isRunning(pod, target.container))
-      throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
+    const notRunning = (): Error =>
+      badRequest(
+        `container ${target.container} of pod ${target.pod} is not running${explainLostNode(context, pod) ?? ""}`,
+      );
+    if (!isRunning(pod, target.container)) throw notRunning();
 
     const overflow = createDeferred();
     const stdout = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
@@ -57,7 +61,10 @@ export const createExecCall = (context: CallContext): Exec =>
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
-    const session = await context.streamingRuntime.exec(target, command, streams, terminalSize);
+    const session = await context.streamingRuntime.exec(target, command, streams, terminalSize).catch((error) => {
+      // The status is out of date if the container has just exited, or if its node is gone or stopped.
+      throw error instanceof ContainerNotFoundError ? notRunning() : error;
+    });
 
     // If the output overflows before the command exits, there is no exit code.
     const code = await Promise.race([overflow.promise, session.exited]);

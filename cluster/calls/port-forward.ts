@@ -2,7 +2,7 @@ import { type Pod, SERVICES } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import type { HostAccess } from "../network/host-access/index.js";
 import { formatOptionValue, validateCallOptions } from "../options/rules.js";
-import { resolvePod } from "./container.js";
+import { explainLostNode, resolvePod } from "./container.js";
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { formatTarget, type ObjectTarget, resolveTarget } from "./targets.js";
@@ -60,11 +60,22 @@ export const createPortForwardCall =
         throw badRequest(`unable to forward port because pod ${name} is not running. Current status=${status?.phase}`);
       const portNumber = typeof podPort === "number" ? podPort : findNamedPort(pod, podPort);
       if (portNumber === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
-      return { podRef: { namespace: target.namespace, pod: name, uid }, portNumber };
+      return {
+        podRef: { namespace: target.namespace, pod: name, uid },
+        portNumber,
+        lostNode: explainLostNode(context, pod),
+      };
     };
 
     // Fail now, rather than at the first connection, if the pod or port cannot be used.
-    await resolvePodAndPort();
+    const first = await resolvePodAndPort();
+    // Containers outlive their Node object until mockube restarts, and only a connection shows which is the case.
+    if (first.lostNode) {
+      const connection = await streamingRuntime.portForward(first.podRef, first.portNumber).catch(() => {
+        throw badRequest(`unable to forward port because pod ${first.podRef.pod} is not running${first.lostNode}`);
+      });
+      connection.destroy();
+    }
 
     const listenerKey = `${target.kind.group} ${formatTarget(target)} ${port}`;
     return listen(listenerKey, async () => {

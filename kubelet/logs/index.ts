@@ -3,16 +3,17 @@
  * ("segments"). The output of a program's startup is backdated: it is stamped with the container's start time.
  */
 
-import { readFileSync, rmSync, statSync } from "node:fs";
+import { type Dirent, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import { maxBackdateMs, type Sink } from "../../containers/container.js";
+import { isPodFolder } from "../programs/folders.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
 import { createLogLineFilter, formatLogTime, LogLineSplitter, type OutputName } from "./lines.js";
 import { readLog } from "./reading.js";
 import { LogSegments, listSegments, segmentPath } from "./segments.js";
-import { createSkippedCommands, type SkippedCommands } from "./skipped.js";
+import { createSkippedCommands, SKIPPED_SUFFIX, type SkippedCommands } from "./skipped.js";
 
 /** Chunks of a log. They share a buffer, so each is valid only until the next one is read. */
 export interface LogChunks extends AsyncIterable<Uint8Array> {
@@ -39,6 +40,8 @@ export interface ContainerLogs {
   flush(): void;
   /** Removes the logs of a deleted pod. */
   forget(uid: string): void;
+  /** Returns the UIDs of the pods that have logs, but no longer exist. `listPodUids` is called only if there are logs. */
+  listOrphans(listPodUids: () => readonly string[]): string[];
   stop(): void;
 }
 
@@ -192,6 +195,22 @@ function remove(folder: string): void {
   }
 }
 
+/** Returns undefined if the folder does not exist or cannot be read. */
+function listEntries(folder: string): Dirent[] | undefined {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Whether a folder holds only logs and records of skipped commands. A namespace's history for `mockube check` is also
+ * in a folder that is named by a UID, and must outlive the pods that it tells of.
+ */
+const holdsOnlyLogs = (folder: string): boolean =>
+  listEntries(folder)?.every((entry) => entry.isDirectory() || entry.name.endsWith(SKIPPED_SUFFIX)) ?? false;
+
 /** Reads the log in `logFolder`. `log` is its writer, if the log is still being written. */
 function readLogChunks(
   logFolder: string,
@@ -286,10 +305,21 @@ export function createLogs(options: LogsOptions): ContainerLogs {
     },
     forget(uid) {
       const podFolder = path.join(folder, uid);
+      // A client of the etcd API can store any string as a UID.
+      if (path.basename(podFolder) !== uid) return;
       for (const [logFolder, log] of openLogs) {
         if (logFolder.startsWith(podFolder + path.sep)) log.end();
       }
       if (!isFolderLost?.()) remove(podFolder);
+    },
+    listOrphans(listPodUids) {
+      const orphans = new Set(
+        listEntries(folder)
+          ?.map(({ name }) => name)
+          .filter(isPodFolder),
+      );
+      if (orphans.size > 0) for (const uid of listPodUids()) orphans.delete(uid);
+      return [...orphans].filter((uid) => holdsOnlyLogs(path.join(folder, uid)));
     },
     stop() {
       for (const log of openLogs.values()) log.end();

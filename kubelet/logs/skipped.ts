@@ -43,6 +43,9 @@ export const affectsCommand = ({ source }: SkippedCommand): boolean => ["image",
 export const incompleteDataOf = ({ missing }: SkippedCommand): string | undefined =>
   missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
 
+/** Follows the container's name in the name of its record. */
+export const SKIPPED_SUFFIX = ".skipped";
+
 /** Limits for the record of one container. */
 const MAX_SKIPS_PER_SOURCE = 5;
 const MAX_FIELD_LENGTH = 300;
@@ -71,7 +74,7 @@ function parseSkip(line: string): SkippedCommand {
  * true.
  */
 export function createSkippedCommands(folder: string, isFolderLost?: () => boolean): SkippedCommands {
-  const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
+  const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}${SKIPPED_SUFFIX}`);
   const list = (uid: string, container: string): SkippedCommand[] => {
     const file = fileOf(uid, container);
     return existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1).map(parseSkip) : [];

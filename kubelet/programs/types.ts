@@ -77,7 +77,7 @@ export interface LogWriter {
 }
 
 /** The log functions that the kubelet needs. */
-export type LogStorage = Pick<ContainerLogs, "openWriter" | "tail" | "forget" | "skipped">;
+export type LogStorage = Pick<ContainerLogs, "openWriter" | "tail" | "forget" | "listOrphans" | "skipped">;
 
 export const CONTAINER_MODES = ["simulated", "opaque"] as const;
 /** `simulated`: containers run mockube's built-in programs. `opaque`: they run none. */

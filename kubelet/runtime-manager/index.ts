@@ -2,7 +2,7 @@
  * Knows which containers run on the nodes, and starts and stops them. Source:
  * pkg/kubelet/kuberuntime/kuberuntime_manager.go.
  */
-import type { Pod } from "../../client/api.js";
+import { PODS, type Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import type { Behaviour } from "../behaviour.js";
 import type { CertificateProjections } from "../certificates/index.js";
@@ -82,9 +82,16 @@ function prepareResume(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, runn
   if (toStart.length > 0) runtime.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
 }
 
+/** Removes the logs of pods that were deleted while no kubelet ran. Source: kuberuntime_gc.go evictPodLogsDirectories. */
+function removeOrphanedLogs({ informers }: ControllerContext, { logs }: ProgramOptions): void {
+  const pods = informers.informer<Pod>(PODS);
+  for (const uid of logs.listOrphans(() => pods.list().map(({ metadata }) => metadata.uid ?? ""))) logs.forget(uid);
+}
+
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
   const { network, programRuntime: programs, configLookup, onChange, recordEvents } = options;
   const helper = createRuntimeHelper(ctx, options, programs?.environment);
+  if (programs) removeOrphanedLogs(ctx, programs);
   /** Pod runtimes, by pod UID. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
@@ -134,6 +141,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       const { uid = "" } = pod.metadata;
       const runtime = runtimes.get(uid);
       if (runtime) runner?.forget(runtime);
+      // After a restart, a pod whose node is gone or stopped has logs, but no runtime.
+      else if (pod.spec?.nodeName) programs?.logs.forget(uid);
       helper.forget(pod);
       runtimes.delete(uid);
       network.release(uid);

@@ -30,6 +30,7 @@ function memoryLogs(): LogStorage & { readonly texts: Record<string, string> } {
     skipped: { add() {}, list: () => [], clear() {} },
     tail: (attempt, lines, bytes) => (texts[keyOf(attempt)] ?? "").split("\n").slice(-lines).join("\n").slice(-bytes),
     forget() {},
+    listOrphans: () => [],
   };
 }
 
