@@ -72,6 +72,8 @@ export const SYSTEM_TESTS = [
   "test/cluster/escape/attempts.test.ts",
   "test/cluster/limits.test.ts",
   "test/cluster/parity/parity.test.ts",
+  "test/cluster/state/full-disk.test.ts",
+  "test/containers/images/full-disk.test.ts",
   "test/containers/images/redis/cluster.test.ts",
   "test/containers/images/sql/cluster.test.ts",
   "test/containers/images/sql/loading.test.ts",

@@ -26,6 +26,7 @@ import { createControlPlane } from "./control-plane.js";
 import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
 import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
+import { describeUnsavedData } from "./copies/unsaved-data.js";
 import { createDeferred } from "./deferred.js";
 import { listen } from "./http-server.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
@@ -37,6 +38,7 @@ import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
+import { createFullDiskRetry } from "./state/full-disk-retry.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { isSnapshotPending, setPendingSnapshot } from "./state/pending-snapshot.js";
 import { writeProcessFile } from "./state/process-file.js";
@@ -254,7 +256,10 @@ class ClusterStartup {
     );
 
     const port = await this.openListeners(plane);
-    await Promise.all([plane.server.start(), this.createSystemObjects(plane, port, state)]);
+    // An existing cluster must start on a full disk, so that the user can delete objects.
+    const write = isFirstStart ? undefined : createFullDiskRetry(shutdown, settings.log, this.onNotice);
+    const createSystemObjects = (): Promise<void> => this.createSystemObjects(plane, port, state);
+    await Promise.all([plane.server.start({ write }), write ? write(createSystemObjects) : createSystemObjects()]);
     return { plane, port, deferredStart, credentialsSaved };
   }
 
@@ -350,9 +355,17 @@ class ClusterStartup {
     await this.commitUpgrade();
     if (folder && !store.findLoss()) setPendingSnapshot(folder, undefined);
 
+    let onDataLost = folder ? (this.options.lifecycle?.onDataLost ?? this.onNotice) : undefined;
+    const reportLostData = (): void => {
+      const message = describeUnsavedData(plane.pods?.lostData());
+      if (message && !store.findLoss()) onDataLost?.(message);
+      // `stop` may be called again.
+      onDataLost = undefined;
+    };
     const stop = async (): Promise<void> => {
       await plane.childForks.stopAll();
       await this.shutdown.unwind();
+      reportLostData();
     };
     const { log } = this.settings;
     this.folderLost.promise

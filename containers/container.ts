@@ -5,11 +5,13 @@
  */
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
+import type { UnsavedData } from "./kernel/checkpoint.js";
 import type { ByteSink } from "./kernel/descriptor.js";
 import type { Connected } from "./kernel/network.js";
 import type { Signal } from "./kernel/signals.js";
 import type { Datagrams, Program } from "./program.js";
 
+export type { UnsavedData } from "./kernel/checkpoint.js";
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
 export type {
   NetworkAddress as Place,
@@ -154,6 +156,8 @@ export type OnSkipped = (missing: string | undefined, failure?: string) => void;
 export const INCOMPLETE_DATA_PREFIX = "loading the rows of ";
 
 export interface ContainerConfig {
+  /** The container's pod, as `namespace/name`, for `UnsavedData`. */
+  readonly pod?: string;
   readonly standIn?: StandIn | undefined;
   /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */
   readonly image: string;
@@ -389,8 +393,11 @@ export interface Containers {
    * and does not follow links.
    */
   hostPath(folder: string, path: string): string;
-  /** Lets programs save the data that they hold in memory. Call it before stopping or copying the cluster. */
-  checkpoint(): void;
+  /**
+   * Lets programs save the data that they hold in memory, and returns the failures. Call it before stopping or copying
+   * the cluster.
+   */
+  checkpoint(): readonly UnsavedData[];
   /**
    * Clears cached information about volume folders. Call this after the folders have been replaced on the host, while
    * no container is running.

@@ -4,6 +4,7 @@
  * process.
  */
 import type { Duplex } from "node:stream";
+import type { SystemError } from "./errors.js";
 import type { ProcessFiles, ProcessUser } from "./files/files.js";
 import type { FolderNode } from "./files/node.js";
 import type { Descriptor } from "./kernel/descriptor.js";
@@ -103,9 +104,9 @@ export interface Process {
   skip(name?: string): boolean;
   /**
    * @internal Calls `save` before the cluster is stopped, forked or snapshotted. No signal announces these events, and
-   * only files outlive them.
+   * only files outlive them. `save` returns the error that kept it from saving.
    */
-  onCheckpoint(save: () => void): void;
+  onCheckpoint(save: () => SystemError | undefined): void;
   /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
   readonly trace?: ProcessTrace | undefined;
   /** Sets a file descriptor, like dup2. Pass `undefined` to close it. */

@@ -1,6 +1,6 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 import type { Containers } from "./container.js";
-import { Disks } from "./files/disks.js";
+import { Disks, type HasDiskRoom } from "./files/disks.js";
 import { changeVolumeGroup, folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { resetSharedFile } from "./files/shared-file.js";
@@ -8,6 +8,7 @@ import { classifyCommand, isNoOp } from "./images/classify.js";
 import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
+import type { CheckpointHandler } from "./kernel/checkpoint.js";
 import type { KernelClock, KernelOptions } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "./kernel/network.js";
@@ -27,6 +28,8 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly stateFolder: string;
   /** True once the state folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
+  /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
+  readonly hasDiskRoom?: HasDiskRoom;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
   ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
   /** Creates the DNS server for a pod that runs CoreDNS. */
@@ -58,6 +61,7 @@ export function createContainers({
   clock,
   stateFolder,
   isFolderLost,
+  hasDiskRoom,
   ask,
   serveNames,
   activity = noopTracker,
@@ -72,11 +76,11 @@ export function createContainers({
     clock,
     turns: new TimeSlicer(),
     memory: new MemoryPool(memoryLimitBytes),
-    checkpointHandlers: new Set<() => void>(),
+    checkpointHandlers: new Set<CheckpointHandler>(),
     killsSingleProcess: laptopCommands !== undefined,
   };
 
-  const openDisks = (): Disks => new Disks(stateFolder, () => clock.now(), undefined, isFolderLost);
+  const openDisks = (): Disks => new Disks(stateFolder, () => clock.now(), undefined, isFolderLost, hasDiskRoom);
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => clock.now());
   const quota = new FileQuota({
@@ -128,9 +132,7 @@ export function createContainers({
     createMountPoints: (image, mounts) => createMountPoints(image, mounts, (name) => resolveImage(name).layer, disks),
     resetSharedFile: (path) => resetSharedFile(path, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
-    checkpoint() {
-      for (const save of kernelOptions.checkpointHandlers) save();
-    },
+    checkpoint: () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []),
     forgetDisks() {
       disks = openDisks();
     },

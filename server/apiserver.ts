@@ -114,9 +114,13 @@ export interface ApiServer {
   createAttachedHttpServer(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
    * Creates the default objects and starts the background work: the expiry of Events and the registration of custom
-   * kinds. A fork already has the objects, and passes `bootstrap: false`.
+   * kinds. A fork already has the objects, and passes `bootstrap: false`. `write` runs the creation, and may
+   * postpone it.
    */
-  start(options?: { readonly bootstrap?: boolean }): Promise<void>;
+  start(options?: {
+    readonly bootstrap?: boolean;
+    write?(create: () => Promise<unknown>): Promise<unknown>;
+  }): Promise<void>;
   /** Waits for writes that are in progress. */
   stop(): Promise<void>;
 }
@@ -266,19 +270,21 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     aggregator,
     createHttpServer: (http) => createApp(createAppOptions(options, httpParts, http)),
     createAttachedHttpServer: (http) => createAttachedServer(createAppOptions(options, httpParts, http)),
-    async start({ bootstrap = true } = {}) {
+    async start({ bootstrap = true, write = (create: () => Promise<unknown>) => create() } = {}) {
       eventExpiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
         sortsAfter: options.expireEventsAfter,
         onError: (error) => onError(error, "an event did not expire"),
       });
       if (bootstrap)
-        await Promise.all([
-          ensureRbacPolicy(services, controllers, options.extraRoles),
-          ensureAPIServices(services),
-          ensureFlowControl(services),
-          ensureLegacyTokenTracking(services),
-        ]);
+        await write(() =>
+          Promise.all([
+            ensureRbacPolicy(services, controllers, options.extraRoles),
+            ensureAPIServices(services),
+            ensureFlowControl(services),
+            ensureLegacyTokenTracking(services),
+          ]),
+        );
       registration = registerCustomKinds(services, (error) => onError(error, "a custom kind was not registered"));
       await registration.settled();
     },

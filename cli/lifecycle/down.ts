@@ -5,7 +5,7 @@ import { isProcessRunning, isSameFolder } from "../../client/local-machine.js";
 import { UserError } from "../../client/user-error.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { confirm, isInteractive } from "../confirm.js";
-import { print, printStderr } from "../print.js";
+import { print, printStderr, warn } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
 import { controlRequest } from "./control-request.js";
 import { type FoundCluster, findCluster, findClusterAtServer, findInMemory } from "./find.js";
@@ -18,6 +18,7 @@ import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "./wait.js";
 interface DownFlags extends LifecycleFlags {
   readonly delete?: boolean;
   readonly yes?: boolean;
+  readonly force?: boolean;
 }
 
 /**
@@ -34,6 +35,7 @@ export function downCommand(): Command {
         "also delete the cluster's objects, volumes and snapshots, and remove it from kubeconfigs",
       ).conflicts("kubeconfig"),
     )
+    .option("--force", "stop even if the data of a pod cannot be saved")
     .option("-y, --yes", "delete without asking for confirmation")
     .addHelpText(
       "after",
@@ -78,7 +80,7 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
     return printStderr(...describeKnownClusters());
   }
   if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
-  if (cluster.status.status !== "stopped") await stop(cluster);
+  if (cluster.status.status !== "stopped") await stop(cluster, flags);
   else if (!flags.delete) print("mockube is not running");
   if (flags.delete) await deleteAndReport(state);
 }
@@ -114,7 +116,7 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
 
   const target = current.status.status === "stopped" ? otherDetachedClusters.shift() : current;
   if (!target) return print("mockube is not running");
-  await stop(target);
+  await stop(target, {});
 
   // Make the next running cluster current, so that repeating the command stops it.
   const [next] = otherDetachedClusters;
@@ -123,7 +125,10 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
   print(`switched to context ${next.context}, whose cluster is still running: repeat this command to stop it`);
 }
 
-async function stop({ status: { status, pid, state, url }, access }: FoundCluster): Promise<void> {
+async function stop(
+  { status: { status, pid, state, url }, access }: FoundCluster,
+  flags: Pick<DownFlags, "force" | "delete">,
+): Promise<void> {
   const location = state === undefined ? `at ${url}` : `in ${state}`;
   const name = pid ? `the cluster ${location} (process ${pid})` : `the cluster ${location}`;
   if (!access)
@@ -133,7 +138,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
         : `${name} does not respond: end its process yourself`,
     );
 
-  const { code, body } = await controlRequest(access, "POST", "stop");
+  const { code, body } = await controlRequest(access, "POST", flags.force || flags.delete ? "stop?force=true" : "stop");
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
 
   const hasStopped = async (): Promise<boolean> => {
@@ -146,6 +151,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
   if (!(await waitUntil(hasStopped, LIFECYCLE_TIMEOUT_MS)))
     throw new UserError(`${name} has not stopped after ${LIFECYCLE_TIMEOUT_MS / 1000} s`);
   await waitUntil(async () => !isProcessRunning(pid), EXIT_TIMEOUT_MS);
+  if (body.warning && !flags.delete) warn(body.warning);
   print("mockube has stopped");
 }
 

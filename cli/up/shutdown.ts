@@ -35,7 +35,11 @@ export class UpShutdown {
   /** Serves `mockube status` and `mockube down`. Both wait for `markReady`. */
   readonly lifecycle: ClusterOptions["lifecycle"] = {
     status: () => this.ready.then(({ status }) => status),
-    stop: () => this.exportAndRequestStop(),
+    stop: (stopPods) => this.exportAndRequestStop(stopPods),
+    onDataLost(message) {
+      printStderr(`mockube: ${message}`);
+      process.exitCode = 1;
+    },
   };
 
   constructor(private readonly flags: UpFlags) {
@@ -79,13 +83,15 @@ export class UpShutdown {
     return this.pendingExport;
   }
 
-  private async exportAndRequestStop(): Promise<void> {
+  private async exportAndRequestStop(stopPods: () => void): Promise<void> {
     const { cluster } = await this.ready;
     // Export before responding, so that `mockube down` can report a failure while the objects still exist.
-    await this.exportOnce(cluster).catch((error: unknown) => {
-      this.pendingExport = undefined;
-      throw error;
-    });
+    await this.exportOnce(cluster)
+      .then(stopPods)
+      .catch((error: unknown) => {
+        this.pendingExport = undefined;
+        throw error;
+      });
     setImmediate(this.internalStop.fulfill);
   }
 }

@@ -65,7 +65,13 @@ function readRecord(file: string): string | undefined {
 function writeRecordIfMissing(file: string, text: string): void {
   if (readRecord(file) !== undefined) return;
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, text);
+  try {
+    writeFileSync(file, text);
+  } catch (error) {
+    // Part of a name would count as the record of another folder.
+    rmSync(file, { force: true });
+    throw error;
+  }
 }
 
 const hashOf = (key: string): string => sha256Hex(key).slice(0, 32);

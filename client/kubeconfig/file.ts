@@ -32,17 +32,40 @@ export async function modifyKubeconfig(
     const oldBytes = readOrEmpty(target);
     const newText = await change(decodeKubeconfigText(file, oldBytes));
     if (newText === oldBytes.toString()) return;
-    const replacement = writeReplacement(target, newText, stats);
+    const temporary = `${target}.${randomBytes(6).toString("hex")}`;
     try {
+      const replacement = writeReplacement(temporary, newText, stats);
       // Hold the lock as briefly as possible, because a killed process leaves the lock file behind.
       const isReplaced = await withFileLocks([path.resolve(file), target], deadline, () =>
         replaceIfUnchanged(target, oldBytes, newText, replacement),
       );
       if (isReplaced) return;
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (!stats || (code !== "ENOSPC" && code !== "EDQUOT")) throw error;
+      // A cluster must be reachable on a full disk, also if its port has changed.
+      if (overwriteIfUnchanged(target, oldBytes, Buffer.from(newText))) return;
     } finally {
-      fs.rmSync(replacement.name, { force: true });
+      fs.rmSync(temporary, { force: true });
     }
   }
+}
+
+/**
+ * Reuses the file's own disk blocks, or returns false if another program has changed the file. Writes beyond its end
+ * first, so that a lack of space leaves the old content intact.
+ */
+function overwriteIfUnchanged(target: string, oldBytes: Buffer, newBytes: Buffer): boolean {
+  if (!readOrEmpty(target).equals(oldBytes)) return false;
+  try {
+    if (newBytes.length > oldBytes.length) fs.appendFileSync(target, newBytes.subarray(oldBytes.length));
+  } catch (error) {
+    fs.truncateSync(target, oldBytes.length);
+    throw error;
+  }
+  fs.writeFileSync(target, newBytes, { flag: "r+" });
+  fs.truncateSync(target, newBytes.length);
+  return true;
 }
 
 /** Reads a regular file. Returns "" for other file types, because a kubeconfig may have been written to a pipe. */
@@ -76,9 +99,8 @@ interface ReplacementFile {
   readonly hasSameOwner: boolean;
 }
 
-/** Writes the new text to the disk, in a temporary file next to the old one. */
-function writeReplacement(target: string, text: string, stats: fs.Stats | undefined): ReplacementFile {
-  const name = `${target}.${randomBytes(6).toString("hex")}`;
+/** Writes the new text to the disk, in a temporary file. `stats` are those of the old file. */
+function writeReplacement(name: string, text: string, stats: fs.Stats | undefined): ReplacementFile {
   const descriptor = fs.openSync(name, "wx", 0o600);
   try {
     fs.writeFileSync(descriptor, text);

@@ -5,7 +5,8 @@ import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { Containers, Datagrams } from "../../containers/container.js";
+import { hasDiskRoom } from "../../client/helpers/disk-headroom.js";
+import type { Containers, Datagrams, UnsavedData } from "../../containers/container.js";
 import type { Programs } from "../../containers/own/types.js";
 import { createContainers } from "../../containers/runtime.js";
 import type { DnsResponder } from "../../dns/index.js";
@@ -97,8 +98,13 @@ export interface SimulatedPods {
   registerStandIn(find: FindStandIn): () => void;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
-  /** Writes the containers' unsaved data and buffered output to the state folder. Call it before copying the folder. */
-  flush(): void;
+  /**
+   * Writes the containers' unsaved data and buffered output to the state folder, and returns the failures. Call it
+   * before copying the folder.
+   */
+  flush(): readonly UnsavedData[];
+  /** The data that was lost when the kubelets last stopped. */
+  lostData(): readonly UnsavedData[];
   stop(): void;
 }
 
@@ -216,6 +222,7 @@ export function createSimulatedPods({
       network.runtimeHooks.findBuiltInTcpServer(address, port, from) ?? nodeServers.findHandler(address, port),
     serveNames: createPodDnsFactory(() => Promise.resolve(dnsStarted?.()).then(dns, dns)),
     isFolderLost: options.isFolderLost,
+    hasDiskRoom,
     activity,
     programs,
     memoryLimitBytes: programMemory,
@@ -235,11 +242,15 @@ export function createSimulatedPods({
   };
   const terminations = new TerminationCounts();
   const standIns = new ProgramStandInRegistry();
+  let lostData: readonly UnsavedData[] = [];
+  const onStopped = (unsaved: readonly UnsavedData[]): void => {
+    lostData = unsaved;
+  };
   const kubelet: Kubelet = createKubelet({
     ...options,
     serviceCidr,
     terminations,
-    programRuntime: { containers, logs, environment: kubeletEnvironment, standInFor: standIns.find },
+    programRuntime: { containers, logs, environment: kubeletEnvironment, standInFor: standIns.find, onStopped },
   });
 
   const serving = createStreamingRuntime({
@@ -286,9 +297,11 @@ export function createSimulatedPods({
     registerStandIn: (find) => standIns.register(find),
     forgetDisks: () => containers.forgetDisks(),
     flush() {
-      containers.checkpoint();
+      const unsaved = containers.checkpoint();
       logs.flush();
+      return unsaved;
     },
+    lostData: () => lostData,
     stop() {
       network.stop();
       logs.stop();

@@ -47,6 +47,6 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...dnsRoutes(plane),
     ...runRoutes(plane, calls.get),
     ...webUiRoutes(page),
-    ...lifecycleRoutes(lifecycle),
+    ...lifecycleRoutes(plane, lifecycle),
   };
 }

@@ -228,7 +228,13 @@ export interface ClusterOptions extends ServiceAccountOptions {
   /** Returns the URL that `mockube ui` opens. Default: the cluster has no web UI. */
   readonly page?: () => string | undefined;
   /** Handles the requests of `mockube status` and `mockube down`. Default: only your program can stop the cluster. */
-  readonly lifecycle?: { status(): Promise<object>; stop(): Promise<void> };
+  readonly lifecycle?: {
+    status(): Promise<object>;
+    /** Call `stopPods` last. It throws, and leaves them running, if a pod's data cannot be saved. */
+    stop(stopPods: () => void): Promise<void>;
+    /** Called if the cluster has stopped although a pod's data could not be saved. Default: `onNotice`. */
+    onDataLost?(message: string): void;
+  };
   /** The seed for all random choices, such as generated names and pod placement. Default: a random seed. */
   readonly seed?: number;
   /** A logger for the cluster's components, such as a pino instance. */

@@ -1,5 +1,5 @@
 import { fsync } from "node:fs";
-import { type FileHandle, mkdir, open, rename } from "node:fs/promises";
+import { type FileHandle, mkdir, open, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 
@@ -11,16 +11,25 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
   const folder = path.dirname(file);
   await mkdir(folder, { recursive: true });
   const temporary = `${file}.${process.pid}`;
-  const handle = await open(temporary, "w", 0o600);
+  try {
+    // Flush before renaming. Otherwise, a crash could leave the renamed file without its content.
+    await writeAndFlush(temporary, text);
+    await rename(temporary, file);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+  await syncFolder(folder);
+}
+
+async function writeAndFlush(file: string, text: string): Promise<void> {
+  const handle = await open(file, "w", 0o600);
   try {
     await handle.writeFile(text);
-    // Flush before renaming. Otherwise, a crash could leave the renamed file without its content.
     await syncFile(handle);
   } finally {
     await handle.close();
   }
-  await rename(temporary, file);
-  await syncFolder(folder);
 }
 
 /** Flushes a folder's directory entries to disk. */

@@ -34,6 +34,8 @@ import { isLinuxName } from "./stored-name.js";
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
 /** Limits folder depth, because each path component is checked synchronously. */
 const MAX_DEPTH = 256;
+/** The unit of `Stats.blocks`. */
+const STAT_BLOCK_BYTES = 512;
 
 export interface DiskPath {
   /** The path on the disk as pods see it, with slashes. */
@@ -65,11 +67,11 @@ abstract class DiskNode {
   }
 
   setMode(mode: number): void {
-    if (this.kind !== "link") this.disk.recordOwner(this, this.kind, this.stat(), mode);
+    if (this.kind !== "link") this.disk.changeOwner(this, this.kind, this.stat(), mode);
   }
 
   setOwner(uid: number, gid: number): void {
-    this.disk.recordOwner(this, this.kind, { uid, gid }, this.stat().mode);
+    this.disk.changeOwner(this, this.kind, { uid, gid }, this.stat().mode);
   }
 
   setTime(modified: number): void {
@@ -92,6 +94,17 @@ export class DiskFile extends DiskNode implements FileNode {
     const { disk, diskSpace } = this;
     const size = (): number => callHost(() => fstatSync(fd)).size;
     let isChanged = false;
+    /** Runs a write that takes the file from `oldSize` to `newSize`. If it fails, only what was written is counted. */
+    const resize = (oldSize: number, newSize: number, write: () => void): void => {
+      diskSpace.reserve(newSize - oldSize);
+      isChanged = true;
+      try {
+        callHost(write);
+      } catch (error) {
+        diskSpace.correct(size() - newSize);
+        throw error;
+      }
+    };
     return {
       stat: () =>
         this.toContainerStat(callHost(() => withExactInode(fstatSync(fd), () => fstatSync(fd, { bigint: true })))),
@@ -104,19 +117,19 @@ export class DiskFile extends DiskNode implements FileNode {
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
-        const fileSize = size();
+        const { size: fileSize, blocks } = callHost(() => fstatSync(fd));
         const from = position === "end" ? fileSize : position;
-        diskSpace.reserve(Math.max(0, from + bytes.length - fileSize));
-        isChanged = true;
-        for (let written = 0; written < bytes.length; )
-          written += callHost(() => writeSync(fd, bytes, written, bytes.length - written, from + written));
-        return from + bytes.length;
+        const end = from + bytes.length;
+        // Overwriting takes no space, unless it fills a hole.
+        const mayHaveHoles = blocks * STAT_BLOCK_BYTES < fileSize;
+        if (bytes.length > 0 && (end > fileSize || mayHaveHoles)) disk.assertRoom(bytes.length);
+        resize(fileSize, Math.max(fileSize, end), () => {
+          for (let written = 0; written < bytes.length; )
+            written += writeSync(fd, bytes, written, bytes.length - written, from + written);
+        });
+        return end;
       },
-      truncate(length) {
-        diskSpace.reserve(length - size());
-        isChanged = true;
-        callHost(() => ftruncateSync(fd, length));
-      },
+      truncate: (length) => resize(size(), length, () => ftruncateSync(fd, length)),
       close() {
         const now = isChanged ? disk.clusterTime() : undefined;
         if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
@@ -169,10 +182,11 @@ export class DiskFolder extends DiskNode implements FolderNode {
   addHardLink(name: string, file: FileNode): void {
     const from = file as DiskFile;
     const to = this.entryForCreate(name);
-    callHost(() => linkSync(from.hostPath, to.hostPath));
-    this.disk.names.markAdded(to.hostPath);
     const { uid, gid, mode } = file.stat();
-    this.disk.owners.addHardLink(from.path, to.path, { uid, gid, mode });
+    this.disk.owners.addHardLink(from.path, to.path, { uid, gid, mode }, () =>
+      callHost(() => linkSync(from.hostPath, to.hostPath)),
+    );
+    this.disk.names.markAdded(to.hostPath);
     this.disk.touch(this);
   }
 
@@ -181,6 +195,7 @@ export class DiskFolder extends DiskNode implements FolderNode {
     if (!stats) throw new SystemError("ENOENT");
     callHost(() => (stats.isDirectory() ? rmdirSync(hostPath) : this.disk.unlink(hostPath)));
     this.disk.names.markRemoved(hostPath);
+    this.disk.owners.forgetRemoved(path);
     this.markRemoved(path, stats);
   }
 
@@ -195,8 +210,10 @@ export class DiskFolder extends DiskNode implements FolderNode {
     // The host may treat the new name as equal to that of another file, such as `A` and `a`. Refuse the rename then,
     // because it would overwrite that file.
     if (!target.stats && callHost(() => names.host.lstat(target.hostPath))) throw new SystemError("EEXIST");
-    callHost(() =>
-      names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
+    this.disk.owners.move(source.path, target.path, () =>
+      callHost(() =>
+        names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
+      ),
     );
     if (source.stats.isDirectory()) names.clearListings();
     names.markRemoved(source.hostPath);
@@ -230,11 +247,18 @@ export class DiskFolder extends DiskNode implements FolderNode {
     createOnHost: (hostPath: string) => void,
   ): DiskPath {
     const entry = this.entryForCreate(name);
+    this.disk.assertRoom(0);
     callHost(() => createOnHost(entry.hostPath));
+    try {
+      // Drop any stale ownership record, left by an earlier file at this path.
+      this.disk.owners.forget(entry.path);
+      this.disk.recordOwner(entry, kind, owner, mode);
+    } catch (error) {
+      // Without its record the file would belong to root, so its creator could not use it.
+      callHost(() => (kind === "directory" ? rmdirSync(entry.hostPath) : this.disk.unlink(entry.hostPath)));
+      throw error;
+    }
     this.disk.names.markAdded(entry.hostPath);
-    // Drop any stale ownership record, left by an earlier file at this path that was deleted directly on the host.
-    this.disk.owners.forget(entry.path);
-    this.disk.recordOwner(entry, kind, owner, mode);
     this.disk.touch(entry);
     this.disk.touch(this);
     return entry;

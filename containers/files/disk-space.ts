@@ -28,7 +28,12 @@ export class DiskSpace {
   reserve(bytes: number): void {
     const { size, used } = this.space();
     if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
-    this.usedBytes = used + bytes;
+    this.correct(bytes);
+  }
+
+  /** Changes the usage, whatever the capacity is. */
+  correct(bytes: number): void {
+    this.usedBytes = this.space().used + bytes;
   }
 }
 

@@ -3,16 +3,7 @@
  * lstat, and symlinks are resolved within the container. All calls are synchronous, so no program can swap in a symlink
  * between check and use. Only a hard link that a user creates on the host goes undetected.
  */
-import {
-  appendFileSync,
-  chmodSync,
-  lutimesSync,
-  readFileSync,
-  renameSync,
-  type Stats,
-  unlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, lutimesSync, renameSync, type Stats, unlinkSync } from "node:fs";
 import { dirname } from "node:path";
 import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
@@ -22,6 +13,7 @@ import type { Stat } from "./files.js";
 import { scratchPathIn } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
 import type { HostEntry, HostFileNames } from "./host-names.js";
+import { journalFile } from "./journal-file.js";
 import type { ContainerVolume, FileNode, FileOwner, FileTreeNode, FolderNode, VolumeDiskLocation } from "./node.js";
 import { type Ownership, OwnershipJournal } from "./owners.js";
 
@@ -37,6 +29,7 @@ interface DiskEnvironment {
   now(): number;
   /** Throws EIO if the cluster no longer owns its state folder. */
   assertAvailable(): void;
+  hasDiskRoom(path: string, bytes: number): boolean;
 }
 
 /**
@@ -59,15 +52,12 @@ export class DiskRoot {
     private readonly environment: DiskEnvironment,
     readonly names: HostFileNames,
   ) {
-    this.owners = new OwnershipJournal({
-      read: () => (lstatIfExists(journalPath)?.isFile() ? callHost(() => readFileSync(journalPath, "utf8")) : ""),
-      append: (text) => callHost(() => appendFileSync(journalPath, text, { mode: 0o600 })),
-      replace: (text) =>
-        callHost(() => {
-          writeFileSync(`${journalPath}.new`, text, { mode: 0o600 });
-          renameSync(`${journalPath}.new`, journalPath);
-        }),
-    });
+    this.owners = new OwnershipJournal(journalFile(journalPath, () => this.assertRoom(0)));
+  }
+
+  /** Throws ENOSPC unless the host's disk has room for `bytes` of file content, or for metadata if it is 0. */
+  assertRoom(bytes: number): void {
+    if (!this.environment.hasDiskRoom(this.folder, bytes)) throw new SystemError("ENOSPC");
   }
 
   /** Whether the disk has no ownership journal yet. */
@@ -132,7 +122,18 @@ export class DiskRoot {
     return stats.isFile() ? 0o644 : 0o755;
   }
 
-  /** Records a new owner or mode. */
+  /** Records a new owner or mode. If that fails, the file keeps its old ones. */
+  changeOwner(entry: DiskPath, kind: Stat["kind"], owner: FileOwner, mode: number): void {
+    const old = lstatIfExists(entry.hostPath);
+    try {
+      this.recordOwner(entry, kind, owner, mode);
+    } catch (error) {
+      if (old && kind !== "link") callHost(() => chmodSync(entry.hostPath, old.mode));
+      throw error;
+    }
+  }
+
+  /** Records the owner and mode of a new file. */
   recordOwner({ path, hostPath }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
     if (kind !== "link") callHost(() => chmodSync(hostPath, hostMode(mode, kind === "directory")));
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
@@ -154,14 +155,12 @@ export class DiskRoot {
   }
 
   markRemoved(path: string, stats: Stats | undefined): void {
-    this.owners.forget(path);
     // Removing a folder invalidates its mounts. A single-file mount is tied to the file's name instead, so it shows the
     // new file if the file is recreated.
     if (stats?.isDirectory()) this.anchors.markRemoved(path);
   }
 
   markMoved(from: string, to: string): void {
-    this.owners.move(from, to);
     this.anchors.move(from, to);
   }
 

@@ -11,6 +11,9 @@ import { unescapeName } from "./stored-name.js";
 const journalFileName = (disk: string): string => `.${disk}.owners`;
 const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 
+/** Whether `bytes` of file content, or metadata if it is 0, may be written to the host's disk at `path`. */
+export type HasDiskRoom = (path: string, bytes: number) => boolean;
+
 /**
  * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
  * `nodes/worker`. Its parent folder (`volumes`, `nodes`) is its "group". All users of a disk share one `DiskRoot`.
@@ -29,6 +32,7 @@ export class Disks {
     readonly now: () => number,
     private readonly host: HostFileSystem = LOCAL_FILE_SYSTEM,
     private readonly isFolderLost?: () => boolean,
+    readonly hasDiskRoom: HasDiskRoom = () => true,
   ) {}
 
   /**

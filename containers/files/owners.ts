@@ -1,3 +1,5 @@
+import { SystemError } from "../errors.js";
+
 /**
  * A file's owner and mode as containers see them. They are recorded separately instead of being set on the host file.
  * mockube may lack the right to change owners, and containers must not create setuid or world-writable files on the
@@ -10,10 +12,11 @@ export interface Ownership {
 }
 
 /** A text file that is appended to line by line. */
-interface LineJournal {
+export interface LineJournal {
   read(): string;
-  append(text: string): void;
-  /** Replaces the file's contents. */
+  /** Appends a line, then runs `action`. If either throws, the line is removed. */
+  append(text: string, action?: () => void): void;
+  /** Replaces the file's contents, or throws and leaves them unchanged. */
   replace(text: string): void;
 }
 
@@ -39,6 +42,9 @@ const formatLinkLine = (path: string, otherPath: string): string => formatLine(p
  * - `["a/b"]` removes the record.
  * - `["a/b","c"]` renames a path and its descendants.
  * - `["a/b","c","join"]` adds a hard link.
+ *
+ * A rename or link is recorded before it is made, because a line can be taken back on a full disk, and a replaced file
+ * cannot.
  */
 export class OwnershipJournal {
   private cachedRecords: OwnerRecords | undefined;
@@ -63,10 +69,10 @@ export class OwnershipJournal {
     this.append(formatSetLine(path, ownership), (records) => setRecord(records, path, ownership));
   }
 
-  /** Records a hard link, so that later ownership changes apply to both paths. */
-  addHardLink(path: string, otherPath: string, ownership: Ownership): void {
+  /** Makes a hard link with `link`, and records it, so that later ownership changes apply to both paths. */
+  addHardLink(path: string, otherPath: string, ownership: Ownership, link: () => void): void {
     this.set(path, ownership);
-    this.append(formatLinkLine(path, otherPath), (records) => linkRecord(records, path, otherPath));
+    this.append(formatLinkLine(path, otherPath), (records) => linkRecord(records, path, otherPath), link);
   }
 
   forget(path: string): void {
@@ -74,10 +80,16 @@ export class OwnershipJournal {
     this.append(formatLine(path), (records) => records.delete(path));
   }
 
-  /** Moves a path's records to a new path, replacing any record there. */
-  move(from: string, to: string): void {
-    const hasRecords = [...this.loadRecords().keys()].some((path) => path === to || isAtOrBelow(path, from));
-    if (hasRecords) this.append(formatLine(from, to), (records) => renameRecords(records, from, to));
+  /** Forgets a file that is gone. On a full disk the record stays, until another file takes the path. */
+  forgetRemoved(path: string): void {
+    unlessDiskFull(() => this.forget(path));
+  }
+
+  /** Renames a file with `rename`, and moves its records, replacing any at the new path. */
+  move(from: string, to: string, rename: () => void): void {
+    const hasRecords = [...this.loadRecords().keys()].some((path) => isAtOrBelow(path, to) || isAtOrBelow(path, from));
+    if (hasRecords) this.append(formatLine(from, to), (records) => renameRecords(records, from, to), rename);
+    else rename();
   }
 
   clear(): void {
@@ -88,8 +100,8 @@ export class OwnershipJournal {
   /**
    * Appends a line to the journal and applies the same change in memory. Compacts the journal if it has grown too long.
    */
-  private append(text: string, change: (records: OwnerRecords) => unknown): void {
-    this.journal.append(text);
+  private append(text: string, change: (records: OwnerRecords) => unknown, action?: () => void): void {
+    this.journal.append(text, action);
     change(this.loadRecords());
     this.journalLength += text.length;
     if (this.journalLength >= this.compactAt) this.compact();
@@ -97,9 +109,12 @@ export class OwnershipJournal {
 
   private compact(): void {
     const compacted = serializeRecords(this.loadRecords());
-    this.journal.replace(compacted);
-    this.journalLength = compacted.length;
-    this.compactAt = 2 * compacted.length + MIN_COMPACTION_LENGTH;
+    // The change that led here is already recorded, so it must not fail.
+    unlessDiskFull(() => {
+      this.journal.replace(compacted);
+      this.journalLength = compacted.length;
+    });
+    this.compactAt = 2 * this.journalLength + MIN_COMPACTION_LENGTH;
   }
 
   private loadRecords(): OwnerRecords {
@@ -108,6 +123,14 @@ export class OwnershipJournal {
     this.journalLength = text.length;
     this.cachedRecords = replayJournal(text);
     return this.cachedRecords;
+  }
+}
+
+function unlessDiskFull(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!(error instanceof SystemError && error.code === "ENOSPC")) throw error;
   }
 }
 
@@ -141,12 +164,9 @@ function linkRecord(records: OwnerRecords, path: string, otherPath: string): voi
 }
 
 function renameRecords(records: OwnerRecords, from: string, to: string): void {
-  records.delete(to);
-  for (const [path, entry] of [...records]) {
-    if (!isAtOrBelow(path, from)) continue;
-    records.delete(path);
-    records.set(to + path.slice(from.length), entry);
-  }
+  const moved = [...records].filter(([path]) => isAtOrBelow(path, from));
+  for (const path of records.keys()) if (isAtOrBelow(path, from) || isAtOrBelow(path, to)) records.delete(path);
+  for (const [path, entry] of moved) records.set(to + path.slice(from.length), entry);
 }
 
 function replayJournal(text: string): OwnerRecords {

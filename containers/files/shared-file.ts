@@ -57,7 +57,13 @@ export function sharedFileVolume(
     const { mode, uid, gid } = original.stat();
     parent.makeFile(name, mode, { uid, gid });
     const copy = storedFile(sharedPath, disks) as FileNode;
-    overwrite(copy, text);
+    try {
+      overwrite(copy, text);
+    } catch (error) {
+      // A partial copy would hide the original.
+      parent.removeChild(name);
+      throw error;
+    }
     return copy;
   };
   const writable = (): FileNode => storedFile(sharedPath, disks) ?? store();

@@ -52,6 +52,25 @@ export function replaceFile(
   }
 }
 
+/**
+ * Creates a data directory, and fills it with files and empty folders. If that fails, the new entries are removed, so
+ * that the next start begins again. Source: PostgreSQL's initdb.c, cleanup_directories_atexit.
+ */
+export function initializeFolder(files: ProcessFiles, folder: string, mode: number, fill: () => void): void {
+  makeFolders(files, folder, mode);
+  const oldNames = new Set(files.names(folder));
+  try {
+    fill();
+  } catch (error) {
+    for (const name of files.names(folder).filter((entry) => !oldNames.has(entry))) {
+      const path = `${folder}/${name}`;
+      if (files.kind(path) === "directory") files.removeFolder(path);
+      else files.remove(path);
+    }
+    throw error;
+  }
+}
+
 /** Appends all of a record or none of it, because a partial record makes later ones unreadable. Throws SystemError. */
 export function appendRecord(log: Handle, record: Uint8Array): void {
   const { size } = log.stat();

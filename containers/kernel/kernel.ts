@@ -4,6 +4,7 @@ import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
 import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
 import type { Supervisor } from "../supervision/supervisor.js";
+import type { CheckpointHandler } from "./checkpoint.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
@@ -41,7 +42,9 @@ export interface KernelOptions {
   /** Prints uncaught errors with stack traces. Set for programs written by the user. */
   readonly printsStackTraces?: boolean | undefined;
   /** The callbacks of `Process.onCheckpoint`, shared by all containers. */
-  readonly checkpointHandlers?: Set<() => void>;
+  readonly checkpointHandlers?: Set<CheckpointHandler>;
+  /** The container's pod, as `namespace/name`. */
+  readonly pod?: string | undefined;
   /**
    * Callbacks that track activity. `begin` is called when the container becomes busy, and `end` when all its processes
    * are blocked or have exited.
@@ -158,8 +161,15 @@ export class Kernel implements ContainerMachine {
     if (!(error instanceof ProcessEnded)) void this.tasks.get(this.first)?.fail(error);
   }
 
-  get checkpointHandlers(): Set<() => void> | undefined {
-    return this.options.checkpointHandlers;
+  /** Registers a callback for checkpoints. Returns a function that unregisters it. */
+  onCheckpoint(save: () => SystemError | undefined): () => void {
+    const { checkpointHandlers, pod = this.options.hostname } = this.options;
+    const handler: CheckpointHandler = () => {
+      const error = save();
+      return error && { pod, error };
+    };
+    checkpointHandlers?.add(handler);
+    return () => checkpointHandlers?.delete(handler);
   }
 
   get timeSlicer(): TimeSlicer {

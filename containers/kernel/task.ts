@@ -150,11 +150,17 @@ export class Task implements Process, Child {
     else this.signalActions.set(signal, action);
   }
 
-  onCheckpoint(save: () => void): void {
+  onCheckpoint(save: () => SystemError | undefined): void {
     this.assertRunning();
-    const handler = (): void => this.runCallback(save);
-    this.kernel.checkpointHandlers?.add(handler);
-    this.exitCleanups.add(() => this.kernel.checkpointHandlers?.delete(handler));
+    const saveGuarded = (): SystemError | undefined => {
+      try {
+        return save();
+      } catch (error) {
+        void this.fail(error);
+        return new SystemError("EIO", "the program ended while it was saving");
+      }
+    };
+    this.exitCleanups.add(this.kernel.onCheckpoint(saveGuarded));
   }
 
   run(start: ProcessStart): Child {

@@ -59,6 +59,7 @@ export function startContainer(
     ...kernelOptions,
     printsStackTraces: image.main !== undefined,
     hostname: config.hostname,
+    pod: config.pod,
     noNewPrivileges: config.noNewPrivileges,
     memoryLimit: () => config.limits?.().memoryBytes,
     capabilities: computeCapabilities(config.isPrivileged, config.capabilities),

@@ -2,8 +2,19 @@
  * Stores a container's log in numbered files ("segments"). Appends to the newest file, starts a new one when it is
  * full, and deletes old ones.
  */
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeSync, writevSync } from "node:fs";
+import {
+  closeSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writevSync,
+} from "node:fs";
 import path from "node:path";
+import { assertDiskRoom } from "../../client/helpers/disk-headroom.js";
 
 /** The default of the kubelet's containerLogMaxSize. */
 const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;
@@ -34,13 +45,21 @@ export class LogSegments {
     private readonly oldestRead: () => number,
   ) {}
 
-  /** Appends buffers to the log. `size` is their total length in bytes. */
+  /** Appends all of the buffers to the log, or throws and appends none. `size` is their total length in bytes. */
   append(parts: readonly Uint8Array[], size: number): void {
     if (this.fileDescriptor === undefined) this.open();
     else if (this.size >= MAX_SEGMENT_BYTES) this.rotate();
-    const bytesWritten = writevSync(this.fileDescriptor as number, parts);
-    // The operating system may perform a partial write.
-    if (bytesWritten < size) writeSync(this.fileDescriptor as number, Buffer.concat(parts), bytesWritten);
+    assertDiskRoom(this.folder, size);
+    const descriptor = this.fileDescriptor as number;
+    try {
+      const bytesWritten = writevSync(descriptor, parts);
+      // The operating system may perform a partial write.
+      if (bytesWritten < size) writeFileSync(descriptor, Buffer.concat(parts).subarray(bytesWritten));
+    } catch (error) {
+      // A partial line would merge with the next one.
+      ftruncateSync(descriptor, this.size);
+      throw error;
+    }
     this.size += size;
   }
 

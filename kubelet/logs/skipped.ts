@@ -2,7 +2,7 @@
  * Remembers which commands of a container were not really run. The record is next to the container's log, so it lasts
  * as long as the log does: across restarts, and in forks and snapshots.
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { INCOMPLETE_DATA_PREFIX } from "../../containers/container.js";
 
@@ -91,7 +91,11 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
       if (isFolderLost?.()) return;
       try {
         mkdirSync(path.join(folder, uid), { recursive: true });
-        appendFileSync(fileOf(uid, container), `${line}\n`, { mode: 0o600 });
+        // Replace the short file instead of appending, because a partial line would merge with the next one.
+        const file = fileOf(uid, container);
+        const lines = [...list(uid, container).map(formatSkip), line];
+        writeFileSync(`${file}.new`, `${lines.join("\n")}\n`, { mode: 0o600 });
+        renameSync(`${file}.new`, file);
       } catch {
         // a full disk must not keep the container from starting
       }

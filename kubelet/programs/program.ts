@@ -241,6 +241,7 @@ export class ContainerProgram {
     const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
     return host.containers.start({
       ...launchConfig,
+      pod: `${runtime.namespace}/${runtime.name}`,
       stdin,
       startedAt: containerRuntime.runningSince,
       isBackgroundWork,

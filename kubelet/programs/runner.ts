@@ -379,7 +379,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   stopAll(): void {
     const { containers, pods } = this.options;
     // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
-    if (this.hasStartedAnyContainer) containers.checkpoint();
+    const unsaved = this.hasStartedAnyContainer ? containers.checkpoint() : [];
+    this.options.onStopped?.(unsaved);
     for (const runtime of pods()) {
       for (const c of allContainers(runtime)) c.program?.end(0);
     }

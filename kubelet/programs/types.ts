@@ -2,7 +2,14 @@
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { CSIDriver, Node, PersistentVolume, Pod } from "../../client/api.js";
-import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
+import type {
+  ContainerConfig,
+  Containers,
+  RunningContainer,
+  Sink,
+  StandIn,
+  UnsavedData,
+} from "../../containers/container.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { ConfigLookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
@@ -98,6 +105,8 @@ export interface ProgramOptions extends SimulationOptions {
   readonly logs: LogStorage;
   /** Returns a program that replaces the image's program in a new container, if any. */
   standInFor?(pod: Pod, container: Container): StandIn | undefined;
+  /** Called when the kubelets stop, with the data that was lost because programs could not save it. */
+  onStopped?(unsaved: readonly UnsavedData[]): void;
 }
 
 /** Lets code outside the kubelet's sync loop, such as exec and logs, reach running containers. */

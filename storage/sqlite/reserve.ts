@@ -14,11 +14,18 @@ const write = promisify(writeFile);
 
 const reservePath = (database: string): string => `${database}-reserve`;
 
-/** Whether an error of SQLite or Node, or its cause, is that the disk is full. */
+/** Whether an error of the store, SQLite or Node, or its cause, is that the disk is full. */
 export function isDiskFullError(error: unknown): boolean {
   if (typeof error !== "object" || error === null) return false;
   const { code, cause } = error as NodeJS.ErrnoException;
-  return code === "ENOSPC" || code === "EDQUOT" || sqliteErrorCode(error) === "SQLITE_FULL" || isDiskFullError(cause);
+  // "full" is the code of a StorageError.
+  return (
+    code === "ENOSPC" ||
+    code === "EDQUOT" ||
+    code === "full" ||
+    sqliteErrorCode(error) === "SQLITE_FULL" ||
+    isDiskFullError(cause)
+  );
 }
 
 /** Deletes the reserve file. Returns whether it existed. */

@@ -164,6 +164,7 @@ describe("the import check", () => {
       "containers/files/host-calls.ts",
       "containers/files/host-names.ts",
       "containers/files/host.ts",
+      "containers/files/journal-file.ts",
       "containers/kernel/secure.ts",
     ]);
     // Node's HTTP servers can answer on a simulated connection, but its clients open sockets of the machine

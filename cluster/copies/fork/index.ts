@@ -20,6 +20,7 @@ import { createShutdownStack, type ShutdownStack } from "../../shutdown-stack.js
 import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
+import { savePodDataForCopy } from "../unsaved-data.js";
 import { clusterStoppedError } from "./child-forks.js";
 import { copyPodDataToTemp } from "./folder.js";
 import { listenForFork, openDnsPort } from "./listener.js";
@@ -49,11 +50,11 @@ export interface Fork {
 
 /** Copies the origin's store and pod files. Both are copied synchronously, so that they are consistent. */
 function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlPlane, "store" | "folder"> {
-  const store = origin.store.fork();
-  shutdown.add(() => store.close());
-  origin.pods?.flush();
+  savePodDataForCopy(origin);
   const folder = copyPodDataToTemp(origin.folder);
   shutdown.add(() => removeTemporaryFolder(folder));
+  const store = origin.store.fork();
+  shutdown.add(() => store.close());
   return { store, folder };
 }
 

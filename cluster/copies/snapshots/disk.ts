@@ -1,11 +1,13 @@
+import { randomUUID } from "node:crypto";
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
+import { assertDiskRoom } from "../../../client/helpers/disk-headroom.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
-import { openStore, type Store } from "../../../storage/index.js";
+import { isDiskFullError, openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { assertFolderOwned } from "../../state/store.js";
 import type { ControlPlane } from "../../types.js";
@@ -39,8 +41,8 @@ async function removePartialFolders(folder: string): Promise<void> {
 }
 
 /**
- * Removes a snapshot in a lower layer of overlayfs, which cannot be renamed. The store goes first and the summary last,
- * so after a crash the snapshot cannot be restored, but can be removed again.
+ * Removes a snapshot that cannot be renamed, because it is in a lower layer of overlayfs or the disk is full. The store
+ * goes first and the summary last, so after a crash the snapshot cannot be restored, but can be removed again.
  */
 async function removeInPlace(folder: string): Promise<void> {
   const names = (await readdir(folder)).filter((name) => name !== "snapshot.json");
@@ -84,7 +86,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       try {
         // Copy the store and the files synchronously, so that they are consistent.
         store.copyTo(path.join(partialFolder, "store.db"));
-        plane.pods?.flush();
+        assertDiskRoom(partialFolder, 1);
         copyPodData(plane.folder, partialFolder);
 
         const { revision, created } = summary;
@@ -119,14 +121,14 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       }
     },
     async remove(summary) {
-      const partialFolder = createPartialFolder();
-      await rename(snapshotFolder(summary), path.join(partialFolder, summary.name)).catch(
-        (error: NodeJS.ErrnoException) => {
-          if (error.code !== "EXDEV") throw error;
-          return removeInPlace(snapshotFolder(summary));
-        },
-      );
-      await rm(partialFolder, { recursive: true });
+      assertFolderOwned(store);
+      // Create no folder here, because removing a snapshot must work on a full disk.
+      const partialFolder = path.join(folder, PARTIAL_PREFIX + randomUUID());
+      await rename(snapshotFolder(summary), partialFolder).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== "EXDEV" && !isDiskFullError(error)) throw error;
+        return removeInPlace(snapshotFolder(summary));
+      });
+      await rm(partialFolder, { recursive: true, force: true });
     },
   };
 }

@@ -1,8 +1,10 @@
 /** Snapshots with names, which can be restored later. */
 import { isDNS1123Label } from "../../../api/machinery/names.js";
 import { createLimiter } from "../../../client/limiter.js";
-import { alreadyExists, badRequest, notFound } from "../../../server/errors.js";
+import { alreadyExists, badRequest, bareInternalError, notFound } from "../../../server/errors.js";
+import { isDiskFullError } from "../../../storage/index.js";
 import type { ControlPlane } from "../../types.js";
+import { describeUnsavedData } from "../unsaved-data.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
@@ -18,6 +20,8 @@ export interface Snapshots {
 }
 
 const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
+
+const notSaved = (reason: string): Error => bareInternalError(`the snapshot was not saved: ${reason}`);
 
 /** Creates the snapshot manager. Snapshots are persistent if the cluster has a state folder. */
 export function createSnapshots(plane: ControlPlane): Snapshots {
@@ -43,8 +47,12 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         if (nameError !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${nameError}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
         while (plane.pendingRestore) await plane.pendingRestore;
+        const unsaved = describeUnsavedData(plane.pods?.flush());
+        if (unsaved) throw notSaved(unsaved);
         const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
-        await repository.put(summary);
+        await repository.put(summary).catch((error: unknown) => {
+          throw isDiskFullError(error) ? notSaved("no space left on the device") : error;
+        });
         return summary;
       }),
     restore: (name) =>

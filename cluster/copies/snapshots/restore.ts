@@ -3,6 +3,7 @@ import { startComponents } from "../../components/start.js";
 import { createDeferred } from "../../deferred.js";
 import type { ControlPlane } from "../../types.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
+import { describeUnsavedData } from "../unsaved-data.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
@@ -22,13 +23,17 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
   if (childForks.isClosed) throw clusterStoppedError();
   if (plane.haltError) throw plane.haltError;
 
+  const lostBefore = plane.pods?.lostData();
   try {
     const stagedFiles = stageFiles(plane, snapshot);
     await replaceState(plane, snapshot, stagedFiles);
   } catch (error) {
     if (plane.haltError) throw plane.haltError;
+    // The kubelets may have been restarted, which loses what programs could not save.
+    const lostData = plane.pods?.lostData();
+    const loss = lostData === lostBefore ? undefined : describeUnsavedData(lostData);
     const failure = bareInternalError(
-      `the snapshot was not restored, and nothing has changed: ${(error as Error).message}`,
+      `the snapshot was not restored, and ${loss ?? "nothing has changed"}: ${(error as Error).message}`,
     );
     throw Object.assign(failure, { cause: error });
   } finally {

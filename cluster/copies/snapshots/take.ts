@@ -3,13 +3,13 @@
 import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
+import { savePodDataForCopy } from "../unsaved-data.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
-/** Takes a snapshot synchronously. Call `release` to release it. */
-export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
-  pods?.flush();
-  const store = origin.fork();
+/** Takes a snapshot synchronously. Save the data of pods first. Call `release` to release it. */
+export function takeSnapshot({ store: origin, folder: from, server }: ControlPlane): SnapshotContent {
   const folder = copyPodDataToTemp(from);
+  const store = origin.fork();
   const release = async (): Promise<void> => {
     await store.close();
     await removeTemporaryFolder(folder);
@@ -19,6 +19,7 @@ export function takeSnapshot({ store: origin, folder: from, server, pods }: Cont
 
 export async function snapshotCluster(plane: ControlPlane): Promise<Snapshot> {
   while (plane.pendingRestore) await plane.pendingRestore;
+  savePodDataForCopy(plane);
   const snapshot = takeSnapshot(plane);
   plane.shutdown.add(snapshot.release);
   return snapshot;

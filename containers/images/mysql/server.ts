@@ -13,7 +13,7 @@ import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.j
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isLike } from "../sql/types.js";
-import { makeFolders, writeAndReturn } from "../write.js";
+import { initializeFolder, makeFolders, replaceFile, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica } from "./replication.js";
 import {
@@ -70,8 +70,10 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
     enforcesStartupRules: !predatesStartupRules(process.files, folder),
     logged: [...(database ? [`database:${database}`] : []), ...users.map(userKey)],
   };
-  makeFolders(process.files, `${folder}/mysql`, 0o750);
-  writeSeed(process, folder, seed);
+  initializeFolder(process.files, folder, 0o750, () => {
+    makeFolders(process.files, `${folder}/mysql`, 0o750);
+    writeSeed(process, folder, seed);
+  });
   return seed;
 }
 
@@ -166,7 +168,8 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   const { variables, process, dialect, folder } = server;
   const { files, machine } = process;
   const logsBinaryByDefault = dialect.product === "MySQL" && isAtLeast(dialect.version, "8");
-  if (!files.kind(`${folder}/auto.cnf`)) files.write(`${folder}/auto.cnf`, `[auto]\nserver-uuid=${randomUUID()}\n`);
+  if (!files.kind(`${folder}/auto.cnf`))
+    replaceFile(process, `${folder}/auto.cnf`, `[auto]\nserver-uuid=${randomUUID()}\n`);
   const logName = settings.get("log_bin");
   const values = {
     ...DEFAULTS,

@@ -24,7 +24,7 @@ import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
-import { makeFolders, writeAndReturn } from "../write.js";
+import { initializeFolder, writeAndReturn } from "../write.js";
 import { fatalLog, fullVersion, type PostgresBuild, portInUseLog, shutdownLog, startupLog } from "./messages.js";
 import { DEFAULT_HBA_RULES, listenHostsOf, listIgnoredSettings, readPostgresSettings } from "./settings.js";
 import { executePostgresSet } from "./variables.js";
@@ -61,11 +61,12 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
     catalog,
     enforcesStartupRules: !predatesStartupRules(files, folder),
   };
-  makeFolders(files, folder, 0o700);
-  files.write(`${folder}/pg_hba.conf`, `${DEFAULT_HBA_RULES}${method}\n`, { mode: 0o600 });
-  files.write(`${folder}/postgresql.conf`, "listen_addresses = '*'\nmax_connections = 100\n", { mode: 0o600 });
-  writeSeed(process, folder, seed);
-  files.write(`${folder}/PG_VERSION`, `${dataFormatVersionOf(build)}\n`, { mode: 0o600 });
+  initializeFolder(files, folder, 0o700, () => {
+    files.write(`${folder}/pg_hba.conf`, `${DEFAULT_HBA_RULES}${method}\n`, { mode: 0o600 });
+    files.write(`${folder}/postgresql.conf`, "listen_addresses = '*'\nmax_connections = 100\n", { mode: 0o600 });
+    writeSeed(process, folder, seed);
+    files.write(`${folder}/PG_VERSION`, `${dataFormatVersionOf(build)}\n`, { mode: 0o600 });
+  });
   return seed;
 }
 

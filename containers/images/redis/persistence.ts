@@ -25,6 +25,10 @@ function parseSaveRules(setting: string): { seconds: number; changes: number }[]
   return rules;
 }
 
+/** Whether the working directory is on a volume, where files outlive the container. */
+const isDataOnVolume = ({ files }: Process): boolean =>
+  files.mounts().some(({ path }) => path !== "/" && `${files.folder}/`.startsWith(`${path}/`));
+
 /** Whether the working directory is /data, and lies on a read-only root file system instead of a volume. */
 function isDataOnReadOnlyRoot({ files }: Process): boolean {
   const dataMount = files.mounts().findLast(({ path }) => path === "/" || path === files.folder);
@@ -44,8 +48,8 @@ export class RedisPersistence {
   isSaving = false;
   /** False from a failed background save until the next successful save. */
   lastSaveSucceeded = true;
-  /** The error message of the last write to the AOF, if it failed. */
-  aofError: string | undefined;
+  /** The error of the last write to the AOF, if it failed. */
+  aofError: SystemError | undefined;
   /** The earliest time at which a failed save is retried. */
   private nextRetryAt = 0;
   /** The server's change count at the last checkpoint. */
@@ -186,7 +190,7 @@ export class RedisPersistence {
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       if (!this.aofError) this.server.log("#", `Error writing to the AOF file: ${error.message}`);
-      this.aofError = error.message;
+      this.aofError = error;
     }
     this.scheduleSave();
   }
@@ -197,9 +201,8 @@ export class RedisPersistence {
    */
   assertWritable(): void {
     const { config, process } = this.server;
-    // Appending nothing retries the changes that could not be written.
-    if (this.aofError) this.appendToAof("");
-    if (this.aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${this.aofError}`);
+    const aofError = this.flushAof();
+    if (aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${aofError.message}`);
 
     if (this.lastSaveSucceeded || config.get("save") === "" || config.get("stop-writes-on-bgsave-error") === "no")
       return;
@@ -213,12 +216,28 @@ export class RedisPersistence {
     if (!isSaved) throw new RedisError(SNAPSHOT_ERROR);
   }
 
-  /** Writes the snapshot that a shutdown would write, without affecting LASTSAVE or the `save` rules. */
-  checkpoint(): void {
+  /**
+   * Writes what a shutdown would write, without affecting LASTSAVE or the `save` rules. Returns the error if a volume
+   * now lacks data.
+   */
+  checkpoint(): SystemError | undefined {
+    const error = this.aof.isOpen ? this.flushAof() : this.checkpointSnapshot();
+    return error && isDataOnVolume(this.server.process) ? error : undefined;
+  }
+
+  private checkpointSnapshot(): SystemError | undefined {
     const { process, config, changeCount } = this.server;
     const hasUnsavedChanges = this.unsavedChanges > 0 && changeCount !== this.checkpointedChanges;
-    if (!hasUnsavedChanges || this.aof.isOpen || config.get("save") === "") return;
-    if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changeCount;
+    if (!hasUnsavedChanges || config.get("save") === "") return undefined;
+    const error = this.writeSnapshot(process, this.snapshot());
+    if (!error) this.checkpointedChanges = changeCount;
+    return error;
+  }
+
+  /** Retries the changes that could not be written to the AOF. Returns the error if that fails again. */
+  private flushAof(): SystemError | undefined {
+    if (this.aofError) this.appendToAof("");
+    return this.aofError;
   }
 
   /** When a `save` rule next triggers a snapshot, and the message to log then. Source: serverCron. */
@@ -260,7 +279,8 @@ export class RedisPersistence {
   /** Writes a snapshot. Logs an error and returns false if the folder is not writable. */
   save(): boolean {
     const { log, process } = this.server;
-    if (!this.writeSnapshot(process, this.snapshot())) return false;
+    const error = this.writeSnapshot(process, this.snapshot());
+    if (error) return false;
     this.lastSaveSucceeded = true;
     log("*", "DB saved on disk");
     this.markSaved(this.server.changeCount);
@@ -275,14 +295,14 @@ export class RedisPersistence {
 
   /**
    * Writes a snapshot to a temporary file, which then replaces the RDB file. On failure, logs the error and returns
-   * false.
+   * it.
    */
-  private writeSnapshot(process: Process, text: string): boolean {
+  private writeSnapshot(process: Process, text: string): SystemError | undefined {
     const { files, pid } = process;
     const temporary = `temp-${pid}.rdb`;
     try {
       replaceFile(process, this.path, Buffer.from(text, "latin1"), temporary);
-      return true;
+      return undefined;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       this.nextRetryAt = process.now() + SAVE_RETRY_MS;
@@ -290,7 +310,7 @@ export class RedisPersistence {
         "#",
         `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving: ${error.message}`,
       );
-      return false;
+      return error;
     }
   }
 
@@ -302,7 +322,7 @@ export class RedisPersistence {
     const pid = this.runInChildProcess(
       "redis-rdb-bgsave",
       (child) => {
-        this.lastSaveSucceeded = this.writeSnapshot(child, text);
+        this.lastSaveSucceeded = this.writeSnapshot(child, text) === undefined;
         if (this.lastSaveSucceeded) logFromChild(child, "DB saved on disk");
       },
       () => {

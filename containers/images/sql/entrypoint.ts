@@ -132,6 +132,7 @@ export async function runInitScriptFiles(
   }
 
   const seed = readSeed(process, server.folder);
-  if (seed) writeSeed(process, server.folder, { ...seed, incompleteData: [...state.incompleteData] });
+  if (seed && state.incompleteData.size > 0)
+    writeSeed(process, server.folder, { ...seed, incompleteData: [...state.incompleteData] });
   return 0;
 }

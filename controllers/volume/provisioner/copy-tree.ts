@@ -16,8 +16,18 @@ import {
   utimesSync,
 } from "node:fs";
 import path from "node:path";
+import { assertDiskRoom, hasDiskRoom, noSpaceError } from "../../../client/helpers/disk-headroom.js";
 
 const SEPARATOR = Buffer.from(path.sep);
+
+/** Copies a file for which there is no room. That works only with copy-on-write. */
+function cloneFile(from: Buffer, to: Buffer): void {
+  try {
+    copyFileSync(from, to, constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL);
+  } catch {
+    throw noSpaceError(to.toString());
+  }
+}
 
 /**
  * Copies a directory synchronously, preserving modes, times, symbolic links and hard links. Uses copy-on-write if the
@@ -27,22 +37,25 @@ const SEPARATOR = Buffer.from(path.sep);
  * thread cleans up a deleted pod.
  *
  * Throws if a name already exists in the target, instead of overwriting or merging. This can happen if the target's
- * filesystem treats two different source names as equal.
+ * filesystem treats two different source names as equal. Throws ENOSPC if the copy would use the store's headroom.
  */
 export function copyTree(source: string, target: string): void {
   /** The path of an existing copy of each hard-linked file, by device and inode. */
   const copies = new Map<string, Buffer>();
 
-  function copyFile(from: Buffer, to: Buffer, { dev, ino, nlink }: BigIntStats): void {
+  function copyFile(from: Buffer, to: Buffer, { dev, ino, nlink, size }: BigIntStats): void {
     const existingCopy = copies.get(`${dev} ${ino}`);
     if (existingCopy) linkSync(existingCopy, to);
-    else copyFileSync(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+    else if (hasDiskRoom(target, Number(size)))
+      copyFileSync(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+    else cloneFile(from, to);
     if (nlink > 1) copies.set(`${dev} ${ino}`, to);
   }
 
   function copyDirectory(from: Buffer, to: Buffer, { mode }: BigIntStats, isTop: boolean): void {
     // Read names as bytes, because they may not be valid UTF-8.
     const names = readdirSync(from, "buffer");
+    assertDiskRoom(target, 0);
     // With `recursive`, the top directory may already exist.
     mkdirSync(to, { recursive: isTop });
     // Give the owner full access to the new directory. Otherwise it might be impossible to fill or remove.

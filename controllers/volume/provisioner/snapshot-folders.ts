@@ -32,7 +32,6 @@ function copyWithOwners(from: FolderWithOwners, to: FolderWithOwners): void {
   mkdirSync(to.files, { recursive: true });
   copyTree(from.files, to.files);
   if (existsSync(from.owners)) copyFileSync(from.owners, to.owners);
-  else rmSync(to.owners, { force: true });
 }
 
 /** Creates the snapshot storage under `root`. `path` maps a volume name to its directory there. */
@@ -50,16 +49,24 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   const metadataFile = (folder: string): string => join(folder, "about.json");
 
   /**
-   * Fills a staging folder, then renames it to `name`. If a staging folder such as `.pvc-1.gone` is left behind, the
-   * cluster's next start removes it (kubelet/programs/folders.ts).
+   * Fills a staging folder, then renames it to `name`. A failure leaves nothing behind. If a crash leaves a staging
+   * folder such as `.pvc-1.gone`, the cluster's next start removes it (kubelet/programs/folders.ts).
    */
   const createAtomically = (name: string, fill: (folder: string) => void): void => {
     const staging = join(root, `.${name}.gone`);
     const target = join(root, name);
-    for (const old of [staging, target]) rmSync(old, { recursive: true, force: true });
-    mkdirSync(staging, { recursive: true });
-    fill(staging);
-    renameSync(staging, target);
+    const removeAll = (): void => {
+      for (const old of [staging, target, join(root, `.${name}.owners`)]) rmSync(old, { recursive: true, force: true });
+    };
+    removeAll();
+    try {
+      mkdirSync(staging, { recursive: true });
+      fill(staging);
+      renameSync(staging, target);
+    } catch (error) {
+      removeAll();
+      throw error;
+    }
   };
   const fillVolume = (from: FolderWithOwners, to: string): void =>
     createAtomically(to, (files) => copyWithOwners(from, { ...volumeFolder(to), files }));

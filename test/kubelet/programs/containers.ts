@@ -129,7 +129,7 @@ export function fakeContainers({
     createMountPoints: () => undefined,
     resetSharedFile() {},
     hostPath: (folder, path) => `${folder}/${path}`,
-    checkpoint() {},
+    checkpoint: () => [],
     forgetDisks() {},
     forgetProcesses() {},
     hasUserProgram: () => false,

@@ -193,9 +193,9 @@ export class ClusterBus implements PeerHandler {
     const { process, log } = this.server;
     const text = formatNodesFile(view, 0);
     if (text === this.lastSaved) return;
-    this.lastSaved = text;
     try {
       replaceFile(process, this.nodesFilePath, text);
+      this.lastSaved = text;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       log("#", `Fatal: can't update cluster config file: ${error.message}`);
