@@ -22,7 +22,9 @@ import { badRequest } from "../server/errors.js";
 import type { ControlRoutes } from "../server/http/control.js";
 import { createAuditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
+import { createReadyCheck } from "./calls/conditions.js";
 import { createLibraryClient } from "./calls/library-client.js";
+import { readLogText } from "./calls/logs.js";
 import { createWhy } from "./calls/why.js";
 import type { CheckContext } from "./check/context.js";
 import { SkipHistory } from "./check/skip-history.js";
@@ -39,7 +41,6 @@ import { adminCertificateAuthenticator } from "./identity/admin.js";
 import { certificateClock, credentialClock } from "./identity/credential-clock.js";
 import { createLegacyTokenTracker } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
-import { explainClosedPorts } from "./network/closed-ports.js";
 import { isHeapLow } from "./options/heap-limits.js";
 import { randomUuid, seededRandom } from "./random.js";
 import type { SharedClusterConfig } from "./shared-config.js";
@@ -330,23 +331,32 @@ export function createControlPlane(
   });
   const checkContext: CheckContext = {
     kinds: services.kinds,
+    client,
     informers,
     journal,
     writeLoops,
     skipHistory,
     clusterDomain: config.clusterDomain,
     now: () => clock.now(),
+    hasManualClock: manualTime !== undefined && !isSkipping(clock),
+    readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
+    async readLog({ metadata: { namespace = "", name = "", uid = "" } }, container, { previous, tail }) {
+      if (!pods) return "";
+      const target = { namespace, pod: name, uid, container };
+      // Ignore errors, because a container that never started has no log.
+      return pods.streamingRuntime
+        .logs(target, { container, previous, tailLines: tail })
+        .then(readLogText)
+        .catch(() => "");
+    },
+    get connect() {
+      return pods?.streamingRuntime.connect;
+    },
     corefileError: () => plane.dns?.corefileError(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
-  const explain = createWhy({
-    context: checkContext,
-    client,
-    hasManualClock: manualTime !== undefined && !isSkipping(clock),
-    probeEndpoints: async (service) =>
-      pods ? explainClosedPorts(informers, pods.streamingRuntime.connect, service) : [],
-  });
+  const explain = createWhy(checkContext);
 
   const podParts: SimulatedPodsParts = {
     server,

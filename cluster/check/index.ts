@@ -1,18 +1,13 @@
-/**
- * Implements `mockube check`. It waits for rollouts to end, and then collects the findings for all objects in a
- * namespace or cluster.
- */
+/** Collects the findings for all objects in a namespace or cluster. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { NAMESPACES, PODS, type Pod } from "../../client/api.js";
 import { inEnglish } from "../../client/component/phrase.js";
-import type { LogsCall } from "../calls/logs.js";
-import type { ControlPlane } from "../types.js";
+import type { CheckContext } from "./context.js";
 import { type Finding, type RawFinding, translateFinding } from "./finding.js";
 import { isSilenced, listSubjects, runCheckRules } from "./inspect.js";
 import { findFailingLivenessProbes } from "./liveness.js";
 import { checkDeletedHooks } from "./rules/skipped.js";
 import { maskSecrets } from "./secret-masking.js";
-import { type CheckOptions, settle } from "./settle.js";
 import { withNameCache } from "./similar-names.js";
 import { containerStatusesOf, WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
@@ -37,8 +32,7 @@ const BATCH_SIZE = 50;
  * cluster before the user can read its logs.
  */
 async function readLogTail(
-  { informers }: ControlPlane,
-  logs: LogsCall,
+  { informers, readLog }: CheckContext,
   { object, failedContainer }: RawFinding,
 ): Promise<string[]> {
   const { namespace = "" } = object;
@@ -49,26 +43,18 @@ async function readLogTail(
   const previous = containerStatusesOf(pod).some(
     ({ name, state, lastState }) => name === container && state?.running && lastState?.terminated,
   );
-  // Ignore errors, because a container that never started has no log.
-  const text = await logs(`pod/${failedContainer.pod}`, { namespace, container, previous, tail: LOG_LINES }).catch(
-    () => "",
-  );
+  const text = await readLog(pod, container, { previous, tail: LOG_LINES });
   return maskSecrets(informers, pod, text)
     .split("\n")
     .filter(Boolean)
     .map((line) => line.slice(0, MAX_LOG_LINE_LENGTH));
 }
 
-export async function checkCluster(plane: ControlPlane, logs: LogsCall, options: CheckOptions): Promise<CheckReport> {
-  const { informers, client } = plane;
-  const checkContext = withNameCache(plane.checkContext);
-  const { namespace } = options;
-  // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
-  if (namespace) await client.resource(NAMESPACES).get("", namespace);
-  await settle(plane, options);
-
+export async function checkCluster(context: CheckContext, namespace?: string): Promise<CheckReport> {
+  const { informers } = context;
+  const checkContext = withNameCache(context);
   const subjects = listSubjects(informers, namespace);
-  const failingProbes = await findFailingLivenessProbes(checkContext, client, namespace);
+  const failingProbes = await findFailingLivenessProbes(checkContext, namespace);
   const rawFindings = failingProbes.filter((finding) => !isSilenced(informers, finding));
   for (const [i, subject] of subjects.entries()) {
     rawFindings.push(...runCheckRules(checkContext, subject, inEnglish));
@@ -85,7 +71,7 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   const unique = new Map<string, Finding>();
   for (const raw of rawFindings) {
     const finding = translateFinding(raw, inEnglish);
-    const log = await readLogTail(plane, logs, raw);
+    const log = await readLogTail(context, raw);
     unique.set(JSON.stringify(finding), log.length > 0 ? { ...finding, log } : finding);
   }
   return {

@@ -6,7 +6,6 @@ import { EVENTS, type Event, PODS, type Pod } from "../../client/api.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import type { Client } from "../../client/index.js";
 import { changePodSpec } from "./causes/spec-change.js";
 import type { CheckContext } from "./context.js";
 import type { RawFinding } from "./finding.js";
@@ -61,11 +60,10 @@ const toFinding = (
  */
 export async function findFailingLivenessProbes(
   context: CheckContext,
-  client: Client,
   namespace = "",
   subject?: CheckSubject,
 ): Promise<RawFinding[]> {
-  const { informers } = context;
+  const { informers, client } = context;
   const probedPods = subject && podsOf(informers, subject).filter(hasLivenessProbe);
   if (probedPods?.length === 0) return [];
   const probedPodUids = probedPods && new Set(probedPods.map(({ metadata }) => metadata.uid));

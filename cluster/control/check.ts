@@ -1,6 +1,5 @@
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { LogsCall } from "../calls/logs.js";
-import { checkCluster } from "../check/index.js";
+import { check } from "../calls/check.js";
 import type { ControlPlane } from "../types.js";
 import { durationParameter } from "./parameters.js";
 
@@ -8,9 +7,9 @@ import { durationParameter } from "./parameters.js";
  * The route for `mockube check`. It uses POST rather than GET for two reasons: the report exposes container logs, and
  * waiting for the result advances a manual clock.
  */
-export const checkRoutes = (plane: ControlPlane, logs: LogsCall): ControlRoutes => ({
+export const checkRoutes = (plane: ControlPlane): ControlRoutes => ({
   "POST check": (query) =>
-    checkCluster(plane, logs, {
+    check(plane, {
       namespace: query.get("namespace") || undefined,
       timeoutMs: durationParameter(query, "within") ?? 0,
       minUptimeMs: durationParameter(query, "minUptime") ?? 0,

@@ -39,7 +39,7 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...waitRoutes(wait),
     ...objectRoutes(tracked, mayOpenPorts),
     ...whyRoutes(plane.why),
-    ...checkRoutes(plane, calls.logs),
+    ...checkRoutes(plane),
     ...faultRoutes(plane.faults),
     ...recordedRequestRoutes(plane.requestRecorder),
     ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),

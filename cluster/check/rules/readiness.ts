@@ -5,9 +5,8 @@ import { kubectl } from "../../../client/component/commands.js";
 import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
 import { buildDecisionChains } from "../../../controllers/why/explain.js";
 import type { DecisionChain, PhraseTranslator } from "../../../controllers/why/sentence.js";
-import { createReadyCheck, type WaitVerdict } from "../../calls/conditions.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
-import type { CheckContext, CheckRule } from "../context.js";
+import type { CheckContext, CheckRule, ReadyVerdict } from "../context.js";
 import { type CheckSubject, childrenOf, podSpecField, WORKLOADS } from "../workloads.js";
 
 const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
@@ -38,7 +37,7 @@ const claimBlockers = (context: CheckContext, claim: CheckSubject): DecisionChai
  * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `isUnreachable` set if the failure
  * is permanent.
  */
-export function readinessOf(context: CheckContext, subject: CheckSubject): WaitVerdict {
+export function readinessOf(context: CheckContext, subject: CheckSubject): ReadyVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 ? true : { because: "it is not bound" };
 
@@ -49,7 +48,7 @@ export function readinessOf(context: CheckContext, subject: CheckSubject): WaitV
   const { spec, status } = workload.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", isUnreachable: true };
-  return createReadyCheck(kind, context.informers)(workload.object);
+  return context.readyVerdict(kind, workload.object);
 }
 
 /** Without a known fix, the object is usually still making progress. */

@@ -1,0 +1,55 @@
+/** Implements `mockube check`: waits for rollouts to end, and then asks the diagnosis. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { NAMESPACES } from "../../client/api.js";
+import { type CheckReport, checkCluster } from "../check/index.js";
+import { isSettled } from "../check/settle.js";
+import { isSkipping } from "../time/skipping/clock.js";
+import type { ControlPlane } from "../types.js";
+import { assertRunning } from "./stopped.js";
+
+interface CheckOptions {
+  /** Default: all namespaces. */
+  readonly namespace?: string | undefined;
+  readonly timeoutMs: number;
+  /** How long every container must have been running. A container can be ready for a moment and then crash. */
+  readonly minUptimeMs: number;
+}
+
+const POLL_INTERVAL_MS = 200;
+const MANUAL_CLOCK_STEP_MS = 1000;
+/**
+ * The longest wait for the controllers to finish their queued work. The limit is needed because a busy cluster is never
+ * idle.
+ */
+const MAX_IDLE_WAIT_MS = 1000;
+
+/**
+ * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
+ * the timeout on that clock.
+ */
+async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
+  const { clock, controllerContext } = plane;
+  const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
+  const now = (): number => (manualTime ? manualTime.now() : performance.now());
+  const deadline = now() + options.timeoutMs;
+  await plane.ensureStarted?.();
+  for (;;) {
+    await Promise.race([controllerContext.activity.whenIdle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
+    assertRunning(plane);
+    const started = performance.now();
+    if (now() >= deadline || (await isSettled(plane.checkContext, options.namespace, options.minUptimeMs))) return;
+
+    // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
+    const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
+    const step = Math.max(0, Math.min(interval, deadline - now()));
+    await (manualTime ? manualTime.advance(step) : sleep(step, undefined, { ref: false }));
+  }
+}
+
+export async function check(plane: ControlPlane, options: CheckOptions): Promise<CheckReport> {
+  const { namespace } = options;
+  // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
+  if (namespace) await plane.client.resource(NAMESPACES).get("", namespace);
+  await settle(plane, options);
+  return checkCluster(plane.checkContext, namespace);
+}
