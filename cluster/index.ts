@@ -6,6 +6,7 @@ export type { Clock, Logger } from "../client/component/types.js";
 export { ApiError, type ResourceRef } from "../client/index.js";
 export type { PodProgram, ProgramContext, Programs, WebProgram } from "../containers/own/types.js";
 export type { Process as PodProcess } from "../containers/program.js";
+export type { Finding } from "../diagnosis/finding.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
 export type { FaultFrequency } from "../server/faults/check.js";
@@ -37,7 +38,6 @@ export type {
   PublicResourceClient as ResourceClient,
 } from "./calls/public-client.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
-export type { Finding } from "./check/finding.js";
 export type { Cluster, User } from "./cluster.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";

@@ -18,6 +18,7 @@ export const MADE_OF = [
     "cluster",
     "containers",
     "controllers",
+    "diagnosis",
     "dns",
     "entry",
     "kubelet",

@@ -1,4 +1,4 @@
-/** A translatable message, which `controllers/why/` renders in the reader's language. */
+/** A translatable message, which `diagnosis/` renders in the reader's language. */
 
 export interface Phrase {
   /** The English text around the values. */
@@ -8,7 +8,7 @@ export interface Phrase {
 
 export type PhraseValue = string | number | undefined | Phrase;
 
-/** A template tag for translatable English messages. Translations are in `controllers/why/`, keyed by template. */
+/** A template tag for translatable English messages. Translations are in `diagnosis/korean/`, keyed by template. */
 export const say = (english: TemplateStringsArray, ...values: readonly PhraseValue[]): Phrase => ({ english, values });
 
 /** A template that consists of one value, with no text around it. */

@@ -1,8 +1,8 @@
 /** Implements `mockube check`: waits for rollouts to end, and then asks the diagnosis. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { NAMESPACES } from "../../client/api.js";
-import { type CheckReport, checkCluster } from "../check/index.js";
-import { isSettled } from "../check/settle.js";
+import { type CheckReport, checkCluster } from "../../diagnosis/check.js";
+import { isSettled } from "../../diagnosis/settle.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { assertRunning } from "./stopped.js";

@@ -1,9 +1,9 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Client, Informers } from "../../client/index.js";
+import type { CheckContext } from "../../diagnosis/context.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
-import type { CheckContext } from "../check/context.js";
 import type { ManualTime } from "../time/settle.js";
 import type { Stoppable } from "./stopped.js";
 import type { Why } from "./why.js";

@@ -6,9 +6,9 @@ import type { ControlPlane } from "../types.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import type { CallContext } from "./context.js";
 import { createDeleteCall, type DeleteCall } from "./delete.js";
-import { createDiagnoseCall, type Diagnose } from "./diagnosis/index.js";
 import { createEventsCall, type Events } from "./events.js";
 import { createExecCall, type Exec } from "./exec.js";
+import { createDiagnoseCall, type Diagnose } from "./failure-report/index.js";
 import { createFetchCall, type FetchCall } from "./fetch.js";
 import { createLogsCall, type LogsCall } from "./logs.js";
 import { createPatchCall, createScaleCall, type PatchCall, type ScaleCall } from "./patch.js";
@@ -193,8 +193,8 @@ export function createClusterMethods(plane: ControlPlane, hostAccess = createHos
 }
 
 export type { DeleteCallOptions } from "./delete.js";
-export type { DiagnoseOptions } from "./diagnosis/index.js";
 export type { ExecOptions, ExecResult } from "./exec.js";
+export type { DiagnoseOptions } from "./failure-report/index.js";
 export type { FetchOptions } from "./fetch.js";
 export type { KindsByName } from "./kinds-by-name.js";
 export type { LogOptions } from "./logs.js";

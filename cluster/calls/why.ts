@@ -1,12 +1,12 @@
 /** Implements `cluster.why`. */
-import type { CheckContext } from "../check/context.js";
-import { type Explanation, explain } from "../check/why.js";
+import type { CheckContext } from "../../diagnosis/context.js";
+import { type Explanation, explain } from "../../diagnosis/why.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
 import type { ObjectLike } from "./types.js";
 
-export type { Explanation, Reason } from "../check/why.js";
+export type { Explanation, Reason } from "../../diagnosis/why.js";
 
 /** The options of `cluster.why`. */
 export interface WhyOptions {

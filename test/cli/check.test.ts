@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { watchForMissingDefaultClass } from "../../cli/default-class-notice.js";
-import { claim, job, pod, script, secretVariable, start, statefulSet } from "../cluster/check/support.js";
+import { claim, job, pod, script, secretVariable, start, statefulSet } from "../diagnosis/support.js";
 import { toManifest } from "../support/manifests.js";
 import { buildOnce, mockube, run } from "./mockube.js";
 

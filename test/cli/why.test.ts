@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseTargetArguments } from "../../cluster/calls/target-arguments.js";
 import type { Explanation } from "../../cluster/index.js";
-import { simulateAnnotation, workload } from "../controllers/why/support.js";
+import { simulateAnnotation, workload } from "../diagnosis/why/support.js";
 import { HttpClient } from "../support/http.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { KOREAN } from "../../controllers/why/korean-phrases.js";
+import { KOREAN } from "../../diagnosis/korean/phrases.js";
 import { builtInLabs } from "../../labs/engine/format.js";
 import { findSubjects } from "../../labs/engine/subjects.js";
 import { read } from "../repository/files.js";

@@ -9,6 +9,7 @@ const LAYERS = [
   ["labs"],
   ["testing", "ui"],
   ["cluster"],
+  ["diagnosis"],
   ["controllers", "kubelet", "dns"],
   ["client"],
   ["server", "containers"],

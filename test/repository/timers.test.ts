@@ -5,6 +5,7 @@ import { projectFiles, read } from "./files.js";
 const UNBOUND = /"node:(timers|perf_hooks)"|\} = globalThis\b|globalThis\.(set|clear|Date|performance|queueMicrotask)/;
 
 it("uses timers and clocks in the library only through names that fake timers cannot replace", () => {
-  const library = /^(api|client|cluster|containers|controllers|dns|kubelet|server|storage|testing\/runners)\/.*\.ts$/;
+  const library =
+    /^(api|client|cluster|containers|controllers|diagnosis|dns|kubelet|server|storage|testing\/runners)\/.*\.ts$/;
   expect(projectFiles().filter((file) => library.test(file) && UNBOUND.test(read(file)))).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { random } from "../../containers/random.js";
+import { manifest, problems, start } from "../../diagnosis/support.js";
 import { longRunCount } from "../../support/long.js";
-import { manifest, problems, start } from "../check/support.js";
 
 const labels = { app: "shop" };
 const template = (version: number) => ({

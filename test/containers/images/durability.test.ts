@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { SystemError } from "../../../containers/errors.js";
 import { OpenFile } from "../../../containers/files/handle.js";
-import { problems, start } from "../../cluster/check/support.js";
+import { problems, start } from "../../diagnosis/support.js";
 import { HttpClient } from "../../support/http.js";
 import { execute } from "../containers.js";
 import { databases } from "./sql/servers.js";

@@ -13,7 +13,7 @@ import {
   script,
   secretVariable,
   start,
-} from "../../cluster/check/support.js";
+} from "../../diagnosis/support.js";
 
 const RBAC = "rbac.authorization.k8s.io/v1";
 const APP = pod("app", secretVariable("token", "password"));

@@ -1,0 +1,81 @@
+/**
+ * Finds the root causes in chains of reasons, each with its fix. A component states a fix itself if it knows enough.
+ * The other files in this folder find those that depend on several objects, such as a pod, its volume and a node.
+ */
+import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS } from "../../client/api.js";
+import { inEnglish } from "../../client/component/phrase.js";
+import type { CheckContext } from "../context.js";
+import { type DecisionChain, formatReason, type PhraseTranslator } from "../sentence.js";
+import { podsOf, subjectOf } from "../workloads.js";
+import type { Advice } from "./advice.js";
+import { adviseOnClaim } from "./claims.js";
+import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
+import { adviseOnScheduling } from "./scheduling.js";
+import { adviseOnMultiAttach } from "./volumes.js";
+
+export interface RootCause extends Advice {
+  /** The reason that the cause belongs to. */
+  readonly reason: DecisionChain;
+  /** The reasons that lead from the explained object to `reason`, which is the last of them. */
+  readonly path: readonly DecisionChain[];
+}
+
+/** A Job does not wait for its failed pods, so its chain ends before them. */
+function adviseOnJob(context: CheckContext, { about, rule }: DecisionChain): Advice | undefined {
+  const job = context.informers.informer(JOBS).get(about.namespace ?? "", about.name);
+  if (!job || typeof rule !== "string" || rule === "spec.suspend" || rule === "DeadlineExceeded") return undefined;
+  const pod = podsOf(context.informers, subjectOf("Job", job)).find(({ status }) => status?.phase === "Failed");
+  return pod && adviseOnFailedPod(context, pod);
+}
+
+function advise(context: CheckContext, reason: DecisionChain): Advice | undefined {
+  const { informers } = context;
+  const { kind, namespace = "", name } = reason.about;
+  if (kind === "Job") return adviseOnJob(context, reason);
+  if (kind === "PersistentVolumeClaim") {
+    const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, name);
+    return claim && adviseOnClaim(informers, claim, reason);
+  }
+  const pod = kind === "Pod" ? informers.informer(PODS).get(namespace, name) : undefined;
+  if (!pod || pod.metadata.deletionTimestamp) return undefined;
+  if (reason.by === "default-scheduler") return adviseOnScheduling(informers, pod, reason);
+  if (reason.by !== "kubelet") return undefined;
+  return adviseOnMultiAttach(informers, pod, reason) ?? adviseOnPod(context, pod, reason);
+}
+
+/** Returns the deepest reasons that have a fix. If none has one, returns the ends of the chain. */
+function causesOf(context: CheckContext, reason: DecisionChain, above: readonly DecisionChain[]): RootCause[] {
+  const path = [...above, reason];
+  const deeper = reason.below.flatMap((child) => causesOf(context, child, path));
+  const fixable = deeper.filter(({ fix }) => fix);
+  if (fixable.length > 0) return fixable;
+  const advice = advise(context, reason);
+  const own = { ...advice, cause: advice?.cause ?? reason.cause, fix: advice?.fix ?? reason.fix, reason, path };
+  return own.fix || deeper.length === 0 ? [own] : deeper;
+}
+
+/** Replicas usually fail in the same way, so the key leaves out a pod's name. */
+function causeKey({ reason: { about, because }, cause }: RootCause): string {
+  const text = inEnglish(cause ?? because);
+  return about.kind === "Pod" ? text.replace(about.name, "") : `${about.kind}/${about.name}: ${text}`;
+}
+
+/** Returns each distinct root cause, starting with the deepest. */
+export function findRootCauses(context: CheckContext, chains: readonly DecisionChain[]): RootCause[] {
+  const causes = chains
+    .flatMap((chain) => causesOf(context, chain, []))
+    .sort((a, b) => b.path.length - a.path.length || Number(!a.fix) - Number(!b.fix));
+  const distinct = new Map<string, RootCause>();
+  for (const cause of causes) {
+    const key = causeKey(cause);
+    if (!distinct.has(key)) distinct.set(key, cause);
+  }
+  return [...distinct.values()];
+}
+
+export const formatCause = ({ cause, reason }: RootCause, now: number, translate: PhraseTranslator): string =>
+  cause ? translate(cause) : formatReason(reason, now, translate);
+
+/** Formats the chain from the explained object to the cause, without repeating the cause. */
+export const formatEffects = ({ cause, path }: RootCause, now: number, translate: PhraseTranslator): string[] =>
+  (cause ? path : path.slice(0, -1)).map((reason) => formatReason(reason, now, translate));

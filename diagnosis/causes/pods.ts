@@ -1,0 +1,259 @@
+/** Finds the cause and the fix for a scheduled pod that is not ready. */
+
+import { posix } from "node:path";
+import type { Container, ContainerStateTerminated, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
+import type { ControllerDecision } from "../../client/component/journal.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import {
+  type ConfigReference,
+  configReferences,
+  containersWithFields,
+} from "../../client/helpers/config-references.js";
+import type { Informers } from "../../client/index.js";
+import { podRef } from "../../controllers/runtime/explanations.js";
+import type { ConfigObject } from "../../kubelet/config.js";
+import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
+import type { CheckContext } from "../context.js";
+import { formatList, formatObject } from "../finding.js";
+import { maskSecrets } from "../secret-masking.js";
+import { findConfig } from "../settings.js";
+import { containerStatusesOf } from "../workloads.js";
+import { type Advice, objectRef } from "./advice.js";
+import { findPeerWait } from "./peers.js";
+import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
+
+function adviseOnMissingKey({ kind, name, keys, field }: ConfigReference, config: ConfigObject): Advice | undefined {
+  const existingKeys = Object.keys({ ...config.data, ...config.binaryData });
+  const missingKey = keys.find((wanted) => !existingKeys.includes(wanted));
+  if (missingKey === undefined) return undefined;
+  const patch = { [kind === "Secret" ? "stringData" : "data"]: { [missingKey]: "VALUE" } };
+  const addKey = say`add the key ${missingKey} to ${kind} ${name}: ${kubectlPatch(objectRef(kind, name, config.metadata.namespace), patch)}`;
+  return {
+    field,
+    fix: existingKeys.length > 0 ? say`${addKey}. Or ${say`use one of: ${formatList(existingKeys)}`}` : addKey,
+  };
+}
+
+function adviseOnMissingObject(
+  { skipHistory }: CheckContext,
+  { metadata, spec }: Pod,
+  { kind, name, field }: ConfigReference,
+): Advice {
+  const keys = configReferences(spec).flatMap((other) =>
+    other.kind === kind && other.name === name ? other.keys : [],
+  );
+  const literals = [...new Set(keys)].map((key) => `--from-literal=${key}=VALUE`);
+  const type = kind === "Secret" ? ["secret", "generic"] : ["configmap"];
+  const create = command("kubectl", "create", ...type, name, "-n", metadata.namespace ?? "", ...literals);
+  const creators = kind === "Secret" ? skipHistory.forNamespace(metadata.namespace).secretCreators : [];
+  if (creators.length === 0) return { field, fix: say`correct the name, or create ${kind} ${name}: ${create}` };
+  return {
+    code: "SecretNotCreated",
+    field,
+    cause: say`Secret ${name} does not exist, probably because a program with permission to create it was not really run: ${formatList(creators.map(formatObject))}`,
+    fix: say`start mockube with --placeholder-secrets, or create the Secret yourself: ${create}`,
+  };
+}
+
+/** Finds the first required ConfigMap, Secret or key that does not exist, below a field of the pod spec. */
+function adviseOnMissingConfig(context: CheckContext, pod: Pod, field: string): Advice | undefined {
+  for (const reference of configReferences(pod.spec)) {
+    if (reference.isOptional || reference.name === ROOT_CA_CONFIG_MAP || !reference.field.startsWith(field)) continue;
+    const config = findConfig(context.informers, pod.metadata.namespace, reference);
+    const advice = config ? adviseOnMissingKey(reference, config) : adviseOnMissingObject(context, pod, reference);
+    if (!advice) continue;
+    // A corrected name does not reach a pod that is stuck at its old revision.
+    const stuck = adviseOnStuckRevision(context.informers, pod);
+    return stuck ? { field: advice.field, ...stuck } : advice;
+  }
+  return undefined;
+}
+
+interface InspectedContainer {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly status: ContainerStatus;
+  /** The container's path in the pod spec. */
+  readonly field: string;
+}
+
+export function findContainer(pod: Pod, name: string | undefined): InspectedContainer | undefined {
+  const [container, field] = containersWithFields(pod.spec).find(([candidate]) => candidate.name === name) ?? [];
+  const status = containerStatusesOf(pod).find((candidate) => candidate.name === name);
+  return container && field && status ? { pod, container, status, field } : undefined;
+}
+
+const logsCommand = ({ pod, container }: InspectedContainer, ...args: string[]): string =>
+  kubectl("logs", podRef(pod), "-c", container.name, ...args);
+
+/** Names the volume that holds a file, if the pod's spec sets the modes of that volume's files. */
+function findVolumeWithModes(
+  { spec }: Pod,
+  { volumeMounts = [], workingDir = "" }: Container,
+  file: string,
+): string | undefined {
+  const path = posix.resolve("/", workingDir, file);
+  const [innermost] = volumeMounts
+    .filter(({ mountPath }) => `${path}/`.startsWith(posix.join("/", mountPath, "/")))
+    .sort((a, b) => b.mountPath.length - a.mountPath.length);
+  const volume = spec.volumes?.find(({ name }) => name === innermost?.name);
+  return volume?.configMap || volume?.secret || volume?.projected ? volume.name : undefined;
+}
+
+function adviseOnStartError(
+  informers: Informers,
+  { pod, container, field }: InspectedContainer,
+  message: string,
+): Advice {
+  const cause = say`container ${container.name} of ${pod.metadata.name} cannot start: ${maskSecrets(informers, pod, message)}`;
+  const [, deniedFile] = /exec: "([^"]*)": permission denied/.exec(message) ?? [];
+  const volume = deniedFile && findVolumeWithModes(pod, container, deniedFile);
+  if (volume) {
+    const setMode = say`make the script executable: set defaultMode: 0755 (493 in JSON) in volume ${volume}, or the mode of its item`;
+    return { field: `volumes[${volume}]`, cause, ...changePodSpec(informers, pod, setMode) };
+  }
+
+  const [, path] = /error mounting .* to rootfs at "([^"]*)"/.exec(message) ?? [];
+  const change = path
+    ? say`change the mount at ${path}: it cannot be inside a read-only volume, or put a file in place of a directory`
+    : say`set the command to an executable that the image or a volume has`;
+  return {
+    field: `${field}.${path ? "volumeMounts" : "command"}`,
+    cause,
+    ...changePodSpec(informers, pod, change),
+  };
+}
+
+function changeForExit(target: InspectedContainer, { exitCode }: ContainerStateTerminated): Phrase {
+  const { container, status } = target;
+  const logs = status.state?.running ? logsCommand(target, "--previous") : logsCommand(target);
+  const change =
+    exitCode === 0
+      ? say`give the container a command that keeps running, or run it as a Job`
+      : say`correct the error behind exit code ${exitCode}, which ${logs} may show`;
+  // These are the exit codes of a program that the kubelet stops: a clean exit, SIGKILL and SIGTERM.
+  const mayBeKilled = [0, 137, 143].includes(exitCode);
+  const probes = (["startupProbe", "livenessProbe"] as const).filter((probe) => mayBeKilled && container[probe]);
+  if (probes.length === 0) return change;
+  return say`correct the ${probes.join("/")} if ${kubectl("describe", podRef(target.pod))} shows that it fails; otherwise ${change}`;
+}
+
+export function adviseOnExit(
+  informers: Informers,
+  target: InspectedContainer,
+  exit: ContainerStateTerminated,
+): Advice & { readonly fix: Phrase } {
+  const { pod, container, field } = target;
+  const setLimit = ["set resources", "-c", container.name, "--limits=memory=SIZE"] as const;
+  return {
+    field,
+    failedContainer: { pod: pod.metadata.name ?? "", container: container.name },
+    cause: say`container ${container.name} of ${pod.metadata.name} exited with code ${exit.exitCode} (${exit.reason})`,
+    ...(exit.reason === "OOMKilled"
+      ? changePodSpec(informers, pod, say`raise the memory limit`, setLimit)
+      : changePodSpec(informers, pod, changeForExit(target, exit))),
+  };
+}
+
+function adviseOnImage(
+  informers: Informers,
+  { pod, container, status, field }: InspectedContainer,
+  lacksSecret: boolean,
+): Advice {
+  const { name, image = "" } = container;
+  if (status.state?.waiting?.reason === "ErrImageNeverPull")
+    return {
+      field: `${field}.image`,
+      fix: say`load the image: ${command("mockube", "image", "load", image)}`,
+      ...adviseOnStuckRevision(informers, pod),
+    };
+  const { cause, fix } = changePodSpec(informers, pod, say`correct the image's name or tag`, [
+    "set image",
+    `${name}=IMAGE`,
+  ]);
+  const createSecret = say`create the pull secret, if the image is private`;
+  return { field: `${field}.image`, cause, fix: lacksSecret && !cause ? say`${fix}. Or ${createSecret}` : fix };
+}
+
+function adviseOnRunningContainer(informers: Informers, target: InspectedContainer): Advice {
+  const { pod, container, status, field } = target;
+  const probe = status.started ? "readinessProbe" : "startupProbe";
+  if (container[probe]) {
+    const change = say`unless the container is still starting, correct the probe, whose error ${kubectl("describe", podRef(pod))} shows`;
+    return { field: `${field}.${probe}`, ...changePodSpec(informers, pod, change) };
+  }
+  const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
+  if (!field.startsWith("initContainers")) return { field, failedContainer };
+  const fix = say`if it does not finish, provide what it waits for, which ${logsCommand(target)} may show`;
+  return { field, failedContainer, fix, ...adviseOnStuckRevision(informers, pod) };
+}
+
+/** Leads with a wait for a peer's DNS name if the container is in a loop. Otherwise, adds it as a possibility. */
+function withPeerWait(
+  informers: Informers,
+  { pod, container, status, field }: InspectedContainer,
+  advice: Advice,
+): Advice {
+  const wait = findPeerWait(informers, pod, container);
+  if (!wait || !advice.fix || adviseOnStuckRevision(informers, pod)) return advice;
+  if (status.state?.running && wait.hasLoop) return { ...advice, field, cause: wait.cause, fix: wait.fix };
+  return { ...advice, fix: say`${advice.fix}. If it fails to resolve ${wait.name}, ${wait.fix}` };
+}
+
+function adviseOnContainer(
+  context: CheckContext,
+  target: InspectedContainer,
+  rule?: ControllerDecision["rule"],
+): Advice {
+  const { informers } = context;
+  const { pod, status, field } = target;
+  const { running, terminated, waiting: { reason = "", message = "" } = {} } = status.state ?? {};
+  if (reason.includes("Image")) return adviseOnImage(informers, target, rule === "imagePullSecrets");
+  if (reason.startsWith("CreateContainer")) {
+    const change = /runAsNonRoot|non-root/.test(message)
+      ? say`set securityContext.runAsUser to a number other than 0`
+      : say`correct what the message names in ${field}`;
+    return adviseOnMissingConfig(context, pod, field) ?? { field, ...changePodSpec(informers, pod, change) };
+  }
+  if (rule === "postStart" || reason === "PostStartHookError")
+    return {
+      field: `${field}.lifecycle.postStart`,
+      ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
+    };
+  if (running) return withPeerWait(informers, target, adviseOnRunningContainer(informers, target));
+
+  const exit = terminated ?? status.lastState?.terminated;
+  if (!exit || (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")) return {};
+  if (exit.reason === "StartError" && exit.message) return adviseOnStartError(informers, target, exit.message);
+  return withPeerWait(informers, target, adviseOnExit(informers, target, exit));
+}
+
+export function adviseOnFailedPod(context: CheckContext, pod: Pod): Advice {
+  const { reason, message } = pod.status ?? {};
+  const target = findContainer(pod, containerStatusesOf(pod).find(({ state }) => state?.terminated?.exitCode)?.name);
+  if (target && !reason) return adviseOnContainer(context, target);
+  // The kubelet has ended or rejected the pod, so its containers are not to blame.
+  return {
+    ...(message ? { cause: say`${pod.metadata.name} has failed: ${message}` } : {}),
+    ...changePodSpec(context.informers, pod, say`correct what the message names in ${"spec"}`),
+  };
+}
+
+/** Advises on one of the kubelet's reasons. */
+export function adviseOnPod(context: CheckContext, pod: Pod, reason: ControllerDecision): Advice | undefined {
+  if (pod.status?.phase === "Failed") return adviseOnFailedPod(context, pod);
+  if (reason.volume === undefined) {
+    const target = findContainer(pod, reason.container);
+    return target && adviseOnContainer(context, target, reason.rule);
+  }
+  const field = `volumes[${reason.volume}]`;
+  if (reason.fix) return { field };
+  return (
+    adviseOnMissingConfig(context, pod, field) ?? {
+      field,
+      ...changePodSpec(context.informers, pod, say`correct what the message names in ${field}`),
+    }
+  );
+}

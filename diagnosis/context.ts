@@ -1,0 +1,54 @@
+import type { KindCatalogue } from "../api/kinds/catalogue.js";
+import type { ConventionalObject } from "../api/kinds/conventions.js";
+import type { Kind, KindHook } from "../api/kinds/kind.js";
+import type { Pod } from "../client/api.js";
+import type { DecisionJournal } from "../client/component/journal.js";
+import type { Client, Informers } from "../client/index.js";
+import type { ConfigLookup } from "../kubelet/config.js";
+import type { SkippedCommand } from "../kubelet/logs/skipped.js";
+import type { StreamingRuntime } from "../server/streams/pods.js";
+import type { RawFinding } from "./finding.js";
+import type { PhraseTranslator } from "./sentence.js";
+import type { SkipHistory } from "./skip-history.js";
+import type { CheckSubject } from "./workloads.js";
+import type { WriteLoopDetector } from "./write-loops.js";
+
+export type SimilarNameSearch = (wanted: string) => string[];
+
+/** `true` if an object is ready. Otherwise the reason, with `isUnreachable` set if waiting will not help. */
+export type ReadyVerdict = true | { readonly because: string; readonly isUnreachable?: true };
+
+/** All that the diagnosis knows of a cluster. */
+export interface CheckContext {
+  readonly kinds: KindCatalogue;
+  readonly client: Client;
+  readonly informers: Informers;
+  /** The controllers' records of what each object is waiting for. */
+  readonly journal: DecisionJournal;
+  readonly writeLoops: WriteLoopDetector;
+  readonly skipHistory: SkipHistory;
+  readonly clusterDomain: string;
+  /** Set only during a pass over many objects: see `withNameCache`. */
+  readonly nameSearches?: Map<string, SimilarNameSearch>;
+  /** Whether timers fire only when the user advances the clock. */
+  readonly hasManualClock: boolean;
+  now(): number;
+  /** Judges an object as `cluster.wait(…, "ready")` does. */
+  readyVerdict(kind: Kind, object: ConventionalObject): ReadyVerdict;
+  /** Reads the last lines of a container's log. Resolves to "" if it has none. */
+  readLog(pod: Pod, container: string, options: { readonly previous: boolean; readonly tail: number }): Promise<string>;
+  /** Opens a connection to a pod from the API server's address. Undefined if no kubelet runs. */
+  readonly connect: StreamingRuntime["connect"] | undefined;
+  /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
+  corefileError(): string | undefined;
+  /** Finds ConfigMaps and Secrets as a running container read them at its start. */
+  configAtStart(podUid: string, container: string): ConfigLookup | undefined;
+  /** Lists the commands of a container that mockube skipped instead of running. */
+  skippedCommands(podUid: string, container: string): readonly SkippedCommand[];
+}
+
+/** Inspects one object and returns its findings, without side effects. */
+export type CheckRule<T = ConventionalObject> = KindHook<
+  [context: CheckContext, subject: CheckSubject<T>, translate: PhraseTranslator],
+  RawFinding[]
+>;

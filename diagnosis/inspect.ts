@@ -1,0 +1,97 @@
+/** The rules for each kind. `why` applies them to one object, and `check` to all. */
+import {
+  CONFIG_MAPS,
+  INGRESSES,
+  PERSISTENT_VOLUME_CLAIMS,
+  POD_DISRUPTION_BUDGETS,
+  SECRETS,
+  SERVICES,
+} from "../client/api.js";
+import type { Informers, ResourceRef } from "../client/index.js";
+import type { CheckRule } from "./context.js";
+import type { RawFinding } from "./finding.js";
+import { ignoredCodesOf, isIgnored } from "./ignored.js";
+import { checkCorefile } from "./rules/corefile.js";
+import { checkDataDirectories } from "./rules/data-directories.js";
+import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
+import { checkIngressBackends } from "./rules/ingresses.js";
+import { checkPlaceholder, checkUsedPlaceholders } from "./rules/placeholders.js";
+import { checkProbePorts, checkTargetPorts } from "./rules/ports.js";
+import { checkClaim, checkReadiness } from "./rules/readiness.js";
+import { checkRestarts } from "./rules/restarts.js";
+import { checkRoleBinding } from "./rules/role-bindings.js";
+import { checkServiceNames } from "./rules/service-names.js";
+import { checkGoverningService, checkServiceSelector } from "./rules/services.js";
+import { checkSkipped } from "./rules/skipped.js";
+import { checkStaleSecrets } from "./rules/stale-secrets.js";
+import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
+import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
+
+const WORKLOAD_RULES: readonly CheckRule[] = [
+  checkReadiness,
+  checkRestarts,
+  checkProbePorts,
+  checkGoverningService,
+  checkDataDirectories,
+  checkUnmountedVolumes,
+  checkServiceNames,
+  checkStaleSecrets,
+  checkUsedPlaceholders,
+  checkSkipped,
+];
+
+const rbac = (resource: string): ResourceRef => ({ group: "rbac.authorization.k8s.io", version: "v1", resource });
+
+const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: readonly CheckRule[] }>([
+  ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
+  ["PersistentVolumeClaim", { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim] }],
+  ["Service", { resource: SERVICES, rules: [checkTargetPorts, checkServiceSelector] }],
+  ["Ingress", { resource: INGRESSES, rules: [checkIngressBackends] }],
+  ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
+  ["ConfigMap", { resource: CONFIG_MAPS, rules: [checkCorefile] }],
+  ["Secret", { resource: SECRETS, rules: [checkPlaceholder] }],
+  ["RoleBinding", { resource: rbac("rolebindings"), rules: [checkRoleBinding] }],
+  ["ClusterRoleBinding", { resource: rbac("clusterrolebindings"), rules: [checkRoleBinding] }],
+]);
+
+/**
+ * Whether there are rules for a kind. The group must match too, because a custom kind, such as Knative's Service, can
+ * share a built-in kind's name.
+ */
+export const hasRules = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
+  KINDS.get(kind)?.resource.group === group;
+
+/** Whether an annotation on the finding's object, or on a workload that manages that object, silences it. */
+export function isSilenced(informers: Informers, finding: RawFinding): boolean {
+  const { kind, namespace = "", name } = finding.object;
+  const resource = KINDS.get(kind)?.resource;
+  const object = resource && informers.informer(resource).get(namespace, name);
+  for (let subject = object && subjectOf(kind, object); subject; subject = ownerOf(informers, subject)) {
+    if (isIgnored(finding, ignoredCodesOf(subject.object))) return true;
+  }
+  return false;
+}
+
+/** Runs the rules for the object's kind. An object that is being deleted is only checked for skipped commands. */
+export const runCheckRules: CheckRule = (context, subject, translate) => {
+  const kindRules = KINDS.get(subject.ref.kind)?.rules ?? [];
+  const rules = subject.object.metadata.deletionTimestamp ? [checkSkipped] : kindRules;
+  return rules
+    .flatMap((rule) => rule(context, subject, translate))
+    .filter((finding) => !isSilenced(context.informers, finding));
+};
+
+/**
+ * Lists the objects to check in one namespace, or in all. Objects managed by a workload are checked through that
+ * workload.
+ */
+export const listSubjects = (informers: Informers, namespace?: string): CheckSubject[] =>
+  [...KINDS]
+    .flatMap(([kind, { resource }]) =>
+      informers
+        .informer(resource)
+        .list(namespace)
+        .map((object) => subjectOf(kind, object)),
+    )
+    .filter((subject) => !namespace || subject.ref.namespace === namespace)
+    .filter((subject) => !subject.object.metadata.deletionTimestamp && !ownerOf(informers, subject));

@@ -1,0 +1,18 @@
+import { say } from "../../client/component/phrase.js";
+import type { CheckRule } from "../context.js";
+
+/** Reports a rejected Corefile. It is no error, because the real CoreDNS has plugins that mockube lacks. */
+export const checkCorefile: CheckRule = ({ corefileError }, { ref }) => {
+  const error = ref.namespace === "kube-system" && ref.name === "coredns" ? corefileError() : undefined;
+  if (!error) return [];
+  return [
+    {
+      severity: "warning",
+      code: "InvalidCorefile",
+      object: ref,
+      field: "data.Corefile",
+      message: say`DNS has rejected this Corefile, and does not use it: ${error}`,
+      fix: say`correct the Corefile`,
+    },
+  ];
+};

@@ -1,0 +1,159 @@
+/** Warns about database containers whose pod has a PersistentVolumeClaim, but whose data directory is not on it. */
+import { posix } from "node:path";
+import { isKind } from "../../api/kinds/conventions.js";
+import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { say } from "../../client/component/phrase.js";
+import { type ConfigReference, configReferences } from "../../client/helpers/config-references.js";
+import type { CheckRule } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { findConfig } from "../settings.js";
+import { podSpecField, templateOf } from "../workloads.js";
+import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
+
+/** The decoded data of a ConfigMap or Secret in the pod's namespace. */
+type ReadConfig = (kind: ConfigReference["kind"], name?: string) => Readonly<Partial<Record<string, string>>>;
+
+const normalize = (path: string): string => posix.resolve("/", path);
+const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+/** Whether the container runs the database server rather than a client, such as a backup Job. */
+function runsServer({ command = [], args = [] }: Container, { executablePattern }: DatabaseImage): boolean {
+  const argv = [...command, ...args];
+  // Assume that the image's default server runs if there are no arguments, or they start with an option or a config
+  // file.
+  if (argv.length === 0 || argv[0].startsWith("-") || argv[0].endsWith(".conf")) return true;
+  // Matches the server's executable, with an optional directory, at the start of a shell command or after `exec` or
+  // `entrypoint.sh`.
+  const invocation = new RegExp(
+    `(^|[;&\\n]|\\bexec |entrypoint\\.sh )[ \\t]*([\\w./-]{0,200}/)?(${executablePattern})(\\s|$)`,
+  );
+  // An argument with whitespace may be a script, so it is also tested by itself.
+  return [argv.join(" "), ...argv.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
+}
+
+/** Returns the value of a container's environment variable, or "" if it is set to an unknown value. */
+function readVariable({ env = [], envFrom = [] }: Container, name: string, readConfig: ReadConfig): string | undefined {
+  const variable = env.findLast((candidate) => candidate.name === name);
+  const { configMapKeyRef: configMap, secretKeyRef: secret } = variable?.valueFrom ?? {};
+  if (configMap) return readConfig("ConfigMap", configMap.name)[configMap.key] ?? "";
+  if (secret) return readConfig("Secret", secret.name)[secret.key] ?? "";
+  if (variable) return variable.value ?? "";
+  return envFrom
+    .filter(({ prefix = "" }) => name.startsWith(prefix))
+    .map(({ prefix = "", configMapRef, secretRef }) => {
+      const data = secretRef ? readConfig("Secret", secretRef.name) : readConfig("ConfigMap", configMapRef?.name);
+      return data[name.slice(prefix.length)];
+    })
+    .findLast((value) => value !== undefined);
+}
+
+/** Finds the data directory in a command line or a configuration file. Comment lines are ignored. */
+function findDirectorySetting(image: DatabaseImage, text = ""): string | undefined {
+  // Captures the value after the setting's name, as in `--datadir=/data` or `dbPath: "/data"`.
+  const setting = new RegExp(`(?:${image.dataDirSettingPattern})[ =:"']+([^\\s"';]+)`, "m");
+  const withoutComments = text.replace(/^[ \t]*#.*/gm, "");
+  return setting.exec(withoutComments)?.[1];
+}
+
+/** Returns the database's data directory, or undefined if it is computed at run time. */
+function findDataDirectory(
+  spec: PodSpec,
+  container: Container,
+  image: DatabaseImage,
+  readConfig: ReadConfig,
+): string | undefined {
+  // Search all ConfigMap and Secret volumes of the pod, even those that this container does not mount, because an init
+  // container often copies the configuration.
+  const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
+    volume ? Object.values(readConfig(kind, name)) : [],
+  );
+  const commandLine = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
+  const configured = [commandLine, ...files].map((text) => findDirectorySetting(image, text)).find(Boolean);
+
+  // In order of precedence: the command line, files, the environment, the working directory, the default.
+  const directory =
+    configured ??
+    (image.dataDirEnvVar && readVariable(container, image.dataDirEnvVar, readConfig)) ??
+    (image.usesWorkingDir && container.workingDir) ??
+    image.dataDirectory;
+  return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
+}
+
+/** Chooses the claim's volume that is probably meant for the container's data. */
+function findIntendedClaim(
+  spec: PodSpec,
+  container: Container,
+  claimVolumeNames: readonly string[],
+): string | undefined {
+  const mountsClaim = ({ volumeMounts = [] }: Container, claim: string): boolean =>
+    volumeMounts.some(({ name }) => name === claim);
+  // Prefer a claim that this container mounts, and otherwise take one that no container mounts.
+  return (
+    claimVolumeNames.find((name) => mountsClaim(container, name)) ??
+    claimVolumeNames.find((name) => !spec.containers.some((other) => mountsClaim(other, name)))
+  );
+}
+
+function findInnermostMount(container: Container, directory: string): { name: string; path: string } | undefined {
+  return container.volumeMounts
+    ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
+    .filter(({ path }) => contains(path, directory))
+    .sort((a, b) => b.path.length - a.path.length)
+    .at(0);
+}
+
+function findMisplacedData(
+  spec: PodSpec,
+  container: Container,
+  claimVolumeNames: readonly string[],
+  readConfig: ReadConfig,
+): Pick<RawFinding, "message" | "fix"> | undefined {
+  const image = findDatabaseImage(container.image ?? "");
+  if (!image || !runsServer(container, image)) return undefined;
+  const claim = findIntendedClaim(spec, container, claimVolumeNames);
+  if (!claim) return undefined;
+  const directory = findDataDirectory(spec, container, image, readConfig);
+  if (!directory) return undefined;
+
+  const mount = findInnermostMount(container, directory);
+  const isInImageVolume = contains(image.volume, directory);
+  if (!mount || !claimVolumeNames.includes(mount.name))
+    return {
+      message: say`the data directory ${directory} of container ${container.name} is not on its claim`,
+      fix: say`mount the volume ${claim} at ${isInImageVolume ? image.volume : directory}`,
+    };
+
+  // The data directory is below the claim's mount, but the image's VOLUME may lie in between. containerd mounts a
+  // temporary folder at each VOLUME, unless the pod has a mount at exactly that path.
+  if (!isInImageVolume || contains(image.volume, mount.path)) return undefined;
+  return {
+    message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
+    fix: say`mount the volume ${mount.name} at ${image.volume}`,
+  };
+}
+
+export const checkDataDirectories: CheckRule = ({ informers }, subject) => {
+  const { ref, object } = subject;
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+
+  const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
+  const claimVolumeNames = [
+    ...templates.map(({ metadata }) => metadata.name ?? ""),
+    ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),
+  ];
+  if (claimVolumeNames.length === 0) return [];
+
+  const readConfig: ReadConfig = (kind, name = "") => {
+    const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
+    if (kind === "ConfigMap") return data;
+    return Object.fromEntries(
+      Object.entries(data).map(([key, value]) => [key, Buffer.from(value ?? "", "base64").toString()]),
+    );
+  };
+  return spec.containers.flatMap((container) => {
+    const problem = findMisplacedData(spec, container, claimVolumeNames, readConfig);
+    const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
+    return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem } : [];
+  });
+};

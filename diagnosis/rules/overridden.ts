@@ -1,0 +1,53 @@
+/** Reports the failures that skipping a command has hidden, and that are or may be the user's mistake. */
+import { say } from "../../client/component/phrase.js";
+import type { SkipSource } from "../../kubelet/logs/skipped.js";
+import type { RawFinding } from "../finding.js";
+import type { MissingScript } from "../missing-scripts.js";
+import type { SkippedContainer } from "../skip-history.js";
+import { podSpecField } from "../workloads.js";
+
+/** The field of a container's command, probe or hook. */
+export function sourceField({ workload, field }: SkippedContainer, source: SkipSource): string {
+  if (source === "opaque") return podSpecField(workload, field);
+  const isHook = source === "postStart" || source === "preStop";
+  return podSpecField(workload, isHook ? `${field}.lifecycle.${source}` : `${field}.${source}`);
+}
+
+const toFailureWarning = (skipped: SkippedContainer, source: SkipSource, failure: string): RawFinding => ({
+  severity: "warning",
+  code: "OverriddenFailure",
+  object: skipped.workload,
+  field: sourceField(skipped, source),
+  message: say`mockube ignored an error in container ${skipped.container} that may also occur on a real cluster: ${failure}`,
+  fix: say`correct the script, or give the container the variable, writable volume or permission that it needs, unless the real image avoids the error`,
+});
+
+function toScriptFinding(skipped: SkippedContainer, { source, path, configMap, mountedAt }: MissingScript): RawFinding {
+  if (mountedAt)
+    return {
+      ...toFailureWarning(skipped, source, `${path}: No such file or directory`),
+      fix: say`run ${mountedAt}, which is mounted from ConfigMap ${configMap}, or mount it at ${path}`,
+    };
+  return {
+    // Probes fail now. A command or hook runs at another time, when the ConfigMap may have other keys.
+    severity: source.endsWith("Probe") ? "error" : "warning",
+    code: "MissingScript",
+    object: skipped.workload,
+    field: sourceField(skipped, source),
+    message: say`container ${skipped.container} runs ${path}, but the volume of ConfigMap ${configMap} has no such file`,
+    fix: say`correct the path, or add the file to ConfigMap ${configMap} and to the volume's items, if it lists any`,
+  };
+}
+
+/** Reports each failure once, although several pods or skips can have hidden it. */
+export function reportOverriddenFailures(containers: readonly SkippedContainer[]): RawFinding[] {
+  const findings = new Map<string, RawFinding>();
+  for (const skipped of containers) {
+    const { workload, container, skip, missingScripts = [] } = skipped;
+    const key = `${workload.kind} ${workload.name} ${container}`;
+    if (skip.failure) findings.set(`${key} ${skip.source}`, toFailureWarning(skipped, skip.source, skip.failure));
+    for (const script of missingScripts)
+      findings.set(`${key} ${script.source} ${script.path}`, toScriptFinding(skipped, script));
+  }
+  return [...findings.values()];
+}

@@ -1,0 +1,38 @@
+/**
+ * Warns about the placeholder Secrets that mockube created in place of missing ones. A Secret may have been missing
+ * only because its name is misspelt, and the placeholder would hide that.
+ */
+
+import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
+import { say } from "../../client/component/phrase.js";
+import { configReferences } from "../../client/helpers/config-references.js";
+import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
+import type { CheckRule } from "../context.js";
+import { formatList, formatObject } from "../finding.js";
+import { findConfig } from "../settings.js";
+import { subjectOf, templateOf } from "../workloads.js";
+
+export const checkPlaceholder: CheckRule<Secret> = ({ skipHistory }, { ref, object }) => {
+  if (!isPlaceholder(object)) return [];
+  const keys = formatList(Object.keys(object.data ?? {}));
+  const creators = formatList(skipHistory.forNamespace(ref.namespace).secretCreators.map(formatObject));
+  return [
+    {
+      severity: "warning",
+      code: "PlaceholderSecret",
+      object: ref,
+      field: "metadata.name",
+      message: say`it is a placeholder created by mockube${keys && say` (keys: ${keys})`}`,
+      fix: say`verify that the real program${creators && ` (${creators})`} creates a Secret with this name and these keys`,
+    },
+  ];
+};
+
+export const checkUsedPlaceholders: CheckRule = (context, subject, translate) => {
+  const spec = templateOf(subject)?.spec;
+  const references = spec ? configReferences(spec).filter(({ kind }) => kind === "Secret") : [];
+  const secrets = new Set(
+    references.flatMap((reference) => findConfig(context.informers, subject.ref.namespace, reference) ?? []),
+  );
+  return [...secrets].flatMap((secret) => checkPlaceholder(context, subjectOf("Secret", secret), translate));
+};

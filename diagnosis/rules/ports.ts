@@ -1,0 +1,169 @@
+/** Probes and Services that refer to ports which containers do not declare. */
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
+import type { Container, ContainerPort, PodSpec, Service, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
+import type { Informers } from "../../client/index.js";
+import type { CheckContext, CheckRule } from "../context.js";
+import { formatList, type RawFinding } from "../finding.js";
+import { settingsOf, withoutComments } from "../settings.js";
+import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
+import { isMisspelling, selectedPodSpecs } from "./services.js";
+
+/**
+ * Lists the ports declared by all containers of a pod, because they share one network namespace. Source:
+ * pkg/api/v1/pod/util.go FindPort.
+ */
+const declaredPorts = ({ containers, initContainers = [] }: PodSpec): ContainerPort[] =>
+  [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
+
+const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
+  ports.some(
+    (declared) =>
+      (declared.name === port || declared.containerPort === port) &&
+      (!protocol || (declared.protocol ?? "TCP") === protocol),
+  );
+
+const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
+const HANDLERS = ["httpGet", "tcpSocket", "grpc"] as const;
+/** The address of another server, such as `postgres://user@db:5432`. Its port says nothing about this pod. */
+const REMOTE_ADDRESS = /(?:\/\/|@)(?!localhost:)[a-z][\w.-]*:\d+/g;
+
+/** Whether the pod's arguments, environment or configuration files have the number, so that it is probably served. */
+function isPortConfigured(informers: Informers, namespace: string | undefined, spec: PodSpec, port: number): boolean {
+  const number = new RegExp(`(?<![\\w.-])${port}(?![\\w%]|\\.\\d)`);
+  return containersWithFields(spec).some(([container]) =>
+    settingsOf(informers, namespace ?? "", spec, container).some(({ text }) =>
+      number.test(withoutComments(text).replace(REMOTE_ADDRESS, "")),
+    ),
+  );
+}
+
+const isPortProbed = (spec: PodSpec, port: number): boolean =>
+  containersWithFields(spec).some(([container]) =>
+    PROBES.some((probe) => HANDLERS.some((handler) => container[probe]?.[handler]?.port === port)),
+  );
+
+/** Whether the pods are ready with nothing skipped, which proves that their startup and readiness probes succeeded. */
+function hasPassedProbes({ informers, skippedCommands }: CheckContext, subject: CheckSubject): boolean {
+  const pods = podsOf(informers, subject);
+  return (
+    pods.length > 0 &&
+    pods.every(
+      (pod) =>
+        isPodReady(pod) &&
+        pod.spec.containers.every(({ name }) => skippedCommands(pod.metadata.uid ?? "", name).length === 0),
+    )
+  );
+}
+
+const formatPort = (port: string | number, protocol = "TCP"): string =>
+  protocol === "TCP" ? `${port}` : `${port}/${protocol}`;
+
+function suggestPortFix(ports: readonly ContainerPort[]): Phrase {
+  const declarePortFix = say`add it to the container's ports`;
+  const choices = ports.map(
+    ({ name, containerPort, protocol }) => `${formatPort(containerPort, protocol)}${name ? ` (${name})` : ""}`,
+  );
+  return choices.length > 0 ? say`${declarePortFix}, or ${say`use one of: ${formatList(choices)}`}` : declarePortFix;
+}
+
+interface ProbePortUse {
+  /** The container's field, such as `readinessProbe`. */
+  readonly probe: string;
+  /** The probe's field, such as `httpGet`. */
+  readonly handler: string;
+  readonly port: string | number;
+}
+
+function isProbePortAcceptable(
+  spec: PodSpec,
+  { ports = [] }: Container,
+  port: string | number,
+  host?: string,
+): boolean {
+  if (declares(ports, port)) return true;
+  // A named port is reported even if another container declares it, because the kubelet looks only at the
+  // container's own ports.
+  if (typeof port === "string") return false;
+  // Accept a port number if the probe has its own host, the container declares no ports, or another container
+  // declares it.
+  return Boolean(host) || ports.length === 0 || declares(declaredPorts(spec), port);
+}
+
+/** Returns the probes of a container that use an undeclared port. */
+function undeclaredProbes(spec: PodSpec, container: Container): ProbePortUse[] {
+  const uses: ProbePortUse[] = [];
+  for (const probe of PROBES) {
+    for (const handler of HANDLERS) {
+      const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
+      if (port !== undefined && !isProbePortAcceptable(spec, container, port, host))
+        uses.push({ probe, handler, port });
+    }
+  }
+  return uses;
+}
+
+/** Reports probes that use undeclared ports. Probes usually share a port, so each port is reported once. */
+export const checkProbePorts: CheckRule = (context, subject) => {
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+  return containersWithFields(spec).flatMap(([container, field]) => {
+    const undeclared = undeclaredProbes(spec, container);
+    return [...new Set(undeclared.map(({ port }) => port))].map((port): RawFinding => {
+      const uses = undeclared.filter((use) => use.port === port);
+      const probes = uses.map(({ probe }) => probe).join("/");
+      const isProven = uses.some(({ probe }) => probe !== "livenessProbe") && hasPassedProbes(context, subject);
+      const isServed =
+        typeof port === "number" &&
+        (isProven || isPortConfigured(context.informers, subject.ref.namespace, spec, port));
+      return {
+        severity: isServed ? "note" : "warning",
+        code: "UndeclaredProbePort",
+        object: subject.ref,
+        field: podSpecField(subject.ref, `${field}.${uses[0].probe}.${uses[0].handler}.port`),
+        message: say`the ${probes} of container ${container.name} uses port ${port}, which the container does not declare`,
+        fix: suggestPortFix(container.ports ?? []),
+      };
+    });
+  });
+};
+
+/** Reports each `targetPort` of a Service that none of the selected pods declares. */
+export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => {
+  const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
+  const specs = selectedPodSpecs(informers, service.object);
+  if (specs.length === 0) return [];
+  const declared = specs.flatMap(declaredPorts);
+
+  // An unknown `targetPort` name matters less for a headless Service, whose clients connect to the pods directly. As
+  // long as another port has endpoints, DNS still returns the pods' IP addresses, and only this port's SRV records are
+  // missing.
+  const isHeadless = clusterIP === "None";
+  const hasEndpoints = ports.some(
+    ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),
+  );
+  const unknownNameSeverity = (port: number, name: string): RawFinding["severity"] => {
+    if (!isHeadless || !hasEndpoints) return "error";
+    // A port that the pods have under no name is switched off, such as the peer port of a single replica.
+    const isMisnamed = declared.some((other) => other.containerPort === port || isMisspelling(name, other.name ?? ""));
+    return isMisnamed ? "warning" : "note";
+  };
+
+  return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
+    if (declares(declared, targetPort, protocol)) return [];
+    const target = formatPort(targetPort, protocol);
+    const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: suggestPortFix(declared) };
+    if (typeof targetPort === "string") {
+      const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
+      return [{ ...common, severity: unknownNameSeverity(port, targetPort), code: "UnknownTargetPort", message }];
+    }
+    if (declared.length === 0 || isHeadless) return [];
+    const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;
+    const isServed = specs.some(
+      (spec) => isPortProbed(spec, targetPort) || isPortConfigured(informers, service.ref.namespace, spec, targetPort),
+    );
+    return [{ ...common, severity: isServed ? "note" : "warning", code: "UndeclaredTargetPort", message }];
+  });
+};

@@ -1,0 +1,111 @@
+/** Reports unready workloads, failed Jobs and unbound claims, each with its root cause (see ../causes). */
+
+import { isKind } from "../../api/kinds/conventions.js";
+import { kubectl } from "../../client/component/commands.js";
+import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
+import { buildDecisionChains } from "../chains.js";
+import type { CheckContext, CheckRule, ReadyVerdict } from "../context.js";
+import type { DecisionChain, PhraseTranslator } from "../sentence.js";
+import { type CheckSubject, childrenOf, podSpecField, WORKLOADS } from "../workloads.js";
+
+const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
+  buildDecisionChains(ref, (object) => journal.decisionsAbout(object));
+
+/**
+ * Returns the workload whose status decides whether `subject` is ready. For a CronJob, that is its latest Job, if it
+ * has one. For other kinds, it is `subject` itself.
+ */
+function workloadToCheck({ informers }: CheckContext, subject: CheckSubject): CheckSubject | undefined {
+  if (subject.ref.kind !== "CronJob") return subject;
+  const createdAt = ({ object }: CheckSubject): number => Date.parse(object.metadata.creationTimestamp ?? "");
+  return childrenOf(informers, subject)
+    .sort((a, b) => createdAt(a) - createdAt(b))
+    .at(-1);
+}
+
+/**
+ * Returns the chains that explain why a claim is unbound. A claim that only waits for its first consumer is not
+ * blocked. If a pod uses it, that pod is reported instead.
+ */
+const claimBlockers = (context: CheckContext, claim: CheckSubject): DecisionChain[] =>
+  claim.object.status?.phase === "Bound"
+    ? []
+    : findWaitChains(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
+
+/**
+ * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `isUnreachable` set if the failure
+ * is permanent.
+ */
+export function readinessOf(context: CheckContext, subject: CheckSubject): ReadyVerdict {
+  if (subject.ref.kind === "PersistentVolumeClaim")
+    return claimBlockers(context, subject).length === 0 ? true : { because: "it is not bound" };
+
+  const workload = workloadToCheck(context, subject);
+  const resource = workload && WORKLOADS.get(workload.ref.kind);
+  const kind = resource && context.kinds.findKind(resource.group, resource.version, workload.ref.kind);
+  if (!kind) return true;
+  const { spec, status } = workload.object;
+  if (status?.phase === "Succeeded" || spec?.suspend) return true;
+  if (status?.phase === "Failed") return { because: "it has failed", isUnreachable: true };
+  return context.readyVerdict(kind, workload.object);
+}
+
+/** Without a known fix, the object is usually still making progress. */
+const fixOf = ({ ref }: CheckSubject, cause: RootCause | undefined): Phrase =>
+  cause?.fix ?? say`wait longer, or read the Events: ${kubectl("describe", cause?.reason.reconciledObject ?? ref)}`;
+
+const messageOf = (cause: RootCause, now: number, translate: PhraseTranslator): Phrase =>
+  verbatim([formatCause(cause, now, translate), ...formatEffects(cause, now, translate)].join(". "));
+
+/** Returns the workload's field to look at. For a claim, that is the field that declares it. */
+function workloadField({ ref, object }: CheckSubject, cause: RootCause | undefined): string {
+  if (cause?.reason.rule === "spec.paused") return "spec.paused";
+  const claimName = cause?.path.find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
+  if (!claimName) return podSpecField(ref, cause?.field);
+  const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
+  const template = templates.find(({ metadata }) => claimName.startsWith(`${metadata.name}-${ref.name}-`));
+  return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
+}
+
+export const checkReadiness: CheckRule = (context, subject, translate) => {
+  const verdict = readinessOf(context, subject);
+  const workload = workloadToCheck(context, subject);
+  if (verdict === true || !workload) return [];
+
+  const { ref } = subject;
+  const cause = findRootCauses(context, findWaitChains(context, workload)).at(0);
+  // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
+  // trying and may still become ready.
+  const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
+  return [
+    {
+      severity: "error",
+      code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),
+      object: ref,
+      field: workloadField(subject, cause),
+      message: cause ? messageOf(cause, context.now(), translate) : verbatim(verdict.because),
+      fix: fixOf(workload, cause),
+      // A CronJob does not wait for its failed Job, so its reasons do not mention it.
+      repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
+      failedContainer: cause?.failedContainer,
+    },
+  ];
+};
+
+export const checkClaim: CheckRule = (context, subject, translate) => {
+  const cause = findRootCauses(context, claimBlockers(context, subject)).at(0);
+  if (!cause) return [];
+  const rule = subject.object.status?.phase === "Lost" ? "spec.volumeName" : cause.path[0].rule;
+  return [
+    {
+      severity: "error",
+      code: "UnboundClaim",
+      object: subject.ref,
+      field: typeof rule === "string" && rule.startsWith("spec.") ? rule : "spec.storageClassName",
+      message: messageOf(cause, context.now(), translate),
+      fix: fixOf(subject, cause),
+      repeatsReasons: true,
+    },
+  ];
+};

@@ -1,0 +1,56 @@
+/** Containers that keep restarting, even if they are ready at the moment. */
+import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { say } from "../../client/component/phrase.js";
+import { isPodActive } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
+import { adviseOnExit, findContainer } from "../causes/pods.js";
+import type { CheckRule } from "../context.js";
+import { containerFieldPath, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+
+/** If a container runs for this long, the kubelet resets its restart back-off. */
+const BACKOFF_RESET_MS = 600_000;
+const MARGIN_MS = 10_000;
+const MIN_REPORTED_RESTARTS = 2;
+
+/**
+ * Whether a container is running after a restart, but has not yet recovered. Restarts can be harmless: many programs
+ * exit a few times until their database is up. A container counts as recovered once it has run twice as long as its
+ * previous run, plus a margin.
+ */
+function isRecovering({ state, lastState }: ContainerStatus, now: number): boolean {
+  const runningSince = parseTime(state?.running?.startedAt);
+  const lastStartedAt = parseTime(lastState?.terminated?.startedAt);
+  const lastFinishedAt = parseTime(lastState?.terminated?.finishedAt);
+  if (runningSince === undefined || lastStartedAt === undefined || lastFinishedAt === undefined) return false;
+
+  const lastRunMs = lastFinishedAt - lastStartedAt;
+  const recoveryMs = Math.min(2 * lastRunMs + MARGIN_MS, BACKOFF_RESET_MS);
+  return lastRunMs < BACKOFF_RESET_MS && now - runningSince < recoveryMs;
+}
+
+/** Lists the running containers that have restarted and not yet recovered. */
+export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
+  isPodActive(pod) ? containerStatusesOf(pod).filter((status) => isRecovering(status, now)) : [];
+
+export const checkRestarts: CheckRule = ({ informers, now }, subject) => {
+  for (const pod of podsOf(informers, subject)) {
+    for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
+      if (restartCount < MIN_REPORTED_RESTARTS) continue;
+      const target = findContainer(pod, name);
+      if (!target || !lastState?.terminated) continue;
+      return [
+        {
+          severity: "error",
+          code: "Restarting",
+          object: subject.ref,
+          field: podSpecField(subject.ref, containerFieldPath(pod.spec, name)),
+          message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
+          fix: adviseOnExit(informers, target, lastState.terminated).fix,
+          failedContainer: { pod: pod.metadata.name ?? "", container: name },
+        },
+      ];
+    }
+  }
+  return [];
+};

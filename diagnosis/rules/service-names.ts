@@ -1,0 +1,170 @@
+/**
+ * Reports cluster DNS names in a workload's configuration that can never resolve. A skipped program looks up no names,
+ * so nothing else reveals them. Source: the Kubernetes DNS-Based Service Discovery specification.
+ */
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import { type ApiObject, SERVICES, STATEFUL_SETS } from "../../client/api.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import type { Informers } from "../../client/index.js";
+import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
+import type { CheckContext, CheckRule } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { findServiceNames, type ServiceName } from "../service-name-scanner.js";
+import { type Setting, settingsOf, withoutComments } from "../settings.js";
+import { type CheckSubject, podSpecField, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
+import { isMisspelling, nearestService, selectedPodSpecs, selectorOf } from "./services.js";
+
+const DEFAULT_DOMAIN = "cluster.local";
+const MAX_FINDINGS_PER_WORKLOAD = 10;
+const MAX_NAMES_PER_WORKLOAD = 1000;
+
+interface NameProblem {
+  readonly cause: Phrase;
+  /** The labels of the nearest name that exists, in the order of `ServiceName.labels`. */
+  readonly nearest: readonly string[] | undefined;
+  /** False if the name may belong to something that is installed separately. */
+  readonly isMistake: boolean;
+}
+
+/** Lists the pods and workloads whose pod spec has this `subdomain` or `hostname`. */
+function findBySpec(
+  informers: Informers,
+  field: "subdomain" | "hostname",
+  namespace: string,
+  value: string,
+): CheckSubject[] {
+  return [...WORKLOADS].flatMap(([kind, resource]) => {
+    const informer = informers.informer(resource);
+    informer.addIndex(`pod-${field}`, (object: ApiObject) => {
+      const key = templateOf(subjectOf(kind, object))?.spec?.[field];
+      return key ? [`${object.metadata.namespace}/${key}`] : [];
+    });
+    return informer.byIndex(`pod-${field}`, `${namespace}/${value}`).map((object) => subjectOf(kind, object));
+  });
+}
+
+/** Returns the Services under which a host name is published, or would be after scaling up. */
+function subdomainsOf(informers: Informers, namespace: string, host: string): string[] {
+  const set = informers.informer(STATEFUL_SETS).get(namespace, parentAndOrdinal(host).parent);
+  const others = findBySpec(informers, "hostname", namespace, host).map(
+    (subject) => templateOf(subject)?.spec?.subdomain,
+  );
+  return [set?.spec.serviceName, ...others].flatMap((name) =>
+    name && informers.informer(SERVICES).get(namespace, name) ? [name] : [],
+  );
+}
+
+function findHostProblem(informers: Informers, service: Service, labels: readonly string[]): NameProblem | undefined {
+  const [namespace, name, host] = labels;
+  // SRV records begin with an underscore, and an endpoint without a host name is published under its IP address.
+  if (!host || /^_|^\d+(?:-\d+){3}$/.test(host) || !selectorOf(service)) return undefined;
+  const subdomains = subdomainsOf(informers, namespace, host);
+  if (subdomains.includes(name)) return undefined;
+  const members = findBySpec(informers, "subdomain", namespace, name);
+  // The pods of an Indexed Job get their host names when they are created.
+  if (members.some(({ ref }) => ref.kind.endsWith("Job") && host.startsWith(`${ref.name}-`))) return undefined;
+
+  const otherHost = members
+    .flatMap((member) => templateOf(member)?.spec?.hostname ?? [])
+    .sort()
+    .slice(0, 1);
+  return {
+    cause: say`no pod has the host name ${host} and the subdomain ${name}`,
+    nearest: subdomains.length > 0 ? [namespace, subdomains[0], host] : [namespace, name, ...otherHost],
+    // Without pods, an operator that was not run might create them.
+    isMistake: subdomains.length > 0 || selectedPodSpecs(informers, service).length > 0,
+  };
+}
+
+/** Whether two names differ only in a typo, or in a word at one end, as `db` and `db-headless` do. */
+function isVariantOf(a: string, b: string): boolean {
+  const [shorter, longer] = a.length < b.length ? [a, b] : [b, a];
+  return isMisspelling(a, b) || longer.startsWith(`${shorter}-`) || longer.endsWith(`-${shorter}`);
+}
+
+function findMissingService(context: CheckContext, ownNamespace: string, labels: readonly string[]): NameProblem {
+  const { informers } = context;
+  const [namespace, name, ...hosts] = labels;
+  const cause = say`namespace ${namespace} has no Service ${name}`;
+  for (const candidate of hosts.length > 0 ? [namespace, ownNamespace] : []) {
+    const [subdomain] = subdomainsOf(informers, candidate, hosts[0]);
+    if (subdomain) return { cause, nearest: [candidate, subdomain, hosts[0]], isMistake: true };
+  }
+  if (informers.informer(SERVICES).get(ownNamespace, name))
+    return { cause, nearest: [ownNamespace, name], isMistake: true };
+
+  const nearest = nearestService(context, namespace, name);
+  if (!nearest) return { cause, nearest: undefined, isMistake: false };
+  return { cause, nearest: [namespace, nearest], isMistake: isVariantOf(name, nearest) };
+}
+
+function findProblem(
+  context: CheckContext,
+  ownNamespace: string,
+  { labels, domain }: ServiceName,
+): NameProblem | undefined {
+  const { informers, clusterDomain } = context;
+  if (domain && domain !== clusterDomain) {
+    // Any other domain may be that of another cluster.
+    if (domain !== DEFAULT_DOMAIN) return undefined;
+    return { cause: say`the cluster domain is ${clusterDomain}`, nearest: labels, isMistake: labels.length > 1 };
+  }
+  // A shorter name is a suffix, as in a search path or in NO_PROXY.
+  if (labels.length < 2) return undefined;
+  const [namespace, name] = labels;
+  const service = informers.informer(SERVICES).get(namespace, name);
+  if (service) return findHostProblem(informers, service, labels);
+  // A real cluster has Services in kube-system that mockube does not create.
+  return namespace === "kube-system" ? undefined : findMissingService(context, ownNamespace, labels);
+}
+
+/** Lists each name once, with the first setting that has it. Secrets are not searched, because names are printed. */
+function listNames(informers: Informers, subject: CheckSubject): (readonly [ServiceName, Setting])[] {
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+  const settings = containersWithFields(spec).flatMap(([container, field]) =>
+    settingsOf(informers, subject.ref.namespace ?? "", spec, container)
+      .filter(({ source, text }) => source?.kind !== "Secret" && text.includes(".svc"))
+      .map((setting) => ({ ...setting, field: `${field}.${setting.field}` })),
+  );
+  const aliases = new Set(spec.hostAliases?.flatMap(({ hostnames = [] }) => hostnames));
+  const names = new Map<string, readonly [ServiceName, Setting]>();
+  for (const setting of settings) {
+    for (const name of findServiceNames(withoutComments(setting.text))) {
+      // The peers of a StatefulSet differ only in their ordinal, and share a mistake.
+      const key = name.labels.length > 2 ? name.text.replace(/^([^.]*)-\d+\./, "$1-.") : name.text;
+      if (names.size < MAX_NAMES_PER_WORKLOAD && !names.has(key) && !aliases.has(name.text))
+        names.set(key, [name, setting]);
+    }
+  }
+  return [...names.values()];
+}
+
+function suggestFix({ nearest, isMistake }: NameProblem, suffix: string): Phrase {
+  const install = say`install what provides this name`;
+  if (!nearest) return install;
+  const useNearest = say`use the nearest name that exists: ${[...nearest.toReversed(), suffix].join(".")}`;
+  return isMistake ? useNearest : say`${install}, or ${useNearest}`;
+}
+
+export const checkServiceNames: CheckRule = (context, subject) => {
+  const { ref } = subject;
+  const findings = listNames(context.informers, subject).flatMap(([name, { field, source }]): RawFinding[] => {
+    const problem = findProblem(context, ref.namespace ?? "", name);
+    if (!problem) return [];
+    const where = source ? say` (ConfigMap ${source.name}, key ${source.key})` : "";
+    return [
+      {
+        severity: problem.isMistake ? "warning" : "note",
+        code: "UnknownServiceName",
+        object: ref,
+        field: podSpecField(ref, field),
+        message: say`the name ${name.text}${where} cannot resolve: ${problem.cause}`,
+        fix: suggestFix(problem, name.domain ? `svc.${context.clusterDomain}` : "svc"),
+      },
+    ];
+  });
+  const rank = ({ severity }: RawFinding): number => (severity === "warning" ? 0 : 1);
+  return findings.sort((a, b) => rank(a) - rank(b)).slice(0, MAX_FINDINGS_PER_WORKLOAD);
+};

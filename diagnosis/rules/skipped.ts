@@ -1,0 +1,113 @@
+/** Reports the commands that were skipped instead of simulated. */
+
+import { isKind } from "../../api/kinds/conventions.js";
+import type { Pod } from "../../client/api.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { incompleteDataOf } from "../../kubelet/logs/skipped.js";
+import type { CheckContext, CheckRule } from "../context.js";
+import { NOT_RUN, type RawFinding } from "../finding.js";
+import { isIgnored } from "../ignored.js";
+import { findMissingScripts } from "../missing-scripts.js";
+import { maskSecretsInSkip } from "../secret-masking.js";
+import { isMainProcess, type SkippedContainer } from "../skip-history.js";
+import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
+import { reportOverriddenFailures, sourceField } from "./overridden.js";
+
+function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
+  if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
+  if (skip.missing?.startsWith("$"))
+    return say`container ${container} of pod ${pod} uses ${skip.missing}, which is unset unless the real image defines it`;
+  const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);
+  return say`${what} in container ${container} of pod ${pod} was not really run: it is not simulated by mockube`;
+}
+
+const FIX = say`run the real program with mockube run, or test it on a real cluster`;
+
+const toNote = (skipped: SkippedContainer): RawFinding => ({
+  severity: "note",
+  code: NOT_RUN,
+  object: skipped.workload,
+  field: sourceField(skipped, skipped.skip.source),
+  message: describeSkip(skipped),
+  fix: FIX,
+});
+
+function toFinding(skipped: SkippedContainer): RawFinding {
+  const tables = incompleteDataOf(skipped.skip);
+  if (!tables) return toNote(skipped);
+  return {
+    ...toNote(skipped),
+    severity: "warning",
+    code: "IncompleteData",
+    field: podSpecField(skipped.workload, skipped.field),
+    message: say`the database in pod ${skipped.pod} has missing or outdated rows, because mockube skipped statements of its init scripts: ${tables}`,
+    fix: say`rewrite the statements that the log of the first start lists as skipped, and start with an empty volume`,
+  };
+}
+
+const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
+  ...toNote(skipped),
+  severity: "warning",
+  code: "HelmTestNotRun",
+  field: podSpecField(skipped.workload),
+  message: say`this Helm test passed without really running`,
+});
+
+const allContainerNames = (spec: Pod["spec"]): string[] =>
+  [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])].map(({ name }) => name);
+
+/**
+ * Lists a workload's skipped commands. The pods of a workload are alike, so each command is listed for only one of
+ * them.
+ */
+function findSkippedCommands(context: CheckContext, subject: CheckSubject): SkippedContainer[] {
+  const skipsByCommand = new Map<string, SkippedContainer>();
+  for (const pod of podsOf(context.informers, subject)) {
+    const { metadata, spec } = pod;
+    for (const name of allContainerNames(spec)) {
+      for (const skip of context.skippedCommands(metadata.uid ?? "", name)) {
+        const key = `${name} ${skip.missing ?? skip.source}`;
+        // Prefer a pod in which the skip has hidden a failure.
+        if (skipsByCommand.has(key) && (!skip.failure || skipsByCommand.get(key)?.skip.failure)) continue;
+        skipsByCommand.set(key, {
+          workload: subject.ref,
+          pod: metadata.name ?? "",
+          container: name,
+          field: containerFieldPath(spec, name),
+          skip: maskSecretsInSkip(context.informers, pod, skip),
+          // After an upgrade, a terminating pod may refer to scripts of the previous ConfigMap.
+          missingScripts: metadata.deletionTimestamp ? [] : findMissingScripts(context.informers, pod, name, skip),
+        });
+      }
+    }
+  }
+  return [...skipsByCommand.values()];
+}
+
+function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
+  if (!isHelmTest(object)) return false;
+  return isKind(object, "Job", ref.kind)
+    ? Boolean(object.status?.completionTime)
+    : object.status?.phase === "Succeeded";
+}
+
+/** Reports a workload's skipped commands, and warns if a Helm test passed although its main process was skipped. */
+export const checkSkipped: CheckRule = (context, subject) => {
+  const skipped = findSkippedCommands(context, subject);
+  const skippedTest = isPassedHelmTest(subject) ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
+  return [
+    ...(skippedTest ? [toTestWarning(skippedTest)] : []),
+    ...reportOverriddenFailures(skipped),
+    ...skipped.map(toFinding),
+  ];
+};
+
+/** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */
+export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, namespace: string): RawFinding[] =>
+  skipHistory.forNamespace(namespace).hooks.flatMap((hook) => {
+    const resource = WORKLOADS.get(hook.workload.kind);
+    const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
+    if (workload && !workload.metadata.deletionTimestamp) return [];
+    const findings = [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), toNote(hook)];
+    return findings.filter((finding) => !isIgnored(finding, hook.ignoredCodes ?? []));
+  });

@@ -1,0 +1,58 @@
+/** Reports volumes that no container uses. Such a claim binds and stays empty, while the data is lost with the pod. */
+import { isKind } from "../../api/kinds/conventions.js";
+import { PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
+import { say } from "../../client/component/phrase.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import type { CheckRule } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { podSpecField, templateOf } from "../workloads.js";
+
+export const checkUnmountedVolumes: CheckRule = ({ informers }, subject) => {
+  const { ref, object } = subject;
+  const spec = templateOf(subject)?.spec;
+  if (!spec) return [];
+
+  const unmountedClaim = (name: string, field: string): RawFinding => ({
+    severity: "warning",
+    code: "UnmountedClaim",
+    object: ref,
+    field,
+    message: say`no container mounts the volume ${name}, so nothing is stored on its claim`,
+    fix: say`add ${name} to the volumeMounts of the container that writes the data (volumeDevices for a block volume); this replaces the pods, so first copy the files that you need`,
+  });
+  const unmountedConfig = (name: string, field: string): RawFinding => ({
+    severity: "note",
+    code: "UnmountedVolume",
+    object: ref,
+    field,
+    message: say`no container mounts the volume ${name}, so none can read its files`,
+    fix: say`add ${name} to the volumeMounts of a container, or remove the volume`,
+  });
+
+  const findings = new Map<string, RawFinding>();
+  for (const { name, persistentVolumeClaim, ephemeral, secret, configMap, projected } of spec.volumes ?? []) {
+    const field = podSpecField(ref, `volumes[${name}]`);
+    if (persistentVolumeClaim || ephemeral) findings.set(name, unmountedClaim(name, field));
+    else if (secret || configMap || projected) findings.set(name, unmountedConfig(name, field));
+  }
+  // A claim template replaces a volume of the same name.
+  const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
+  const replaced: RawFinding[] = [];
+  for (const { metadata } of templates) {
+    const name = metadata?.name ?? "";
+    const claim = spec.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName;
+    // Many manifests have such a volume only as a placeholder, with a claim that does not exist.
+    if (claim && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(ref.namespace ?? "", claim))
+      replaced.push({
+        ...unmountedClaim(name, podSpecField(ref, `volumes[${name}]`)),
+        message: say`the claim template ${name} replaces the volume of that name, so nothing is stored on claim ${claim}`,
+        fix: say`remove the volume. Or, to use claim ${claim}, create the StatefulSet again without the template; the data in its own claims is not copied`,
+      });
+    findings.set(name, unmountedClaim(name, `spec.volumeClaimTemplates[${name}]`));
+  }
+
+  for (const [{ volumeMounts = [], volumeDevices = [] }] of containersWithFields(spec)) {
+    for (const { name } of [...volumeMounts, ...volumeDevices]) findings.delete(name);
+  }
+  return [...findings.values(), ...replaced];
+};

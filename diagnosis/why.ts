@@ -1,0 +1,277 @@
+/**
+ * Explains one object. The explanation combines the reasons for waiting that controllers recorded in the journal
+ * with the findings of `mockube check`.
+ */
+import type { ConventionalObject } from "../api/kinds/conventions.js";
+import { isKind } from "../api/kinds/conventions.js";
+import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
+import { escapeControlCharacters } from "../api/kinds/text.js";
+import type { NamedObject } from "../client/component/journal.js";
+import { formatPhraseValue, inEnglish, type Phrase, say } from "../client/component/phrase.js";
+import { isNotFound } from "../server/errors.js";
+import { findRootCauses, formatCause, formatEffects, type RootCause } from "./causes/index.js";
+import { buildDecisionChains } from "./chains.js";
+import { explainClosedPorts } from "./closed-ports.js";
+import type { CheckContext } from "./context.js";
+import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "./finding.js";
+import { hasRules, isSilenced, runCheckRules } from "./inspect.js";
+import { findFailingLivenessProbes } from "./liveness.js";
+import {
+  type DecisionChain,
+  describeWait,
+  explainStoppedClock,
+  formatSentence,
+  objectPhrase,
+  type PhraseTranslator,
+} from "./sentence.js";
+import type { CheckSubject } from "./workloads.js";
+
+/** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
+export interface Reason {
+  /** The component that made the decision, named as in its Events. */
+  readonly by: string;
+  /** The object that this reason is about. */
+  readonly about: NamedObject;
+  /** The object's current state. */
+  readonly state: string;
+  /** Why it is in that state. */
+  readonly because: string;
+  /** The Kubernetes rule that applies. */
+  readonly rule?: string;
+  /** The objects that it is waiting for. */
+  readonly waitsFor: readonly NamedObject[];
+  /** The action or event that would unblock the object. */
+  readonly unblocks?: string;
+  /** When the wait began, if known. */
+  readonly since?: string;
+  /** What will happen next, and when. */
+  readonly next?: { readonly what: string; readonly at: string };
+  /** The reason as one sentence, including what would resolve it. */
+  readonly sentence: string;
+  /** The reasons of the objects that it is waiting for. */
+  readonly below: readonly Reason[];
+}
+
+/** The result of `cluster.why`. */
+export interface Explanation {
+  readonly apiVersion: "mockube.dev/v1";
+  readonly kind: "Explanation";
+  /** The object that is explained. `exists` is false if it has not been created yet. */
+  readonly object: NamedObject & {
+    readonly apiVersion: string;
+    readonly exists: boolean;
+  };
+  /** The root causes in `reasons`, starting with the deepest. Omitted if there is none. */
+  readonly causes?: readonly {
+    /** What is wrong. */
+    readonly message: string;
+    /** What to do. Omitted if no fix is known or needed. */
+    readonly fix?: string;
+  }[];
+  /** What the object is waiting for. */
+  readonly reasons: readonly Reason[];
+  /** A sentence for each command in the object's pods that was not really run. Omitted if there is none. */
+  readonly skipped?: readonly string[];
+  /** What `mockube check` would report for the object right now. Omitted if there is nothing. */
+  readonly findings?: readonly Finding[];
+  /** Set if the cluster has a manual clock, so that timers fire only when you advance it. */
+  readonly timeStandsStill?: true;
+  /** The explanation as `mockube why` prints it. */
+  readonly text: string;
+}
+
+const formatTime = (ms: number): string => new Date(ms).toISOString();
+
+function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator): Reason {
+  const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = chain;
+  return {
+    by,
+    about,
+    state: translate(state),
+    because: translate(because),
+    ...(rule === undefined ? {} : { rule: formatPhraseValue(rule, translate) }),
+    waitsFor,
+    ...(unblocks === undefined ? {} : { unblocks: translate(unblocks) }),
+    ...(since === undefined ? {} : { since: formatTime(since) }),
+    ...(next ? { next: { what: translate(next.what), at: formatTime(next.at) } } : {}),
+    sentence: escapeControlCharacters(formatSentence(chain, now, translate)),
+    below: chain.below.map((child) => toReason(child, now, translate)),
+  };
+}
+
+const toCause = (cause: RootCause, now: number, translate: PhraseTranslator) => ({
+  message: escapeControlCharacters(formatCause(cause, now, translate)),
+  ...(cause.fix ? { fix: escapeControlCharacters(translate(cause.fix)) } : {}),
+});
+
+/**
+ * Kinds whose controllers record every reason for waiting. For other kinds, only the garbage collector's reasons are
+ * known.
+ */
+const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
+  "CertificateSigningRequest",
+  "CronJob",
+  "DaemonSet",
+  "Deployment",
+  "HorizontalPodAutoscaler",
+  "Ingress",
+  "Job",
+  "Namespace",
+  "Node",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Pod",
+  "PodDisruptionBudget",
+  "ReplicaSet",
+  "ReplicationController",
+  "Service",
+  "StatefulSet",
+]);
+
+/**
+ * Describes an object that is not waiting for anything. The sentence includes its phase or its number of ready pods.
+ */
+function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
+  if (!EXPLAINED_KINDS.has(about.kind)) return say`${objectPhrase(about)} has no known problems`;
+
+  const { spec, status } = object;
+  const { phase, conditions, readyReplicas } = status ?? {};
+  const isTrue = (type: string): boolean =>
+    (conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
+  const name = objectPhrase(about);
+  if (phase === "Succeeded" || isTrue("Complete")) return say`${name} has completed`;
+  // Without controllers, an object has no reasons even though it is not ready.
+  const isReady =
+    about.kind === "Pod" || about.kind === "Node" ? isTrue("Ready") : !phase || phase === "Bound" || phase === "Active";
+  if (!isReady) return say`${name} is not ready, and no controller reports a reason`;
+  if (phase) return say`${name} is ready (${phase})`;
+  const describeReadyPods = (count: number, desired: number): Phrase =>
+    say`${name} is ready (${count} of ${desired} pods)`;
+  if (isKind(object, "DaemonSet", about.kind))
+    return describeReadyPods(object.status?.numberReady ?? 0, object.status?.desiredNumberScheduled ?? 0);
+  return spec?.replicas === undefined || !spec.template
+    ? say`${name} is ready`
+    : describeReadyPods(readyReplicas ?? 0, spec.replicas);
+}
+
+/** Returns the translator for a language. The Korean phrases are imported only on first use. */
+const loadTranslator = async (language: string | undefined): Promise<PhraseTranslator> =>
+  language === "ko" ? (await import("./korean/index.js")).inKorean : inEnglish;
+
+/** Everything that was found out about an object. */
+interface WhyEvidence {
+  readonly object: NamedObject;
+  /** Undefined if the object has not been created yet. */
+  readonly storedObject: ConventionalObject | undefined;
+  readonly reasonChains: readonly DecisionChain[];
+  readonly causes: readonly RootCause[];
+  /** The findings that add something to the reasons, other than the notes about skipped commands. */
+  readonly problems: readonly Finding[];
+  readonly skippedNotes: readonly string[];
+  readonly currentTime: number;
+  readonly hasManualClock: boolean;
+}
+
+/** Formats a cause, its fix, and the chain that leads to it from the explained object. */
+function describeCause(cause: RootCause, now: number, translate: PhraseTranslator): string[] {
+  const remedy = cause.fix ? say`fix: ${cause.fix}` : describeWait(cause.reason, now);
+  const effects = formatEffects(cause, now, translate).map((effect) => say`effect: ${effect}`);
+  const details = [...(remedy ? [remedy] : []), ...effects];
+  return [formatCause(cause, now, translate), ...details.map((detail) => `  ${translate(detail)}`)];
+}
+
+/** Describes what the object waits for. Without reasons or errors, says that it is ready. */
+function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): string[] {
+  const { object, storedObject, reasonChains, problems, currentTime, hasManualClock } = evidence;
+  if (reasonChains.length > 0) {
+    const lines = evidence.causes.flatMap((cause) => describeCause(cause, currentTime, translate));
+    if (hasManualClock) lines.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
+    return lines;
+  }
+  if (!storedObject || problems.some(({ severity }) => severity === "error")) return [];
+  if (problems.length > 0 && !EXPLAINED_KINDS.has(object.kind)) return [];
+  return [translate(describeIdleObject(object, storedObject))];
+}
+
+function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string {
+  // Messages and names are untrusted input, and may contain line breaks.
+  const waitingLines = describeWaiting(evidence, translate).map(escapeControlCharacters);
+  const problemLines = evidence.problems.flatMap((finding) => formatFinding(finding, translate));
+  // An error matters more than a wait that needs no fix, such as a CronJob's wait for its next run.
+  const hasError = evidence.problems.some(({ severity }) => severity === "error");
+  const lines =
+    waitingLines.length === 0 || (hasError && !evidence.causes.some(({ fix }) => fix))
+      ? [...problemLines, ...waitingLines]
+      : [...waitingLines, ...problemLines.map((line) => `  ${line}`)];
+  return [...lines, ...evidence.skippedNotes].join("\n");
+}
+
+const runChecks = async (
+  context: CheckContext,
+  subject: CheckSubject,
+  translate: PhraseTranslator,
+): Promise<RawFinding[]> => [
+  ...runCheckRules(context, subject, translate),
+  ...(await findFailingLivenessProbes(context, subject.ref.namespace, subject)).filter(
+    (finding) => !isSilenced(context.informers, finding),
+  ),
+];
+
+export async function explain(
+  context: CheckContext,
+  {
+    kind,
+    name,
+    namespace: targetNamespace,
+  }: { readonly kind: Kind; readonly namespace: string; readonly name: string },
+  language?: string,
+): Promise<Explanation> {
+  const { client, informers, journal, connect, hasManualClock, now } = context;
+  const translate = await loadTranslator(language);
+  const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
+
+  const recordedReasons = buildDecisionChains(object, (child) => journal.decisionsAbout(child));
+  const shouldProbePorts = connect && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
+  const reasonChains = shouldProbePorts
+    ? (await explainClosedPorts(informers, connect, object)).map((decision) => ({ ...decision, below: [] }))
+    : recordedReasons;
+
+  // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
+  const storedObject = await client
+    .resource(kind)
+    .get(targetNamespace, name)
+    .catch((error: unknown) => {
+      if (isNotFound(error) && reasonChains.length > 0) return undefined;
+      throw error;
+    });
+
+  const currentTime = now();
+  const rawFindings =
+    storedObject && hasRules(kind) ? await runChecks(context, { ref: object, object: storedObject }, translate) : [];
+  const findings = rawFindings.map((finding) => translateFinding(finding, translate));
+  const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
+  const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
+
+  const causes = findRootCauses(context, reasonChains);
+  const evidence: WhyEvidence = {
+    object,
+    storedObject,
+    reasonChains,
+    causes,
+    problems,
+    skippedNotes,
+    currentTime,
+    hasManualClock,
+  };
+  return {
+    apiVersion: "mockube.dev/v1",
+    kind: "Explanation",
+    object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
+    ...(causes.length > 0 ? { causes: causes.map((cause) => toCause(cause, currentTime, translate)) } : {}),
+    reasons: reasonChains.map((chain) => toReason(chain, currentTime, translate)),
+    ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
+    ...(findings.length > 0 ? { findings } : {}),
+    ...(hasManualClock ? { timeStandsStill: true } : {}),
+    text: formatText(evidence, translate),
+  };
+}

@@ -1,0 +1,35 @@
+import { say } from "../client/component/phrase.js";
+import type { CheckContext } from "./context.js";
+import { formatList, type RawFinding } from "./finding.js";
+import { ignoredCodesOf, isIgnored } from "./ignored.js";
+import type { WriteLoop } from "./write-loops.js";
+
+function toFinding({ object: { kind, namespace, name }, fields, clients, changes, seconds }: WriteLoop): RawFinding {
+  const isContested = clients.length > 1;
+  const rate = say`${changes} changes in ${seconds} s`;
+  return {
+    severity: "warning",
+    code: "WriteLoop",
+    object: { kind, ...(namespace ? { namespace } : {}), name },
+    field: fields[0],
+    message: isContested
+      ? say`several clients keep overwriting ${fields[0]} (${rate}): ${formatList(clients)}`
+      : say`${clients[0]} keeps changing ${formatList(fields)} (${rate})`,
+    fix: isContested
+      ? say`let only one client set this field, and make the others preserve it`
+      : say`write only when the desired value differs, and keep timestamps, counters and the order of lists stable between reconciles`,
+  };
+}
+
+/** Reports the write loops in all namespaces. See `WriteLoopDetector.find` for `afterFailure`. */
+export async function findWriteLoops(
+  { writeLoops, kinds, informers }: CheckContext,
+  afterFailure?: boolean,
+): Promise<RawFinding[]> {
+  return (await writeLoops.find(afterFailure)).flatMap((loop) => {
+    const { group, version, kind: kindName, namespace = "", name } = loop.object;
+    const kind = kinds.findKind(group, version, kindName);
+    const finding = toFinding(loop);
+    return isIgnored(finding, ignoredCodesOf(kind && informers.informer(kind).get(namespace, name))) ? [] : [finding];
+  });
+}

@@ -1,0 +1,223 @@
+import { describe, it } from "vitest";
+import type { Cluster } from "../../../cluster/index.js";
+import { claim, deployment, manifest, pod, statefulSet } from "../support.js";
+import {
+  advance,
+  apply,
+  canFollowAdvice,
+  type Failure,
+  followAdvice,
+  IN_NAMESPACE,
+  patch,
+  remove,
+  run,
+  type Step,
+  says,
+  shell,
+} from "./follow.js";
+
+const SET = "statefulset/shop";
+const MOUNT = { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] };
+const USES_CLAIM = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+/** Two nodes in each of three zones. */
+const GKE = { environment: "gke", nodes: 6 } as const;
+
+const nodeOfPod = async (cluster: Cluster): Promise<string> =>
+  (await cluster.list("pods", IN_NAMESPACE))[0].spec.nodeName ?? "";
+const removeNode: Step = async (cluster) => cluster.delete(`node/${await nodeOfPod(cluster)}`);
+const stopNode: Step = async (cluster) => cluster.fault({ node: await nodeOfPod(cluster) });
+const cordonNode: Step = async (cluster) =>
+  cluster.patch(`node/${await nodeOfPod(cluster)}`, { spec: { unschedulable: true } });
+const forceDeletion = [
+  apply(statefulSet(MOUNT)),
+  stopNode,
+  advance(60),
+  shell("kubectl delete pod shop-0 -n store --force"),
+];
+
+const DISK = manifest("v1", "PersistentVolume", "disk", {
+  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/disk" } },
+});
+const DISK_CLAIM = claim({ storageClassName: "", volumeName: "disk" });
+const RESTORED_CLAIM = {
+  ...DISK_CLAIM,
+  metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
+};
+
+const destroyVolume: Step = async (cluster) => {
+  const [{ metadata }] = await cluster.list("persistentvolumes");
+  await cluster.client
+    .resource({ group: "", version: "v1", resource: "persistentvolumes" })
+    .delete("", metadata.name ?? "");
+  await cluster.patch(`pv/${metadata.name}`, { metadata: { finalizers: null } });
+};
+
+function setOfClass(storageClassName: string) {
+  const set = statefulSet(MOUNT);
+  return { ...set, spec: { ...Reflect.get(set, "spec"), volumeClaimTemplates: [claim({ storageClassName })] } };
+}
+
+const FAILURES: Failure[] = [
+  {
+    name: "an access mode that the provisioner refuses",
+    options: { environment: "kind" },
+    breakWith: [apply(claim({ accessModes: ["ReadOnlyMany"] }), deployment(MOUNT, USES_CLAIM))],
+    object: "deployment/shop",
+    cause: /NodePath only supports ReadWriteOnce/,
+    follow: [says("correct what the message names in the claim"), remove("pvc/data"), apply(claim())],
+  },
+  {
+    name: "a volume on a lost node",
+    options: { nodes: 2 },
+    breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
+    object: SET,
+    cause: /^claim data-shop-0 ties shop-0 to kubernetes.io\/hostname=node-\d .*no such node/,
+    follow: [says("loses the data"), run("kubectl delete")],
+  },
+  {
+    name: "a volume in a lost zone",
+    options: { ...GKE, nodes: 3 },
+    breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
+    object: SET,
+    cause: /^claim data-shop-0 ties shop-0 to \S+zone=/,
+    follow: [says("loses the data"), run("kubectl delete")],
+  },
+  ...(["gke", "eks", "aks"] as const).map((environment) => ({
+    name: `a volume in a lost zone of ${environment}, by adding a node there`,
+    options: { environment, nodes: 3 },
+    breakWith: [apply(environment === "eks" ? setOfClass("gp2") : statefulSet(MOUNT)), removeNode, advance(90)],
+    object: SET,
+    cause: /zone=.*no such node/,
+    follow: [run("mockube node add --zone"), advance(400)],
+  })),
+  {
+    name: "a volume on a cordoned node",
+    options: { nodes: 2 },
+    breakWith: [apply(statefulSet(MOUNT)), cordonNode, remove("pod/shop-0")],
+    object: SET,
+    cause: /node node-\d is cordoned/,
+    follow: [run("kubectl uncordon")],
+  },
+  {
+    name: "Multi-Attach, by a forced detach",
+    options: GKE,
+    breakWith: forceDeletion,
+    object: SET,
+    cause: /data-shop-0 is still attached to node \S+ \(Multi-Attach\)/,
+    follow: [says("can corrupt data"), run("kubectl taint")],
+  },
+  {
+    name: "Multi-Attach, by starting the node",
+    options: GKE,
+    breakWith: forceDeletion,
+    object: SET,
+    cause: /Multi-Attach/,
+    follow: [run("mockube node start")],
+  },
+  {
+    name: "Multi-Attach after the node was deleted",
+    options: { ...GKE, pace: "real" },
+    breakWith: [apply(statefulSet(MOUNT)), advance(20), removeNode, advance(10)],
+    object: SET,
+    cause: /is still attached to node \S+, which was deleted/,
+    follow: [says("can corrupt data"), run("kubectl delete volumeattachment")],
+  },
+  {
+    name: "Multi-Attach in a rolling update",
+    options: GKE,
+    breakWith: [
+      apply(claim(), deployment(MOUNT, USES_CLAIM)),
+      cordonNode,
+      apply(deployment({ ...MOUNT, image: "nginx:1.27" }, USES_CLAIM)),
+    ],
+    object: "deployment/shop",
+    cause: /Multi-Attach\), where shop-\S+ uses it/,
+    follow: [run("kubectl patch")],
+  },
+  {
+    name: "an offline resize",
+    options: GKE,
+    breakWith: [
+      apply(statefulSet(MOUNT)),
+      patch(SET, { spec: { replicas: 0 } }),
+      patch("pvc/data-shop-0", { spec: { resources: { requests: { storage: "5Gi" } } } }),
+    ],
+    object: "pvc/data-shop-0",
+    code: null,
+    cause: /grows only while a pod mounts it/,
+    follow: [says("scaling its workload up"), patch(SET, { spec: { replicas: 1 } })],
+  },
+  {
+    name: "a restored claim that is Lost",
+    breakWith: [apply(DISK, DISK_CLAIM), remove("pvc/data"), apply(RESTORED_CLAIM)],
+    object: "pvc/data",
+    code: "UnboundClaim",
+    cause: /^the claimRef of volume disk has the UID of a deleted claim/,
+    follow: [run("kubectl patch")],
+  },
+  {
+    name: "a Lost claim, by restoring its volume",
+    breakWith: [apply(RESTORED_CLAIM), apply(pod("shop", MOUNT, USES_CLAIM))],
+    object: "pod/shop",
+    cause: /^volume disk of claim data does not exist/,
+    follow: [says("create PersistentVolume disk again"), apply(DISK)],
+  },
+  {
+    name: "a Lost claim, by starting empty",
+    breakWith: [apply(statefulSet(MOUNT)), destroyVolume],
+    object: "pvc/data-shop-0",
+    code: "UnboundClaim",
+    cause: /does not exist any more/,
+    follow: [says("loses the data"), run("kubectl delete")],
+  },
+  {
+    name: "a Released volume",
+    breakWith: [apply(DISK, DISK_CLAIM), remove("pvc/data"), apply(DISK_CLAIM)],
+    object: "pvc/data",
+    code: "UnboundClaim",
+    cause: /^volume disk is not available again/,
+    follow: [run("kubectl patch")],
+  },
+  {
+    name: "no default StorageClass",
+    options: { environment: "eks" },
+    breakWith: [apply(statefulSet(MOUNT))],
+    object: SET,
+    cause: /^claim data-shop-0 is not bound/,
+    follow: [run("kubectl annotate")],
+  },
+  {
+    name: "an unknown class in a claim template",
+    breakWith: [apply(setOfClass("fast"))],
+    object: SET,
+    cause: /"fast" not found/,
+    follow: [
+      says("delete statefulset shop and its pending claims, and create it again with one of: standard"),
+      remove(SET),
+      remove("pvc/data-shop-0"),
+      apply(setOfClass("standard")),
+    ],
+  },
+  {
+    name: "a missing claim",
+    breakWith: [apply(pod("shop", MOUNT, USES_CLAIM))],
+    object: "pod/shop",
+    cause: /"data" not found/,
+    follow: [says("create PersistentVolumeClaim data"), apply(claim())],
+  },
+  {
+    name: "a pod that bypasses the scheduler",
+    breakWith: [apply(claim(), pod("shop", MOUNT, { ...USES_CLAIM, nodeName: "node-0" }))],
+    object: "pod/shop",
+    cause: /bypasses the scheduler/,
+    follow: [
+      says("nodeSelector instead of nodeName"),
+      remove("pod/shop"),
+      apply(pod("shop", MOUNT, { ...USES_CLAIM, nodeSelector: { "kubernetes.io/hostname": "node-0" } })),
+    ],
+  },
+];
+
+describe.skipIf(!canFollowAdvice)("following the advice for volumes", () => {
+  it.each(FAILURES)("recovers from $name", followAdvice);
+});

@@ -1,0 +1,311 @@
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { type Cluster, startCluster } from "../../cluster/index.js";
+import {
+  claim,
+  deployment,
+  job,
+  jobSpec,
+  type Manifest,
+  manifest,
+  OPTIONS,
+  pod,
+  problems,
+  script,
+  secretVariable,
+  service,
+  statefulSet,
+} from "./support.js";
+
+let base: Cluster;
+beforeAll(async () => {
+  base = await startCluster(OPTIONS);
+});
+afterAll(() => base.stop());
+
+async function forkWith(objects: Manifest[]): Promise<Cluster> {
+  const cluster = await base.fork();
+  onTestFinished(() => cluster.stop());
+  await cluster.apply(objects);
+  return cluster;
+}
+
+const ports = [{ name: "http", containerPort: 80 }];
+const MAIN = "spec.template.spec.containers[main]";
+const HEADLESS = service({}, { clusterIP: "None" });
+const headlessWith = (port: object) =>
+  service(
+    {},
+    {
+      clusterIP: "None",
+      ports: [
+        { name: "a", port: 80 },
+        { name: "b", ...port },
+      ],
+    },
+  );
+const budget = (spec: object, name = "shop") =>
+  manifest("policy/v1", "PodDisruptionBudget", name, { spec: { selector: { matchLabels: { app: "shop" } }, ...spec } });
+
+describe("the rules of `mockube check`", () => {
+  it.each<[string, Manifest[], string, string]>([
+    [
+      "a missing ConfigMap",
+      [
+        deployment(
+          {},
+          {
+            volumes: [{ name: "v", configMap: { name: "gone" } }],
+            containers: [{ name: "main", image: "nginx", volumeMounts: [{ name: "v", mountPath: "/v" }] }],
+          },
+          3,
+        ),
+      ],
+      "error NotReady spec.template.spec.volumes[v].configMap",
+      "create ConfigMap gone",
+    ],
+    [
+      "a missing key",
+      [manifest("v1", "Secret", "db", { stringData: { password: "x" } }), deployment(secretVariable("db", "pass"))],
+      `error NotReady ${MAIN}.env[TOKEN].valueFrom.secretKeyRef`,
+      "use one of: password",
+    ],
+    ["an unpublished tag", [deployment({ image: "nginx:99.99" })], `error NotReady ${MAIN}.image`, "set image"],
+    [
+      "an unschedulable pod",
+      [pod("shop", {}, { nodeSelector: { disk: "ssd" } })],
+      "error NotReady spec.nodeSelector",
+      "label a node",
+    ],
+    [
+      "a failing readiness probe",
+      [deployment({ ...script("sleep 9999"), readinessProbe: { exec: { command: ["false"] } } })],
+      `error NotReady ${MAIN}.readinessProbe`,
+      "correct the probe",
+    ],
+    [
+      "a command that cannot start",
+      [job("shop", { image: "busybox", command: ["slep"] })],
+      `error Failed ${MAIN}.command`,
+      "set the command",
+    ],
+    ["a failed Job", [job("shop", script("exit 3"))], `error Failed ${MAIN}`, "exit code 3"],
+    [
+      "a claim of an unknown class",
+      [claim({ storageClassName: "fast" })],
+      "error UnboundClaim spec.storageClassName",
+      "one of: standard",
+    ],
+    [
+      "an unknown targetPort name",
+      [deployment({ ports }), service({ targetPort: "web" })],
+      "error UnknownTargetPort spec.ports[0].targetPort",
+      "80 (http)",
+    ],
+    [
+      "a targetPort name of another protocol",
+      [deployment({ ports }), service({ targetPort: "http", protocol: "UDP" })],
+      "error UnknownTargetPort spec.ports[0].targetPort",
+      "80 (http)",
+    ],
+    [
+      "a misspelt targetPort name of a headless Service that has a working port",
+      [deployment({ ports }), headlessWith({ port: 81, targetPort: "htttp" })],
+      "warning UnknownTargetPort spec.ports[b].targetPort",
+      "80 (http)",
+    ],
+    [
+      "a headless Service's port that the pod declares under another name",
+      [
+        deployment({ ports: [...ports, { name: "gossip", containerPort: 81 }] }),
+        headlessWith({ port: 81, targetPort: "peer" }),
+      ],
+      "warning UnknownTargetPort spec.ports[b].targetPort",
+      "81 (gossip)",
+    ],
+    [
+      "an undeclared targetPort number",
+      [deployment({ ports }), service({ name: "web", targetPort: 8080 })],
+      "warning UndeclaredTargetPort spec.ports[web].targetPort",
+      "80 (http)",
+    ],
+    [
+      "an undeclared probe port",
+      [deployment({ ports, livenessProbe: { tcpSocket: { port: 81 } } })],
+      `warning UndeclaredProbePort ${MAIN}.livenessProbe.tcpSocket.port`,
+      "80 (http)",
+    ],
+    [
+      "a misspelt selector",
+      [deployment(), service({}, { selector: { app: "shp" } })],
+      "warning MisspeltSelector spec.selector",
+      "app=shop",
+    ],
+    [
+      "a wrong serviceName",
+      [statefulSet(), { ...HEADLESS, metadata: { name: "peers" } }],
+      "warning NoPodDNSNames spec.serviceName",
+      "peers",
+    ],
+    [
+      "a governing Service for other pods",
+      [statefulSet(), service({}, { selector: { tier: "db" } })],
+      "warning NoPodDNSNames spec.serviceName",
+      "selector",
+    ],
+    [
+      "a budget that rounds up to all pods",
+      [deployment({}, {}, 2), budget({ minAvailable: "51%" })],
+      "warning BudgetBlocksDrain spec.minAvailable",
+      "more replicas",
+    ],
+    [
+      "a budget without unavailable pods",
+      [deployment(), budget({ maxUnavailable: "0%" })],
+      "warning BudgetBlocksDrain spec.maxUnavailable",
+      "1 or more",
+    ],
+  ])("report %s once, and so does why", async (_, objects, summary, fix) => {
+    const cluster = await forkWith(objects);
+    const found = await problems(cluster);
+    expect(found.map(({ severity, code, field }) => `${severity} ${code} ${field}`)).toEqual([summary]);
+    const [finding] = found;
+    expect(finding.fix).toContain(fix);
+    const { findings, text } = await cluster.why(`${finding.object.kind}/${finding.object.name}`);
+    expect(findings).toContainEqual(finding);
+    for (const sentence of finding.message.split(". ")) expect(text).toContain(sentence);
+    expect(text).toContain(finding.fix);
+  });
+
+  it.each<[string, Manifest[]]>([
+    [
+      "a StatefulSet with its Service and a budget",
+      [statefulSet({ ports }), HEADLESS, budget({ maxUnavailable: "1%" })],
+    ],
+    [
+      "a headless Service's port that the pod does not have under any name",
+      [deployment({ ports }), headlessWith({ port: 81, targetPort: "peer" })],
+    ],
+    ["a governing Service with a cluster IP", [statefulSet(), service()]],
+    [
+      "any port number of a pod that declares none",
+      [deployment({ readinessProbe: { httpGet: { port: 81 } } }), service({ targetPort: 82 })],
+    ],
+    [
+      "the port of a sidecar",
+      [
+        deployment(
+          {},
+          { initContainers: [{ name: "proxy", image: "example.com/proxy", restartPolicy: "Always", ports }] },
+        ),
+        service({ targetPort: "http" }),
+      ],
+    ],
+    [
+      "a Service for the pods of an operator",
+      [deployment(), service({ targetPort: "web" }, { selector: { app: "prometheus" } })],
+    ],
+    ["a workload without replicas", [deployment({}, {}, 0), service(), budget({ minAvailable: 1 })]],
+    ["a StatefulSet with neither replicas nor a Service", [{ ...deployment({}, {}, 0), kind: "StatefulSet" }]],
+    ["a claim that waits for its first consumer", [claim()]],
+    [
+      "a completed pod and a Job that takes a while",
+      [pod("once", script("true"), { restartPolicy: "Never" }), job("slow", script("sleep 10"))],
+    ],
+    ["a suspended Job", [manifest("batch/v1", "Job", "later", { spec: { ...jobSpec(), suspend: true } })]],
+  ])("accept %s", async (_, objects) => {
+    expect(await problems(await forkWith(objects))).toEqual([]);
+  });
+
+  it("report each of two PodDisruptionBudgets that select the same pods", async () => {
+    const cluster = await forkWith([
+      deployment(),
+      budget({ maxUnavailable: 1 }, "a"),
+      budget({ maxUnavailable: 1 }, "b"),
+    ]);
+    expect((await problems(cluster)).map(({ field }) => field)).toEqual(["spec.selector", "spec.selector"]);
+  });
+
+  it("report an undeclared port once, however many probes use it", async () => {
+    const probe = { tcpSocket: { port: 81 } };
+    const cluster = await forkWith([deployment({ ports, readinessProbe: probe, livenessProbe: probe })]);
+    expect(await problems(cluster)).toMatchObject([
+      { code: "UndeclaredProbePort", message: expect.stringContaining("readinessProbe/livenessProbe") },
+    ]);
+  });
+
+  it("do not blame a budget for a stuck rollout", async () => {
+    const cluster = await forkWith([statefulSet({ image: "nginx:99.99" }), HEADLESS, budget({ minAvailable: 2 })]);
+    await cluster.scale("sts/shop", 3);
+    expect((await problems(cluster)).map(({ code }) => code)).toEqual(["NotReady"]);
+  });
+});
+
+describe("the data directory rule", () => {
+  const pgdata = (value: string) => ({ env: [{ name: "PGDATA", value }] });
+  const settings = manifest("v1", "ConfigMap", "settings", {
+    data: { PGDATA: "/pg/data", "mongod.conf": "storage:\n  # dbPath: /old\n  dbPath: /mongo\n" },
+  });
+
+  it.each<[string, string, string, object, string | undefined]>([
+    [
+      "warns if the image's VOLUME covers the claim",
+      "postgres:16",
+      "/var/lib/postgresql",
+      {},
+      "/var/lib/postgresql/data",
+    ],
+    ["accepts a mount path with a trailing slash", "postgres:16", "/var/lib/postgresql/data/", {}, undefined],
+    [
+      "accepts a PGDATA inside the claim",
+      "postgres:16",
+      "/var/lib/postgresql",
+      pgdata("/var/lib/postgresql/pgdata"),
+      undefined,
+    ],
+    ["warns if PGDATA is outside the claim", "postgres:16", "/var/lib/postgresql/data", pgdata("/pg"), "/pg"],
+    ["accepts a PGDATA that it cannot expand", "postgres:16", "/pg", pgdata("$(ROOT)/data"), undefined],
+    [
+      "reads PGDATA from a ConfigMap",
+      "postgres:16",
+      "/pg",
+      { envFrom: [{ configMapRef: { name: "settings" } }] },
+      undefined,
+    ],
+    [
+      "ignores a container that runs only a client",
+      "postgres:16",
+      "/backup",
+      { command: ["sh", "-c", "pg_dump -U postgres shop"] },
+      undefined,
+    ],
+    ["accepts the layout of PostgreSQL 18", "postgres:18", "/var/lib/postgresql", {}, undefined],
+    [
+      "warns if the latest PostgreSQL uses the old mount path",
+      "postgres",
+      "/var/lib/postgresql/data",
+      {},
+      "/var/lib/postgresql",
+    ],
+    ["recognizes an image on a mirror", "mirror.example.com/library/mysql:8", "/data", {}, "/var/lib/mysql"],
+    ["honours --datadir", "mariadb:11", "/data", { args: ["--datadir=/data/db"] }, undefined],
+    ["reads dbPath from MongoDB's configuration file", "mongo:7", "/mongo", {}, undefined],
+    [
+      "recognizes a server that a shell starts",
+      "redis:7",
+      "/var/lib/redis",
+      { command: ["sh", "-c", "exec redis-server"] },
+      "/data",
+    ],
+    ["ignores an unofficial image", "example.com/postgres:16", "/data", {}, undefined],
+  ])("%s", async (_, image, mountPath, rest, suggested) => {
+    const container = { image, volumeMounts: [{ name: "data", mountPath }], ...rest };
+    const spec = {
+      volumes: [{ name: "settings", configMap: { name: "settings" } }],
+      schedulingGates: [{ name: "example.com/hold" }],
+    };
+    const { findings = [] } = await (await forkWith([settings, statefulSet(container, spec)])).why("sts/shop");
+    expect(findings.find(({ code }) => code === "DataNotOnClaim")?.fix).toBe(
+      suggested && `mount the volume data at ${suggested}`,
+    );
+  });
+});

@@ -1,0 +1,70 @@
+import { onTestFinished } from "vitest";
+import { type Cluster, type ClusterOptions, type Finding, startCluster } from "../../cluster/index.js";
+import type { CheckReport } from "../../diagnosis/check.js";
+import { HttpClient } from "../support/http.js";
+
+export const OPTIONS: ClusterOptions = { nodes: 1, environment: "kind", clock: "manual", dnsPort: false };
+
+export async function start(options: ClusterOptions = {}): Promise<Cluster> {
+  const cluster = await startCluster({ ...OPTIONS, ...options });
+  onTestFinished(() => cluster.stop());
+  return cluster;
+}
+
+export async function check(cluster: Cluster, query = "within=20s"): Promise<CheckReport> {
+  const api = new HttpClient(cluster.url, cluster);
+  const { body } = await api.request("POST", `/mockube/check?${query}`).finally(() => api.close());
+  if (body.kind !== "CheckReport") throw new Error(body.message);
+  return body;
+}
+
+/** The errors and warnings. */
+export const problems = async (cluster: Cluster, query?: string): Promise<Finding[]> =>
+  (await check(cluster, query)).findings.filter(({ severity }) => severity !== "note");
+
+export const manifest = (apiVersion: string, kind: string, name: string, rest: object = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name },
+  ...rest,
+});
+export type Manifest = ReturnType<typeof manifest>;
+
+const podSpec = (container: object, spec: object) => ({
+  containers: [{ name: "main", image: "example.com/shop:1", ...container }],
+  ...spec,
+});
+const labels = { app: "shop" };
+const selectorAndTemplate = (container: object, spec: object) => ({
+  selector: { matchLabels: labels },
+  template: { metadata: { labels }, spec: podSpec(container, spec) },
+});
+const CLAIM_SPEC = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+
+export const pod = (name: string, container: object = {}, spec: object = {}) =>
+  manifest("v1", "Pod", name, { spec: podSpec(container, spec) });
+export const deployment = (container: object = {}, spec: object = {}, replicas = 1) =>
+  manifest("apps/v1", "Deployment", "shop", { spec: { replicas, ...selectorAndTemplate(container, spec) } });
+export const statefulSet = (container: object = {}, spec: object = {}) =>
+  manifest("apps/v1", "StatefulSet", "shop", {
+    spec: {
+      serviceName: "shop",
+      ...selectorAndTemplate({ volumeMounts: [{ name: "data", mountPath: "/data" }], ...container }, spec),
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: CLAIM_SPEC }],
+    },
+  });
+export const jobSpec = (container: object = {}, spec: object = {}) => ({
+  backoffLimit: 0,
+  template: { spec: podSpec(container, { restartPolicy: "Never", ...spec }) },
+});
+export const job = (name: string, container?: object, spec?: object) =>
+  manifest("batch/v1", "Job", name, { spec: jobSpec(container, spec) });
+export const service = (port: object = {}, spec: object = {}) =>
+  manifest("v1", "Service", "shop", { spec: { selector: labels, ports: [{ port: 80, ...port }], ...spec } });
+export const claim = (spec: object = {}) =>
+  manifest("v1", "PersistentVolumeClaim", "data", { spec: { ...CLAIM_SPEC, ...spec } });
+
+export const script = (text: string) => ({ image: "busybox", command: ["sh", "-c", text] });
+export const secretVariable = (name: string, key: string, optional = false) => ({
+  env: [{ name: "TOKEN", valueFrom: { secretKeyRef: { name, key, optional } } }],
+});
