@@ -1,0 +1,190 @@
+/** The Korean translations for workloads and other kinds. */
+export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
+  // StatefulSets
+  "is not created": "생성되지 않았습니다",
+  "is not deleted": "삭제되지 않았습니다",
+  "does not get its claims": "클레임을 받지 못했습니다",
+  "is not corrected": "바로잡히지 않았습니다",
+  "is not given its claims": "클레임의 소유자로 설정되지 않았습니다",
+  "is not updated": "업데이트되지 않았습니다",
+  "is only partly updated": "일부만 업데이트되었습니다",
+  "is not deleted despite the scale-down": "스케일 다운했지만 삭제되지 않았습니다",
+  "is not down to {0} pods": "파드가 아직 {0}개로 줄지 않았습니다",
+  "{0} does not exist": "{0}이(가) 없습니다",
+  "{0} is created, and Ready": "{0}이(가) 생성되고 준비되면",
+  "{0} is being deleted": "{0}이(가) 삭제되는 중입니다",
+  "{0} is gone": "{0}이(가) 없어지면",
+  "{0} has ended ({1})": "{0}이(가) 끝났습니다 ({1})",
+  "{0} is created again, and Ready": "{0}이(가) 다시 생성되고 준비되면",
+  "{0} is not Ready": "{0}이(가) 준비되지 않았습니다",
+  "{0} is Ready": "{0}이(가) 준비되면",
+  "{0} has not been Ready for minReadySeconds ({1}) yet":
+    "{0}이(가) 준비된 지 아직 minReadySeconds({1}초)가 지나지 않았습니다",
+  "{0} has been Ready for {1} s": "{0}이(가) {1}초 동안 준비 상태이면",
+  "RollingUpdate goes from the highest ordinal down, one pod at a time":
+    "RollingUpdate는 번호가 큰 파드부터 하나씩 진행함",
+  "it is not Ready, and no pod is updated before all are Ready":
+    "이 파드가 준비되지 않았고, 모든 파드가 준비되기 전에는 업데이트하지 않습니다",
+  "you delete it (kubectl delete pod {0}): it is recreated from the current template":
+    "파드를 삭제하면 (kubectl delete pod {0}) 현재 템플릿으로 다시 생성되어",
+  "{0} {1} at an old revision": "{0}이(가) 이전 리비전입니다",
+  "it is at an old revision": "이전 리비전입니다",
+  "they are deleted by hand": "직접 삭제하면",
+  "you delete it": "직접 삭제하면",
+  "the budget of {0} is used up with {1} of {2} pods unavailable: {3}":
+    "파드 {2}개 중 {1}개를 사용할 수 없어 한도 {0}개에 도달했습니다: {3}",
+  "{0} of {1} pods are available, or you raise maxUnavailable":
+    "파드 {1}개 중 {0}개가 사용 가능해지거나 maxUnavailable 값을 높이면",
+  "the partition is lowered": "partition 값을 낮추면",
+  "a claim of the earlier {0} still exists, and is deleted first":
+    "이전 {0}의 클레임이 아직 있고, 그것이 먼저 삭제됩니다",
+  "the claim is gone": "클레임이 없어지면",
+  "the pod with that name, which the StatefulSet does not own, is gone":
+    "스테이트풀셋의 것이 아닌 같은 이름의 파드가 없어지면",
+  "{0}, and {1} comes first": "{0}. {1}이(가) 먼저입니다",
+
+  // other workloads
+  "has {0} of {1} pods": "파드 {1}개 중 {0}개가 있습니다",
+  "has {0} of {1} pods available": "파드 {1}개 중 {0}개가 사용 가능합니다",
+  "has {0} of {1} pods available{2}": "파드 {1}개 중 {0}개가 사용 가능합니다{2}",
+  "has {0} of {1} pods updated{2}": "파드 {1}개 중 {0}개가 업데이트되었습니다{2}",
+  "has no pods": "파드가 없습니다",
+  "is not rolled out": "롤아웃되지 않았습니다",
+  "is not rolled out{0}": "롤아웃되지 않았습니다{0}",
+  ", and has made no progress for progressDeadlineSeconds ({0})":
+    " (progressDeadlineSeconds {0}초 동안 진전이 없었습니다)",
+  "quota {0} has room for it": "쿼터 {0}에 여유가 생기면",
+  "the API accepts it": "API가 받아들이면",
+  "{0} {1} not Ready": "{0}이(가) 준비되지 않았습니다",
+  "it is Ready": "준비되면",
+  "they are Ready": "모두 준비되면",
+  "{0} {1} not been Ready for minReadySeconds ({2}) yet":
+    "{0}이(가) 준비된 지 아직 minReadySeconds({2}초)가 지나지 않았습니다",
+  "that time has passed": "그 시간이 지나면",
+  "{0} {1} not finished": "{0}이(가) 끝나지 않았습니다",
+  "it is paused with {0} of {1} pods updated": "파드 {1}개 중 {0}개를 업데이트하고 일시 중지되었습니다",
+  "it is resumed: kubectl rollout resume deployment/{0}": "재개하면 (kubectl rollout resume deployment/{0})",
+  "pods of {0} still exist": "{0}의 파드가 아직 있습니다",
+  "{0} pods are available, at least {1} must be, and there may be at most {2}":
+    "파드 {0}개가 사용 가능하고, 적어도 {1}개는 사용 가능해야 하며, 모두 {2}개까지만 있을 수 있습니다",
+  "more of its pods are available": "사용 가능한 파드가 늘어나면",
+  "not all pods of {0} are available": "{0}의 파드가 모두 사용 가능하지는 않습니다",
+  "its pods are available": "파드가 사용 가능하면",
+  "a node has the labels that its pods require, and they tolerate its taints":
+    "파드가 요구하는 레이블이 노드에 있고, 그 노드의 테인트에 대한 톨러레이션이 파드에 있으면",
+  "its pods cannot run on any node": "파드를 실행할 수 있는 노드가 없습니다",
+  "{0} of its {1} pods {2} at an old revision": "파드 {1}개 중 {0}개가 이전 리비전입니다",
+  "you delete those pods": "그 파드를 직접 삭제하면",
+  "starts no jobs": "잡을 시작하지 않습니다",
+  "it is suspended": "일시 중단되었습니다",
+  "spec.suspend is false": "spec.suspend가 false이면",
+  "its schedule is fixed": "스케줄을 고치면",
+  "has a running job": "실행 중인 잡이 있습니다",
+  "the job finishes": "잡이 끝나면",
+  "its schedule matches no future time": "스케줄에 앞으로 올 시각이 없습니다",
+  "you start one: {0}": "잡을 직접 시작하면 ({0})",
+  "it is not time for its next job yet": "아직 다음 잡의 시각이 아닙니다",
+  "has no running job": "실행 중인 잡이 없습니다",
+  "the next job is due, or you start one: {0}": "시각이 되거나, 잡을 직접 시작하면 ({0})",
+  "has failed": "실패했습니다",
+  "is not complete": "완료되지 않았습니다",
+  "has {0} of {1} completions": "완료 {1}회 중 {0}회를 마쳤습니다",
+  "{0} of its pods {1} failed": "파드 {0}개가 실패했습니다",
+  "the next pod succeeds": "다음 파드가 성공하면",
+  "it succeeds": "성공하면",
+  "they succeed": "모두 성공하면",
+  "does not scale": "스케일하지 않습니다",
+  "its controller has not looked at it yet": "컨트롤러가 아직 확인하지 않았습니다",
+  "it does so every 15 s": "15초마다 확인함",
+  "it has": "확인하면",
+  "{0} exists and can be scaled": "{0}이(가) 있고 스케일할 수 있으면",
+  "{0} has 0 replicas": "{0}의 레플리카가 0개입니다",
+  "{0} is scaled to 1 or more": "{0}을(를) 1개 이상으로 스케일하면",
+  "its spec is fixed": "spec을 고치면",
+  "the containers of {0} have resource requests": "{0}의 컨테이너에 리소스 요청을 쓰면",
+  "metrics are available for the pods of {0}": "{0}의 파드에 대한 메트릭이 있으면",
+  "nothing in this cluster serves metrics, so it only keeps {0} between {1} and {2} replicas":
+    "이 클러스터에는 메트릭을 제공하는 것이 없어서, {0}의 레플리카를 {1}개에서 {2}개 사이로 유지하기만 합니다",
+  "its metrics are served; until then scale by hand: kubectl scale {0}/{1} -n {2} --replicas={3}":
+    "직접 스케일하거나 (kubectl scale {0}/{1} -n {2} --replicas={3}) 메트릭이 제공되면",
+  "allows no evictions": "축출을 허용하지 않습니다",
+  "its pods belong to a scalable controller, or it specifies an absolute number of pods":
+    "파드가 스케일할 수 있는 컨트롤러에 속하거나, 파드의 개수를 요구하면",
+  "no pod matches its selector": "셀렉터와 일치하는 파드가 없습니다",
+  "a matching pod is created": "셀렉터와 일치하는 파드를 만들면",
+  "{0} of its {1} pods {2} healthy, and {3} must be": "파드 {1}개 중 {0}개가 정상이고, {3}개는 정상이어야 합니다",
+  "more of its pods are Ready": "준비된 파드가 늘어나면",
+  "there are more pods, or the budget requires fewer": "파드가 늘어나거나, 요구하는 개수를 줄이면",
+
+  // what is deleted, or not served
+  "{0}{1} {2}": "{0}{1}이(가) {2}",
+  "it is gone": "없어지면",
+  "they are gone": "모두 없어지면",
+  "is still in it": "아직 안에 있습니다",
+  "are still in it": "아직 안에 있습니다",
+  "a namespace's contents are deleted first": "네임스페이스 안의 것을 먼저 삭제함",
+  "they can be deleted; it is retried with backoff": "점점 긴 간격으로 다시 시도하며, 안의 것을 삭제할 수 있으면",
+  "still exists": "아직 있습니다",
+  "still exist": "아직 있습니다",
+  "the objects of a definition are deleted first": "데피니션의 오브젝트를 먼저 삭제함",
+  "{0}{1} {2} on it and still {3}": "종속된 {0}{1}이(가) 아직 있습니다",
+  "its dependents are being orphaned": "종속된 오브젝트를 고아로 만드는 중입니다",
+  "they have no owner any more": "모두 소유자가 없어지면",
+  "it has the finalizer {0}": "파이널라이저 {0}이(가) 있습니다",
+  "its controller removes the finalizer, or you do: {0}": "컨트롤러가 파이널라이저를 제거하거나, 직접 제거하면 ({0})",
+  "is not served": "제공되지 않습니다",
+  "is not served under its new names": "새 이름으로는 제공되지 않습니다",
+  "the other definition is gone, or one of them gets another name":
+    "다른 데피니션이 없어지거나, 둘 중 하나의 이름을 바꾸면",
+
+  // certificates
+  "has no certificate": "인증서가 없습니다",
+  "it is {0}": "{0} 상태입니다",
+  "it is deleted, and a new request is made": "삭제하고 새로 요청하면",
+  "nobody has approved it yet": "아직 승인되지 않았습니다",
+  "you approve it: kubectl certificate approve {0}": "승인하면 (kubectl certificate approve {0})",
+  "signer {0} has not signed it": "서명자 {0}이(가) 서명하지 않았습니다",
+  "a client writes the certificate into its status": "클라이언트가 인증서를 status에 쓰면",
+
+  // fixes for workloads
+  "resume it: {0}": "재개하세요: {0}",
+  "resume the rollout: {0}": "롤아웃을 재개하세요: {0}",
+  "correct spec.schedule": "spec.schedule을 고치세요",
+  "delete the old pods, one at a time": "이전 파드를 하나씩 삭제하세요",
+  "raise activeDeadlineSeconds, or make the pods finish sooner":
+    "activeDeadlineSeconds를 늘리거나 파드가 더 빨리 끝나게 하세요",
+  "correct what makes its pods fail (restartPolicy Never keeps their logs)":
+    "파드가 실패하는 원인을 고치세요 (restartPolicy가 Never이면 로그가 남습니다)",
+  "request less, or raise the quota: {0}": "요청을 줄이거나 쿼터를 늘리세요: {0}",
+  "correct serviceAccountName, or create the account: {0}":
+    "serviceAccountName을 고치거나 서비스어카운트를 만드세요: {0}",
+  "start the webhook's server, or delete its configuration": "웹훅 서버를 시작하거나 웹훅 구성을 삭제하세요",
+  "create the missing object, or correct its name in the template":
+    "없는 오브젝트를 만들거나 템플릿에서 이름을 고치세요",
+  "change the template or the policy that the API server's message names":
+    "API 서버의 메시지에 따라 템플릿이나 정책을 고치세요",
+  "delete the pod, so that it is recreated from the current template: {0}":
+    "현재 템플릿으로 다시 생성되도록 파드를 삭제하세요: {0}",
+  "lower the partition to update the other pods: {0}": "나머지 파드를 업데이트하려면 파티션을 낮추세요: {0}",
+  "delete the other pod of that name, which loses its data outside of claims: {0}":
+    "이름이 같은 다른 파드를 삭제하세요 (클레임 밖의 데이터는 사라집니다): {0}",
+  "delete the adopted pods, which keeps their claims; do it one at a time to stay available, or all at once: {0}":
+    "넘겨받은 파드를 삭제하세요 (클레임은 유지됩니다). 가용성을 지키려면 하나씩, 아니면 한꺼번에 삭제하세요: {0}",
+  "publish the names of unready pods: {0}": "준비되지 않은 파드의 이름도 게시하세요: {0}",
+  "run {0}, and create the StatefulSet again with podManagementPolicy: Parallel":
+    "{0} 명령을 실행하고, podManagementPolicy: Parallel로 스테이트풀셋을 다시 만드세요",
+
+  // fixes for other kinds
+  "delete it, and make a new request": "삭제하고 새로 요청하세요",
+  "approve it: {0}": "승인하세요: {0}",
+  "change the conflicting name in spec.names": "spec.names에서 충돌하는 이름을 바꾸세요",
+  "correct the selector, or create pods with these labels": "셀렉터를 고치거나 이 레이블을 가진 파드를 만드세요",
+  "add a selector, or create an EndpointSlice for it": "셀렉터를 추가하거나 엔드포인트슬라이스를 만드세요",
+  "set an address yourself: {0}": "주소를 직접 지정하세요: {0}",
+  "run mockube up with --publish-ingress PORT": "mockube up을 --publish-ingress PORT와 함께 실행하세요",
+  "run the controller of that finalizer, or skip its cleanup: {0}":
+    "그 파이널라이저의 컨트롤러를 실행하거나 정리 작업을 건너뛰세요: {0}",
+  "allow this traffic with an {0} rule in a policy that selects {1}":
+    "{1}을(를) 선택하는 네트워크폴리시에 {0} 규칙을 추가해 이 트래픽을 허용하세요",
+  "set targetPort to a port that its pods listen on": "targetPort를 파드가 수신 대기하는 포트로 지정하세요",
+};
