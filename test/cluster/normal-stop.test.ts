@@ -57,3 +57,16 @@ it("keeps the warnings of components until they have stopped, and their errors a
   log.error({}, "bug");
   expect(entries).toEqual(["warn stopping", "debug cut off", "error bug"]);
 });
+
+it("stops a fork while a client keeps saving snapshots", async () => {
+  const cluster = await startCluster({ dnsPort: false, controllers: false });
+  const fork = await cluster.fork();
+  const api = new HttpClient(fork.url, fork);
+  const save = async (i: number) => (await api.request("POST", `/mockube/snapshots?name=s-${i}`)).code;
+  // Releasing these takes many turns of the event loop, in which the server still accepts requests.
+  for (let i = 0; i < 50; i++) await save(i);
+  const stopped = cluster.stop();
+  expect([400, "closed"]).toContain(await save(50).catch(() => "closed"));
+  await stopped;
+  api.close();
+});

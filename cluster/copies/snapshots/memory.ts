@@ -1,3 +1,4 @@
+import { assertRunning } from "../../calls/stopped.js";
 import type { ControlPlane } from "../../types.js";
 import { takeSnapshot } from "./take.js";
 import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
@@ -11,6 +12,8 @@ export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
   return {
     list: async () => [...snapshots.keys()],
     async put(summary) {
+      // The stop releases snapshots until none is left, so a client that kept saving would keep it from ending.
+      assertRunning(plane);
       snapshots.set(summary, takeSnapshot(plane));
     },
     // The caller's `release()` does nothing, so the snapshot can be restored again. Only `remove` and shutdown free it.
