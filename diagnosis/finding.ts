@@ -19,6 +19,8 @@ export interface Finding {
   readonly fix: string;
   /** The last log lines of the container that failed. Only `mockube check` sets it. */
   readonly log?: readonly string[];
+  /** The workload whose failure causes this one, such as the server of a client that cannot connect. */
+  readonly causedBy?: NamedObject;
 }
 
 /** The code of the notes about skipped commands. */
@@ -35,7 +37,7 @@ export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
 }
 
 export const translateFinding = (
-  { severity, code, object, field, message, fix }: RawFinding,
+  { severity, code, object, field, message, fix, causedBy }: RawFinding,
   translate: PhraseTranslator,
 ): Finding => ({
   severity,
@@ -44,6 +46,7 @@ export const translateFinding = (
   field,
   message: escapeControlCharacters(translate(message)),
   fix: escapeControlCharacters(translate(fix)),
+  ...(causedBy ? { causedBy } : {}),
 });
 
 export const formatObject = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()}/${name}`;

@@ -1,15 +1,25 @@
+import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import type { Phrase } from "../../client/component/phrase.js";
 import type { RawFinding } from "../finding.js";
 
 /** What the cluster's objects add to a component's reason for waiting. */
-export interface Advice extends Partial<Pick<RawFinding, "code" | "failedContainer">> {
+export interface Advice extends Partial<Pick<RawFinding, "code" | "failedContainer" | "causedBy">> {
   /** The root cause as a sentence. Omitted if the reason already states it. */
   readonly cause?: Phrase;
   /** An instruction, in the imperative. Omitted if the wait ends by itself. */
   readonly fix?: Phrase;
   /** The field to look at, relative to the pod spec. */
   readonly field?: string;
+}
+
+export interface InspectedContainer {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly status: ContainerStatus;
+  /** The container's path in the pod spec. */
+  readonly field: string;
 }
 
 export const objectRef = (kind: string, name = "", namespace?: string): NamedObject => ({ kind, namespace, name });

@@ -1,7 +1,7 @@
 /** Finds the cause and the fix for a scheduled pod that is not ready. */
 
 import { posix } from "node:path";
-import type { Container, ContainerStateTerminated, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Container, ContainerStateTerminated } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
@@ -20,8 +20,8 @@ import { formatList, formatObject } from "../finding.js";
 import { maskSecrets } from "../secret-masking.js";
 import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
-import { type Advice, objectRef } from "./advice.js";
-import { findPeerWait } from "./peers.js";
+import { type Advice, type InspectedContainer, objectRef } from "./advice.js";
+import { withNetworkFailure } from "./network.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 
 function adviseOnMissingKey({ kind, name, keys, field }: ConfigReference, config: ConfigObject): Advice | undefined {
@@ -69,14 +69,6 @@ function adviseOnMissingConfig(context: CheckContext, pod: Pod, field: string): 
     return stuck ? { field: advice.field, ...stuck } : advice;
   }
   return undefined;
-}
-
-interface InspectedContainer {
-  readonly pod: Pod;
-  readonly container: Container;
-  readonly status: ContainerStatus;
-  /** The container's path in the pod spec. */
-  readonly field: string;
 }
 
 export function findContainer(pod: Pod, name: string | undefined): InspectedContainer | undefined {
@@ -190,18 +182,6 @@ function adviseOnRunningContainer(informers: Informers, target: InspectedContain
   return { field, failedContainer, fix, ...adviseOnStuckRevision(informers, pod) };
 }
 
-/** Leads with a wait for a peer's DNS name if the container is in a loop. Otherwise, adds it as a possibility. */
-function withPeerWait(
-  informers: Informers,
-  { pod, container, status, field }: InspectedContainer,
-  advice: Advice,
-): Advice {
-  const wait = findPeerWait(informers, pod, container);
-  if (!wait || !advice.fix || adviseOnStuckRevision(informers, pod)) return advice;
-  if (status.state?.running && wait.hasLoop) return { ...advice, field, cause: wait.cause, fix: wait.fix };
-  return { ...advice, fix: say`${advice.fix}. If it fails to resolve ${wait.name}, ${wait.fix}` };
-}
-
 function adviseOnContainer(
   context: CheckContext,
   target: InspectedContainer,
@@ -222,12 +202,12 @@ function adviseOnContainer(
       field: `${field}.lifecycle.postStart`,
       ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
     };
-  if (running) return withPeerWait(informers, target, adviseOnRunningContainer(informers, target));
+  if (running) return withNetworkFailure(context, target, adviseOnRunningContainer(informers, target));
 
   const exit = terminated ?? status.lastState?.terminated;
   if (!exit || (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")) return {};
   if (exit.reason === "StartError" && exit.message) return adviseOnStartError(informers, target, exit.message);
-  return withPeerWait(informers, target, adviseOnExit(informers, target, exit));
+  return withNetworkFailure(context, target, adviseOnExit(informers, target, exit));
 }
 
 export function adviseOnFailedPod(context: CheckContext, pod: Pod): Advice {

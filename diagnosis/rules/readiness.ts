@@ -89,6 +89,7 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
       // A CronJob does not wait for its failed Job, so its reasons do not mention it.
       repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
       failedContainer: cause?.failedContainer,
+      causedBy: cause?.causedBy,
     },
   ];
 };

@@ -10,9 +10,11 @@ import { type Phrase, say } from "../../client/component/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, replicasOf } from "../../controllers/statefulset/identity.js";
+import type { CheckContext } from "../context.js";
 import { settingsOf, withoutComments } from "../settings.js";
 import { topWorkloadOf } from "../workloads.js";
-import { objectRef } from "./advice.js";
+import { type Advice, type InspectedContainer, objectRef } from "./advice.js";
+import { adviseOnStuckRevision } from "./spec-change.js";
 
 /** Limits the cost for each container. */
 const MAX_TEXT_LENGTH = 65_536;
@@ -80,7 +82,7 @@ interface PeerWait {
 }
 
 /** Finds a peer's name that the container refers to, and that cannot resolve before the pod is Ready. */
-export function findPeerWait(informers: Informers, pod: Pod, container: Container): PeerWait | undefined {
+function findPeerWait(informers: Informers, pod: Pod, container: Container): PeerWait | undefined {
   const { ref, object: set } = topWorkloadOf(informers, pod);
   if (!isKind(set, "StatefulSet", ref.kind)) return undefined;
   const service = informers.informer(SERVICES).get(ref.namespace ?? "", set.spec.serviceName ?? "");
@@ -108,4 +110,16 @@ export function findPeerWait(informers: Informers, pod: Pod, container: Containe
   if (!unready || !publish) return undefined;
   const cause = say`${waitsFor(unready)}, but service ${serviceRef.name} publishes only pods that are Ready`;
   return { name: unready, cause, fix: publish, hasLoop };
+}
+
+/** Leads with a wait for a peer's DNS name if the container is in a loop. Otherwise, adds it as a possibility. */
+export function withNetworkFailure(
+  { informers }: CheckContext,
+  { pod, container, status, field }: InspectedContainer,
+  advice: Advice,
+): Advice {
+  const wait = findPeerWait(informers, pod, container);
+  if (!wait || !advice.fix || adviseOnStuckRevision(informers, pod)) return advice;
+  if (status.state?.running && wait.hasLoop) return { ...advice, field, cause: wait.cause, fix: wait.fix };
+  return { ...advice, fix: say`${advice.fix}. If it fails to resolve ${wait.name}, ${wait.fix}` };
 }
