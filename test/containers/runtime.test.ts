@@ -42,8 +42,27 @@ describe("container runtime", () => {
     ]);
     expect(await sysctl(privileged, "-w", `${map}=7`)).toEqual([`${map} = 7\n`, 0]);
     expect((await execute(privileged, ["cat", "/proc/sys/vm/max_map_count"])).out).toBe("7\n");
+    expect(await sysctl(privileged, "-qw", `${map}=8`, "-w", `${map}=9`)).toEqual([
+      "sysctl: error: '-w' must be of the form name=value\n",
+      1,
+    ]);
     expect((await sysctl(plain, "-a"))[0]).toContain(`\n${map} = 1048576\n`);
   });
+  it.each(["debian:12", "example.com/tuner:1"])(
+    "accepts a second -w for sysctl in %s, which may have procps",
+    async (image) => {
+      const script = "apt-get install -y procps; sysctl -w vm.swappiness=1 -w fs.file-max=100000";
+      const command = ["sh", "-c", image.startsWith("debian") ? script : script.split("; ")[1]];
+      const { container, out, error } = cluster().start({
+        image: image.includes("/") ? image : `docker.io/library/${image}`,
+        command,
+        isPrivileged: true,
+        isExpectedToExit: true,
+      });
+      expect([await container.exited, error.text]).toEqual([0, expect.not.stringContaining("sysctl:")]);
+      expect(out.text).toContain("fs.file-max = 100000\n");
+    },
+  );
   it.each([
     ["runs a setuid program as its owner", {}, "Effective uid: 0\n"],
     ["ignores setuid with no_new_privs", { noNewPrivileges: true }, "Effective uid: 1000\n"],

@@ -3,6 +3,7 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
+import { isGnu } from "../users.js";
 
 const PARAMETERS_FOLDER = "/proc/sys";
 const DEFAULT_SETTINGS_FILE = "/etc/sysctl.conf";
@@ -51,13 +52,25 @@ function describeFailure(error: SystemError, name: string, value?: string): stri
   return `error ${value === undefined ? "reading" : "setting"} key '${name}': ${error.message}`;
 }
 
+/** Whether the real command is certainly busybox's, rather than that of the package procps. */
+function isBusybox({ files, trace }: Process): boolean {
+  const knowledge = trace?.supervisor.options.knowledge;
+  return !isGnu(files) && !knowledge?.isUnknownImage && !knowledge?.hasInstalledPackages;
+}
+
 export const sysctl: Program = async (process) => {
-  const options = readOptions(process.args, "p,system aneqw");
+  // busybox reads no options after the first setting.
+  const options = readOptions(process.args, `${isBusybox(process) ? "+" : ""}p,system aneqw`);
   const ignoresUnknownKeys = options.has("e");
   let code = 0;
   for (const request of listRequests(process, options)) {
     const [typedName, value] = request.split(/=(.*)/s, 2);
     const name = typedName.replaceAll("/", ".");
+    if (value === undefined && options.has("w")) {
+      await printError(process, `error: '${name}' must be of the form name=value`);
+      code = 1;
+      continue;
+    }
     try {
       await readOrWrite(process, options, name, value);
     } catch (error) {

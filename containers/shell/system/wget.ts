@@ -89,14 +89,21 @@ async function fetchResponse(
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
 
     const tls = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
+    let onResolved = (): void => {};
+    const resolved = new Promise<void>((resolve) => {
+      onResolved = resolve;
+    });
     const onAttempt = async (address: string): Promise<void> => {
+      onResolved();
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
       // Busybox prints this note once, even with `-q`.
       if (tls?.skipsVerification && !options.has("no-check-certificate") && redirectCount === 0)
         await printError(process, "note: TLS certificate validation not implemented");
     };
     const request = { ...buildRequest(process, options, url, authority), tls };
-    const pendingReply = withTimeout(process, timeoutMs, sendRequest(process, request, onAttempt));
+    const sent = sendRequest(process, request, onAttempt);
+    // The timeout does not cover the lookup of the name.
+    const pendingReply = Promise.race([resolved, sent]).then(() => withTimeout(process, timeoutMs, sent));
     const reply = await pendingReply.catch(async (error) => {
       if (error instanceof TlsError && !tls?.skipsVerification) await process.stderr.write(tlsErrorMessage(error));
       throw error instanceof NameResolutionError ? new CommandError(`bad address '${authority}'`) : error;

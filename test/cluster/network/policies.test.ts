@@ -73,7 +73,7 @@ describe("NetworkPolicy enforcement", () => {
     expect((await cluster.why("pod/web")).text).toBe("web is ready (Running)");
 
     // DNS queries go to kube-system, which no policy allows yet
-    expect(await fetchFromPod("web")).toEqual(late);
+    expect(await fetchFromPod("web")).toEqual({ ...late, stderr: "wget: bad address 'web'\n" });
     expect((await cluster.why("pod/client")).text).toMatch(
       /^client cannot reach coredns in namespace kube-system on port 53 \(UDP\): none of the policies deny and out allows/,
     );
