@@ -229,6 +229,8 @@ export interface ContainerConfig {
   /** Whether the command is background work, whose timers do not count as pending when the clock is advanced. */
   readonly isBackgroundWork?: boolean;
   readonly onSkipped?: OnSkipped;
+  /** Called with a list of the settings that a server has not applied. */
+  readonly onIgnored?: (names: string) => void;
   /**
    * Called when the command's result cannot be simulated, and an idle process replaces it to keep the container
    * running.
@@ -268,14 +270,19 @@ export interface ContainerCommand extends ProcessSession {
   kill(): void;
 }
 
+/** How a container's real servers may differ from the simulated ones, by what those have reported. */
+export interface ServerUnknowns {
+  mayListenOn(port: number): boolean;
+  readonly mayRespondDifferently: boolean;
+}
+
 export interface RunningContainer {
   /** Resolves to the exit code of the container's main process. */
   readonly exited: Promise<number>;
   readonly isOomKilled: boolean;
   /** Whether the container's command skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
-  /** Set if a server has ignored settings that would change its responses, or would also open more ports. */
-  readonly ignoredByServer?: "responses" | "ports" | undefined;
+  readonly servers?: ServerUnknowns;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs?: boolean;
   /** Resolves once all the container's processes are blocked or have exited. */

@@ -105,7 +105,7 @@ export function findMissingScripts(
   skip: SkippedCommand,
 ): MissingScript[] {
   const container = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].find((spec) => spec.name === name);
-  if (!container?.volumeMounts || skip.source === "opaque") return [];
+  if (!container?.volumeMounts || skip.source === "opaque" || skip.source === "settings") return [];
   const isPlaceholder = affectsCommand(skip) && skip.missing === undefined;
   const scripts = isPlaceholder
     ? commandsOf(container).map(([source, command = []]) => ({ source, path: scriptOf(command) }))

@@ -1,5 +1,6 @@
 /** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 import type { PodNames, Process, Program } from "../program.js";
+import { reportServer } from "../supervision/servers.js";
 import { acceptConnections } from "./listener.js";
 import { trapStopSignals } from "./signals.js";
 import { unsimulatedProgram } from "./simulated.js";
@@ -41,7 +42,8 @@ function listen(process: Process, { answer, accept, pages }: PodNames): () => vo
 }
 
 export const coredns: Program = async (process) => {
-  const corefile = readTextFile(process, findCorefilePath(process.args));
+  const path = findCorefilePath(process.args);
+  const corefile = readTextFile(process, path);
   const { serveNames } = process.machine.network;
   if (corefile === "" || !serveNames) return unsimulatedProgram(process);
 
@@ -65,6 +67,13 @@ export const coredns: Program = async (process) => {
     return 1;
   }
 
+  await reportServer(process, {
+    ignored: process.args.flatMap((word) => /^--?(?!conf\b)[a-z][\w.]*/.exec(word) ?? []),
+    opensPorts: /^--?(?:dns\.port|p)$/,
+    // DNS is served only on port 53, whichever ports the Corefile names.
+    unservedPorts: corefile.match(/(?<=:)\d+/g)?.map(Number) ?? [],
+    reads: [path],
+  });
   const close = listen(process, serverOrError);
   const waitForStopSignal = trapStopSignals(process);
   await process.stdout.write(".:53\nCoreDNS-1.15.0\n");

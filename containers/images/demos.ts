@@ -1,6 +1,7 @@
 /** Small HTTP servers from tutorials. Most respond with details that show which pod handled the request. */
 import { executable, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
+import { reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import { parseGoFlags } from "./go/flags.js";
@@ -86,7 +87,7 @@ const whoami: Program = async (process) => {
 };
 
 /** Source: github.com/kubernetes/ingress-nginx, images/echo. */
-const echoserver: Program = (process) =>
+const serveEcho: Program = (process) =>
   serveUntilStopped(process, 8080, (request, { env, machine }) => {
     const { method, path, target, query, version, remoteAddress, headers, body } = request;
     const podInfoLines = [
@@ -127,6 +128,9 @@ const echoserver: Program = (process) =>
     ];
     return { headers: { "Content-Type": "text/plain", Server: "nginx" }, body: lines.join("\n") };
   });
+
+const echoserver: Program = (process) =>
+  reportServer(process, { unservedPorts: [8443] }).then(() => serveEcho(process));
 
 /** Source: github.com/jocatalin/kubernetes-bootcamp. */
 const bootcamp =

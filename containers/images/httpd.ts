@@ -1,12 +1,20 @@
 import { SystemError } from "../errors.js";
 import { file, folder } from "../files/layer.js";
-import { notSimulatedMessage, warnOfIgnored } from "../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { withErrorReporting } from "../shell/complain.js";
 import { CommandError, readOptions } from "../shell/options.js";
+import { reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
-import { HttpdConfigError, type HttpdListener, ignoredDirectives, readListeners } from "./httpd/config.js";
+import {
+  CONFIG_FILE,
+  HttpdConfigError,
+  type HttpdListener,
+  IGNORED_EFFECTS,
+  ignoredDirectives,
+  readListeners,
+} from "./httpd/config.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { accessLine } from "./nginx/messages.js";
 import { waitForSignals } from "./signals.js";
@@ -191,7 +199,8 @@ const httpd =
 
     // The flags -C, -c, -d and -f change the configuration, and are ignored with a warning.
     const ignoredFlags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
-    await warnOfIgnored(process, [...ignoredFlags, ...ignoredDirectives(process.files)]);
+    const ignored = [...ignoredFlags, ...ignoredDirectives(process.files)];
+    await reportServer(process, { ignored, ...IGNORED_EFFECTS, reads: [CONFIG_FILE] });
 
     let listeners: readonly HttpdListener[];
     try {

@@ -1,9 +1,9 @@
 import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
 import { resolveBindAddresses } from "../kernel/network.js";
-import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { tryCall } from "../shell/complain.js";
+import { reportServer, type ServerReport } from "../supervision/servers.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
@@ -72,16 +72,30 @@ function readMongodOptions(process: Process, version: string): MongodOptions {
 const ACCEPTED_FLAG =
   /^--(?:port|replSet|dbpath|config|bind_ip(?:_all)?|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
 
-/** Lists the flags, config keys, variables and init scripts that the user supplied but that are not simulated. */
-function listIgnoredSettings(process: Process): string[] {
+const INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
+/** The default ports of the roles `shardsvr` and `configsvr`. */
+const ROLE_PORTS = { shardsvr: 27018, configsvr: 27019 };
+
+/** Reports the flags, config keys, variables and init scripts that the user supplied but that are not simulated. */
+function createReport(process: Process): ServerReport {
   const flags = process.args
     .map((word) => word.split("=")[0])
     .filter((name) => name.startsWith("--") && !ACCEPTED_FLAG.test(name));
   const setting = readConfigFile(process);
   const configKeys = ["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter((key) => setting(key));
   const variables = [...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_"));
-  const initScripts = listFiles(process.files, "/docker-entrypoint-initdb.d");
-  return [...flags, ...configKeys, ...variables, ...initScripts];
+  const initScripts = listFiles(process.files, INIT_SCRIPTS);
+  // Only YAML's block style is parsed, so a port in JSON or INI syntax is not applied.
+  const hasUnparsedPort = !setting("port") && /^[^#\n]*\bport["']?\s*[:=]/m.test(readConfigText(process));
+  const hasPort = setting("port") ?? findOptionValue(process.args, "-port", "port");
+  const hasRole = (role: string): boolean => flags.includes(`--${role}`) || setting("clusterRole") === role;
+  const configPath = findOptionValue(process.args, "f", "config");
+  return {
+    ignored: [...flags, ...configKeys, ...(hasUnparsedPort ? ["port"] : []), ...variables, ...initScripts],
+    opensPorts: /^(?:port|--configExpand)$/,
+    unservedPorts: Object.entries(ROLE_PORTS).flatMap(([role, port]) => (!hasPort && hasRole(role) ? port : [])),
+    reads: configPath === undefined ? [] : [configPath],
+  };
 }
 
 /** Logs a message with mongod's fields: the component, message ID, thread, text and attributes. */
@@ -165,7 +179,7 @@ const mongod =
         2,
       );
     }
-    await warnOfIgnored(process, listIgnoredSettings(process));
+    await reportServer(process, createReport(process));
 
     const writeLog = createLogger(process);
     const lockPath = `${options.folder}/mongod.lock`;
@@ -220,7 +234,7 @@ export const MONGO: ImageCatalogue = {
       entrypoint: ["docker-entrypoint.sh"],
       command: ["mongod"],
       env: { MONGO_VERSION: version },
-      idleServer: { ports: [27017], reads: ["/data"], writes: ["/data/db"], variables: /^MONGO_INITDB_/ },
+      idleServer: { ports: [27017], reads: ["/data", INIT_SCRIPTS], writes: ["/data/db"], variables: /^MONGO_INITDB_/ },
       layer: mergeLayers(system, createProgramLayer(programs), layer),
     };
   },

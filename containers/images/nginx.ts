@@ -3,21 +3,22 @@
  * the configuration and answers requests. A site is a `server` block.
  */
 import { SystemError } from "../errors.js";
+import type { ProcessUser } from "../files/files.js";
 import { executable, file, folder, link, mergeFolders } from "../files/layer.js";
 import { KERNEL_RELEASE } from "../files/sysctl.js";
 import type { TlsIdentity } from "../kernel/secure.js";
-import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { withErrorReporting } from "../shell/complain.js";
 import { readOptions } from "../shell/options.js";
 import { CPU_COUNT } from "../shell/system/machine.js";
+import { reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { compilerOf, minorOf } from "./nginx/builds.js";
 import { checkDirectives } from "./nginx/check.js";
 import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/config.js";
-import { effectOfIgnored, ignoredDirectives } from "./nginx/ignored.js";
+import { IGNORED_EFFECTS, ignoredDirectives, ignoredGlobalDirectives } from "./nginx/ignored.js";
 import {
   accessLine,
   DEFAULT_NGINX_CONF,
@@ -42,6 +43,7 @@ import {
   makeTemporaryFolders,
   openPorts,
   pidFile,
+  workerUser,
   writePid,
 } from "./nginx/start.js";
 import { loadPortIdentities } from "./nginx/tls.js";
@@ -71,6 +73,7 @@ const RELEASES = [
   "1.13.12",
 ];
 const CONFIG_FILE = "/etc/nginx/nginx.conf";
+const OPTIONS = "c:e:g:p:s:qtvV";
 const ERROR_LOG = "/var/log/nginx/error.log";
 
 /** The parsed configuration that the server needs to start. */
@@ -80,16 +83,19 @@ interface NginxSetup {
   /** The certificates of the TLS ports, by port. */
   readonly identities: ReadonlyMap<number, TlsIdentity>;
   readonly upstreams: Upstreams;
+  readonly worker: ProcessUser;
 }
 
 /** Loads and validates the configuration. Throws NginxConfigError. */
 async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   const { files } = process;
-  const config = readConfig(files, path);
+  const reads = new Set<string>();
+  const config = readConfig(files, path, reads);
   checkDirectives(config);
-  const ignored = ignoredDirectives(config);
-  await warnOfIgnored(process, ignored);
-  if (process.trace) process.trace.supervisor.options.knowledge.ignoredByServer = effectOfIgnored(ignored);
+  const { has, value } = readOptions(process.args, OPTIONS);
+  const flags = ["e", "p"].filter(has).map((letter) => `-${letter}`);
+  const ignored = [...flags, ...ignoredGlobalDirectives(value("g")), ...ignoredDirectives(config)];
+  await reportServer(process, { ignored, ...IGNORED_EFFECTS, reads: [...reads] });
   const user = config.find(({ name }) => name === "user");
   if (user && files.user.uid !== 0)
     await logStartupError(
@@ -105,6 +111,8 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
     sites,
     identities: loadPortIdentities(files, sites),
     upstreams: await resolveUpstreams(process, http),
+    // A `user` in `-g` is not applied, so no file must be refused because of it.
+    worker: ignored.includes("user") ? files.user : workerUser(process, config),
   };
 }
 
@@ -144,7 +152,7 @@ function errorLogEntry(
 
 /** Creates a port's request handler, which answers or proxies a request and writes the error and access logs. */
 const createHandler = (
-  { sites, identities, upstreams }: NginxSetup,
+  { sites, identities, upstreams, worker }: NginxSetup,
   port: number,
   serverVersion: string,
 ): WebHandler => {
@@ -160,6 +168,7 @@ const createHandler = (
       isSecure: identities.has(port),
       request,
       process,
+      files: process.files.fork(worker),
       serverHeader: serverVersion,
     };
     const localResult = handleLocation(context);
@@ -321,11 +330,7 @@ async function testConfig(process: Process, path: string, isQuiet: boolean): Pro
 
 async function runNginx(process: Process, build: NginxBuild): Promise<number> {
   const { args } = process;
-  const { has, value } = readOptions(args, "c:e:g:p:s:qtvV");
-  await warnOfIgnored(
-    process,
-    ["e", "p"].filter(has).map((letter) => `-${letter}`),
-  );
+  const { has, value } = readOptions(args, OPTIONS);
   const path = value("c") ?? CONFIG_FILE;
   if (has("v") || has("V")) {
     const buildInfo = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
@@ -381,10 +386,10 @@ async function simulateEntrypointScripts(process: Process, version: string): Pro
     const notes = script === ENTRYPOINT_SCRIPTS[0] ? siteNotes(process) : [];
     for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
   }
-  await warnOfIgnored(
-    process,
-    ["/docker-entrypoint.d", "/etc/nginx/templates"].flatMap((path) => listFiles(process.files, path)),
-  );
+  // Any script or template can add a site.
+  const reads = ["/docker-entrypoint.d", process.env.get("NGINX_ENVSUBST_TEMPLATE_DIR") || "/etc/nginx/templates"];
+  const ignored = reads.flatMap((path) => listFiles(process.files, path));
+  await reportServer(process, { ignored, opensPorts: /./, reads });
   await printLine("Configuration complete; ready for start up");
 }
 
@@ -465,6 +470,7 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
       content: "/usr/share/nginx/html",
       reads: ["/etc/nginx", "/docker-entrypoint.d", "/var/log/nginx"],
       writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
+      variables: /^NGINX_ENVSUBST_TEMPLATE_DIR$/,
     },
     layer: mergeFolders(
       isAlpine

@@ -22,10 +22,12 @@ import {
   initialize,
   POSTGRES_PORT,
   POSTGRES_SOCKET_DIR,
+  restrictDataFolder,
   runServer,
 } from "./postgres/server.js";
 import { listInitScripts, readEnvSetting, runInitScriptFiles } from "./sql/entrypoint.js";
 import { passesStartupRules } from "./sql/startup-rules.js";
+import { readSeed } from "./sql/store.js";
 import { isAtLeast } from "./sql/tokens.js";
 import { createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
@@ -161,6 +163,7 @@ const entrypoint =
 
     const dataDir = dataFolderOf(process, command);
     assignDataOwner(process.files, dataDir, "postgres");
+    if (readSeed(process, dataDir)?.checksMode) restrictDataFolder(process, dataDir);
     const isInitialized = process.files.kind(`${dataDir}/PG_VERSION`) !== undefined;
     const code = isInitialized
       ? await writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)

@@ -7,8 +7,8 @@ import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
 import { markPlaceholder } from "../kernel/network.js";
 import type { Signal } from "../kernel/signals.js";
-import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
+import { reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
@@ -166,7 +166,7 @@ const redisServer =
       log("#", `Fatal error, can't open config file '${args[0]}': ${error.message}`);
       return 1;
     }
-    await warnOfIgnored(process, config.ignoredSettings());
+    await reportServer(process, config.report());
 
     const server = new RedisServer(process, config, version);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).

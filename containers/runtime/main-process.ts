@@ -117,6 +117,8 @@ export class MainProcess {
    */
   private reportGap({ kind, name }: Gap): void {
     if (this.image.main && kind !== "result") return;
+    const { knowledge } = this.supervisor.options;
+    if (kind === "content" && knowledge.isInForeignVolume(name)) knowledge.servers.lacksInput = true;
     // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
     const isMainCommand = kind === "program" && name === this.args[0];
     if (!isMainCommand) this.config.onSkipped?.(name);

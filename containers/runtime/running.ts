@@ -4,6 +4,7 @@ import type {
   ProcessSession,
   ProcessStreams,
   RunningContainer,
+  ServerUnknowns,
   Signal,
   WindowSize,
 } from "../container.js";
@@ -56,8 +57,8 @@ export class KernelContainer implements RunningContainer {
     return this.parts.kernel.isOomKilled;
   }
 
-  get ignoredByServer(): RunningContainer["ignoredByServer"] {
-    return this.parts.main.supervisor.options.knowledge.ignoredByServer;
+  get servers(): ServerUnknowns {
+    return this.parts.main.supervisor.options.knowledge.servers;
   }
 
   get hasSkippedProgram(): boolean {

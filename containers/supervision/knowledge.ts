@@ -5,11 +5,12 @@
  */
 
 import { posix } from "node:path";
-import type { ContainerConfig, Mount, RunningContainer } from "../container.js";
+import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
 import { DEFAULT_PATH, INCOMPLETE_MARKER, mayExistInRealImage, PACKAGE_FOLDER } from "../kernel/find.js";
+import { ServerReports } from "./servers.js";
 
 /** Matches temporary folders and their direct children, where images ship no files. */
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
@@ -19,12 +20,12 @@ const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
 const LIBRARY_FILE = /^\/usr\/(?:local\/)?(?:lib|share)\/(?!nginx\/html)/;
 /** Match what distributions ship in /etc/ssl and /etc/pki. Any other certificate must come from the pod. */
 const TRUST_STORE_FILES = [
-  /^\/etc\/ssl(?:\/(?:certs|private|cert\.pem|misc(?:\/.*)?|[^/]+\.cnf(?:\.dist)?))?$/,
-  // Bundles, links named after a hash, and files named after a certificate authority.
-  /^\/etc\/ssl\/certs\/(?:ca-|java|[\da-f]{8}\.\d|.*[A-Z])/,
+  /^\/etc\/(?:ssl|pki\/tls)(?:\/(?:certs|private|cert\.pem|misc(?:\/.*)?|[^/]+\.cnf(?:\.dist)?))?$/,
+  // Bundles, links named after a hash, and files named after a certificate authority, such as ISRG_Root_X1.pem.
+  /^\/etc\/(?:ssl|pki\/tls)\/certs\/(?:ca-(?:cert|bundle)|java(?:\/|$)|[\da-f]{8}\.\d|(?=.*[A-Z]).*_.*\.pem$)/,
   // Debian's sample certificate, and shell patterns that matched nothing.
   /^\/etc\/(?:ssl|pki)\/.*(?:snakeoil|\*)/,
-  /^\/etc\/pki(?:$|\/(?:ca-trust|java|nssdb|rpm-gpg|tls)(?:\/|$))/,
+  /^\/etc\/pki(?:$|\/(?:ca-trust|java|nssdb|rpm-gpg)(?:\/|$))/,
 ];
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 /** Paths in /sys and /proc, of which mockube simulates only the most common. */
@@ -48,8 +49,7 @@ export class ContainerKnowledge {
    * may now exist.
    */
   hasInstalledPackages = false;
-  /** What may differ on a real node, because a server has ignored part of its configuration. */
-  ignoredByServer: RunningContainer["ignoredByServer"];
+  readonly servers: ServerReports;
   private hasSkippedInstaller = false;
   private readonly changedPaths = new Set<string>();
 
@@ -57,9 +57,11 @@ export class ContainerKnowledge {
     private readonly image: Image,
     private readonly config: Pick<
       ContainerConfig,
-      "uid" | "isRootReadOnly" | "mounts" | "isForeign" | "hasUnknownSecret"
+      "uid" | "isRootReadOnly" | "mounts" | "isForeign" | "hasUnknownSecret" | "onIgnored"
     >,
-  ) {}
+  ) {
+    this.servers = new ServerReports((path) => this.overlapsForeignVolume(path), config.onIgnored);
+  }
 
   get isUnknownImage(): boolean {
     return this.image.isUnknown === true && !this.hasOwnProgram;
@@ -119,6 +121,11 @@ export class ContainerKnowledge {
 
   isInForeignVolume(absolutePath: string): boolean {
     return this.isForeign({ mount: this.findMount(absolutePath) });
+  }
+
+  private overlapsForeignVolume(absolutePath: string): boolean {
+    const mountsBelow = this.config.mounts.filter(({ path }) => path.startsWith(`${absolutePath}/`));
+    return this.isInForeignVolume(absolutePath) || mountsBelow.some((mount) => this.isForeign({ mount }));
   }
 
   /** Whether a file that was not found may exist in the real container. */

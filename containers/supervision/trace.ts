@@ -198,7 +198,12 @@ export class ProcessTrace implements FileObserver {
     this.hasReachedPlaceholder = true;
   }
 
-  onUnreachable(address: string): void {
+  onUnreachable(address: string, port: number): void {
+    const isOwnPod = isLoopback(address) || address === this.process.machine.network.address;
+    if (isOwnPod && this.knowledge.servers.mayListenOn(port)) {
+      this.uncertainInput = { kind: "result", name: `the request to port ${port}` };
+      return;
+    }
     // The failure is not certain for a loopback address, or if a program was skipped, because that program might have
     // started the server.
     if (!isLoopback(address) && !this.supervisor.hasGap("program")) this.hasCertainError = true;

@@ -44,6 +44,8 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "존재하지 않는 서비스어카운트 {0}/{1}에 권한을 부여합니다",
   "container {0} of pod {1} uses {2}, which is unset unless the real image defines it":
     "파드 {1}의 컨테이너 {0}에서 사용하는 {2} 변수는 실제 이미지가 정의하지 않으면 설정되지 않습니다",
+  "the server in container {0} of pod {1} ignored what mockube does not simulate: {2}":
+    "파드 {1}의 컨테이너 {0}에 있는 서버가 mockube에서 시뮬레이션하지 않는 항목을 무시했습니다: {2}",
   "container {0} of pod {1} was not really run: it is opaque":
     "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
   "run the real program with mockube run, or test it on a real cluster":

@@ -8,7 +8,7 @@ import { podSpecField } from "../workloads.js";
 
 /** The field of a container's command, probe or hook. */
 export function sourceField({ workload, field }: SkippedContainer, source: SkipSource): string {
-  if (source === "opaque") return podSpecField(workload, field);
+  if (source === "opaque" || source === "settings") return podSpecField(workload, field);
   const isHook = source === "postStart" || source === "preStop";
   return podSpecField(workload, isHook ? `${field}.lifecycle.${source}` : `${field}.${source}`);
 }

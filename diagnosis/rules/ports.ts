@@ -53,7 +53,9 @@ function hasPassedProbes({ informers, skippedCommands }: CheckContext, subject: 
     pods.every(
       (pod) =>
         isPodReady(pod) &&
-        pod.spec.containers.every(({ name }) => skippedCommands(pod.metadata.uid ?? "", name).length === 0),
+        pod.spec.containers.every(({ name }) =>
+          skippedCommands(pod.metadata.uid ?? "", name).every(({ source }) => source === "settings"),
+        ),
     )
   );
 }

@@ -15,6 +15,8 @@ import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
 function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
   if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
+  if (skip.source === "settings")
+    return say`the server in container ${container} of pod ${pod} ignored what mockube does not simulate: ${skip.missing ?? ""}`;
   if (skip.missing?.startsWith("$"))
     return say`container ${container} of pod ${pod} uses ${skip.missing}, which is unset unless the real image defines it`;
   const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);

@@ -10,6 +10,7 @@ const SOURCES = [
   "image",
   "opaque",
   "command",
+  "settings",
   "startupProbe",
   "readinessProbe",
   "livenessProbe",
@@ -21,6 +22,7 @@ const SOURCES = [
  * The part of a container that was skipped:
  * - `image`: the entrypoint of an unknown image.
  * - `opaque`: everything, because the container is in opaque mode, in which no programs run.
+ * - `settings`: those that a server has ignored, which `missing` lists. The server itself runs.
  * - Any other value: the field of that name in the container's spec.
  */
 export type SkipSource = (typeof SOURCES)[number];

@@ -6,8 +6,6 @@ import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { resolveImage } from "../identity.js";
 import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/runtime.js";
-import { isForeignVolume } from "./foreign-volumes.js";
-import { normalizePath } from "./launch-config/folders.js";
 import type { HandlerTarget } from "./run-probe.js";
 
 /** A failed connection. The message is that of Go's net package. */
@@ -42,15 +40,9 @@ const isPublicIPv4 = (host: string): boolean =>
 export const mayHideServer = (container: ContainerRuntime): boolean =>
   isRunning(container) && container.program?.hasSkippedProgram !== false;
 
-/** The container's mounts whose files a skipped program may have written. */
-export const foreignMountPaths = ({ runtime, container, skipped }: HandlerTarget): string[] =>
-  (container.spec.volumeMounts ?? [])
-    .map(({ mountPath }) => normalizePath(mountPath))
-    .filter((path) => isForeignVolume(runtime, container, path, skipped));
-
-/** Whether the real server may have a configuration that opens other ports. */
-const mayListenElsewhere = (target: HandlerTarget): boolean =>
-  target.running.ignoredByServer === "ports" || foreignMountPaths(target).some((path) => /\/etc\b|conf/.test(path));
+/** Whether a real server of the pod may listen on the port, by what the simulated servers have reported. */
+const mayServerListen = ({ runtime, containers }: HandlerTarget, port: number): boolean =>
+  !containers.isStrict && runtime.containers.some(({ program }) => program?.mayListenOn(port));
 
 /** Whether no skipped program of another container can have the port, because the container's own server needs it. */
 function isOwnPort({ container, containers }: HandlerTarget, port: number): boolean {
@@ -60,12 +52,9 @@ function isOwnPort({ container, containers }: HandlerTarget, port: number): bool
 
 /** Whether the real pod may listen on a port on which its simulated programs do not. */
 function mayRealPodListen(target: HandlerTarget, port: number): boolean {
-  const { pod, runtime, container, containers } = target;
-  const { outlivesProgram, ports } = container.prediction ?? {};
-  if (outlivesProgram && !runtime.listenCount) return true;
-  if (!containers.isStrict && mayListenElsewhere(target)) return true;
-  // A simulated server opens only the first of its image's ports: MySQL, for example, lacks the X protocol.
-  if (!containers.isStrict && (ports?.indexOf(port) ?? 0) > 0) return true;
+  const { pod, runtime, container } = target;
+  if (container.prediction?.outlivesProgram && !runtime.listenCount) return true;
+  if (mayServerListen(target, port)) return true;
   // In any other pod, a skipped program is replaced by a listener on all free ports, which would have answered.
   const lacksCatchAll = pod.spec.hostNetwork || isBatchPod(pod);
   return lacksCatchAll && runtime.containers.some(mayHideServer) && !isOwnPort(target, port);
@@ -91,7 +80,7 @@ export async function dialFromNode(target: HandlerTarget, host: string, port: nu
     const connection = await open(target, host, port);
     if (!connection.isPlaceholder) return connection;
     connection.destroy();
-    if (!isOwnPod || !isOwnPort(target, port)) throw new UnknownTargetError();
+    if (!isOwnPod || !isOwnPort(target, port) || mayServerListen(target, port)) throw new UnknownTargetError();
   } catch (error) {
     if (error instanceof DialError || error instanceof UnknownTargetError) throw error;
     if (!isLoopback(host)) code = (error as { code?: string }).code ?? code;

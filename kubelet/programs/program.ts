@@ -150,6 +150,11 @@ export class ContainerProgram {
     return !this.runsCommand || this.container?.hasSkippedProgram === true;
   }
 
+  /** Whether the real container's server might listen on a port that the simulated one has left closed. */
+  mayListenOn(port: number): boolean {
+    return !this.hasExited && this.container?.servers?.mayListenOn(port) === true;
+  }
+
   /**
    * Returns a callback that records each unsimulated program that a command, probe or hook tries to run. Nothing is
    * recorded if an idle process has replaced the container's command.
@@ -251,6 +256,7 @@ export class ContainerProgram {
       isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
       hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
       onSkipped: this.createSkipRecorder("command"),
+      onIgnored: this.createSkipRecorder("settings"),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
       onListen: () => {
         this.hasListened = true;

@@ -8,10 +8,12 @@ import type { SkippedCommands } from "../logs/skipped.js";
 import { connectionRefusedMessage, networkErrorMessage, ownProbePort, probeHost, probePort } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/runtime.js";
-import { DialError, dialFromNode, foreignMountPaths, mayHideServer, UnknownTargetError } from "./dial.js";
+import { DialError, dialFromNode, mayHideServer, UnknownTargetError } from "./dial.js";
 import { execInContainer } from "./exec.js";
+import { isForeignVolume } from "./foreign-volumes.js";
 import { NotTlsError, type ProbeResponse, sendHttpGet } from "./http.js";
 import { expandReferences } from "./launch-config/expand.js";
+import { normalizePath } from "./launch-config/folders.js";
 
 export interface ProbeResult {
   /**
@@ -86,12 +88,18 @@ async function execProbe(target: HandlerTarget, argv: readonly string[], timeout
 
 const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
+/** Whether the container has a volume that a skipped program may have written. */
+const hasForeignVolume = ({ runtime, container, skipped }: HandlerTarget): boolean =>
+  (container.spec.volumeMounts ?? []).some(({ mountPath }) =>
+    isForeignVolume(runtime, container, normalizePath(mountPath), skipped),
+  );
+
 /** Whether an HTTP error may be due to something that mockube has skipped. */
 function isErrorUncertain(target: HandlerTarget, status: number): boolean {
   const { runtime, container, containers, running } = target;
   if (containers.isStrict) return false;
   // A skipped program may have written the page, or may be the backend of a proxy.
-  if (running.ignoredByServer || mayHideServer(container) || foreignMountPaths(target).length > 0) return true;
+  if (running.servers?.mayRespondDifferently || mayHideServer(container) || hasForeignVolume(target)) return true;
   return (status >= 500 || container.hasSkipped === true) && runtime.containers.some(mayHideServer);
 }
 
@@ -149,7 +157,7 @@ async function networkProbe(target: HandlerTarget, probe: Probe, timeoutSeconds:
     // Import lazily, because HTTP/2 is slow to load and few probes need it.
     const grpc = probe.grpc && (await import("./grpc.js"));
     const connection = await dialFromNode(target, host, port);
-    const isUnanswerable = grpc && target.running.ignoredByServer && !target.containers.isStrict;
+    const isUnanswerable = grpc && target.running.servers?.mayRespondDifferently && !target.containers.isStrict;
     if (grpc && !isUnanswerable)
       return await grpc.checkHealth(connection, probe.grpc?.service ?? "", userAgent(target), timeout.signal);
     // A TCP probe only needs the connection to open.

@@ -70,6 +70,9 @@ describe("a failure that the spec or the script's text causes", () => {
     ["chgrp 999 /data", { ...NO_CAPABILITIES, ...NGINX }],
     ["cat /etc/ssl/shop/tls.crt", NGINX],
     ["cat /etc/ssl/certs/tls.crt", NGINX],
+    ["cat /etc/ssl/certs/MyApp.crt", NGINX],
+    ["cat /etc/ssl/certs/ca-shop.pem", NGINX],
+    ["cat /etc/pki/tls/private/shop.key", NGINX],
   ])("stands: %j with %j", async (script, settings) => {
     expect(await run(script, settings)).toEqual({ hasFailed: true, failure: undefined });
   });
@@ -115,6 +118,8 @@ describe("a script that may well work in the real container", () => {
     ["chown 999 /data", { ...NGINX, hasVolume: true, capabilities: { drop: ["ALL"], add: ["CHOWN"] } }],
     ["cp /conf/a /etc/ssl/private/tls.key", NGINX],
     ["cat /etc/ssl/certs/ca-certificates.crt", NGINX],
+    ["cat /etc/ssl/certs/ISRG_Root_X1.pem", NGINX],
+    ["cat /etc/pki/tls/certs/ca-bundle.crt", NGINX],
     ["openssl req -out /etc/ssl/tls.crt; cat /etc/ssl/tls.crt", NGINX],
   ])("succeeds without a warning: %j with %j", async (script, settings) => {
     expect(await run(script, settings)).toEqual({ hasFailed: false, failure: undefined });

@@ -148,6 +148,13 @@ describe("check", () => {
     expect(await codes()).toEqual([]);
   });
 
+  it("notes the settings that a server has ignored", async () => {
+    const cluster = await start();
+    await cluster.apply(pod("cache", { image: "redis:7", args: ["--io-threads", "2", "--port", "7000"] }));
+    const message = expect.stringMatching(/of pod cache ignored what mockube does not simulate: io-threads$/);
+    expect((await check(cluster)).findings).toMatchObject([{ severity: "note", code: "NotRun", message }]);
+  });
+
   it("notes a binding for a ServiceAccount that does not exist", async () => {
     const cluster = await start();
     await cluster.apply(

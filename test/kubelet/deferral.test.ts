@@ -160,11 +160,12 @@ async function observe(scenario: Scenario, mode: "deferred" | "started at once" 
   if (mode === "read early") await readLogs(node, scenario);
   await node.pass(actionSeconds - readSeconds);
   const statusBefore = node.pod().status;
+  const ignored = node.skipped().filter(({ source }) => source === "settings");
   if (action === "delete") await node.delete();
   else if (action === "change image") await node.setImage("c", "nginx:1.26");
   await node.pass(21);
   const events = node.events().sort();
-  return { statusBefore, status: node.statuses().at(-1), events, logs: await readLogs(node, scenario) };
+  return { statusBefore, status: node.statuses().at(-1), events, ignored, logs: await readLogs(node, scenario) };
 }
 
 describe("deferring a program", () => {

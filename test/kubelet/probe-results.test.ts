@@ -124,7 +124,8 @@ describe("a probe whose result is unknown", () => {
     const command = sh(`echo '${config}' > /etc/nginx/nginx.conf; exec nginx -g "daemon off;"`);
     const node = await runContainer({ image: "nginx", command, readinessProbe });
     await node.pass(5);
-    expect([node.status().ready, node.status().restartCount, node.skipped()]).toEqual([isReady, 0, skipped]);
+    const skippedProbes = node.skipped().filter(({ source }) => source !== "settings");
+    expect([node.status().ready, node.status().restartCount, skippedProbes]).toEqual([isReady, 0, skipped]);
   });
 
   it.each(["example.com", "203.0.113.7"])("passes for the host %s", async (host) => {

@@ -26,7 +26,7 @@ interface HttpdDirective {
 }
 
 const SERVER_ROOT = "/usr/local/apache2";
-const CONFIG_FILE = `${SERVER_ROOT}/conf/httpd.conf`;
+export const CONFIG_FILE = `${SERVER_ROOT}/conf/httpd.conf`;
 const DEFAULT_PORT = 80;
 
 /** Returns the port of an address such as `8080` or `*:443`. */
@@ -69,6 +69,12 @@ const ACCEPTED = /^(?:<|listen$|documentroot$|ssl(?:engine|certificate)|loadmodu
 
 export const ignoredDirectives = (files: ProcessFiles): string[] =>
   readDirectives(files).flatMap(({ name }) => (ACCEPTED.test(name) ? [] : name));
+
+/** What an ignored flag or directive can do. */
+export const IGNORED_EFFECTS = {
+  opensPorts: /^(?:-[Ccdf]$|include)/,
+  responds: /^(?:proxypass|rewriterule|redirect|(?:script)?alias|sethandler|fallbackresource)/,
+};
 
 /** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
 export function readListeners(files: ProcessFiles): readonly HttpdListener[] {

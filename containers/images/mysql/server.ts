@@ -1,7 +1,7 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 import { randomUUID } from "node:crypto";
-import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
+import { reportServer } from "../../supervision/servers.js";
 import { tryLockFile } from "../lock.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
@@ -16,14 +16,7 @@ import { isLike } from "../sql/types.js";
 import { initializeFolder, makeFolders, replaceFile, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica } from "./replication.js";
-import {
-  listIgnoredSettings,
-  MYSQL_PORT,
-  MYSQL_SOCKET,
-  parsePort,
-  readBindHosts,
-  readServerSettings,
-} from "./settings.js";
+import { createReport, MYSQL_PORT, MYSQL_SOCKET, parsePort, readBindHosts, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql } from "./statements.js";
 import { defaultSqlMode, parseSetting, readPersistedVariables } from "./variables.js";
@@ -254,7 +247,7 @@ export async function runServer(
   return server.listen(port, hosts, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
-    await warnOfIgnored(process, listIgnoredSettings(process, settings));
+    await reportServer(process, createReport(process, dialect, args, settings));
     await reportIncompleteData(process, seed);
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),

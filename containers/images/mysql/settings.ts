@@ -1,7 +1,9 @@
 /** The option files of MySQL's programs. */
 import type { Process } from "../../program.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../shell/options.js";
+import type { ServerReport } from "../../supervision/servers.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
+import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { listFiles } from "../write.js";
 
 export const MYSQL_PORT = 3306;
@@ -20,17 +22,19 @@ const unquote = (value: string): string => value.replace(/^(["'])(.*)\1$/, "$2")
 
 /**
  * Reads the options in the given `[group]` sections of a file and of the files that it includes. Returns them in the
- * form `--name=value`.
+ * form `--name=value`, and adds the files and folders that it looks for to `seen`.
  */
 function readOptionFile(process: Process, path: string, groups: readonly string[], seen = new Set<string>()): string[] {
-  if (seen.has(path) || process.files.kind(path) !== "file" || !process.files.may(path, "read")) return [];
+  if (seen.has(path)) return [];
   seen.add(path);
+  if (process.files.kind(path) !== "file" || !process.files.may(path, "read")) return [];
   let group = "mysqld";
   return readText(process, path)
     .split("\n")
     .flatMap((line) => {
       const [directive, target] = line.trim().split(/\s+/);
       if (directive.startsWith("!include") && target) {
+        if (directive === "!includedir") seen.add(target);
         const paths = directive === "!includedir" ? listOptionFiles(process, target) : [target];
         return paths.flatMap((included) => readOptionFile(process, included, groups, seen));
       }
@@ -48,14 +52,21 @@ function withOptionFiles(
   groups: readonly string[],
   args = process.args,
   folders = INCLUDED_FOLDERS,
+  reads: string[] = [],
 ): string[] {
   // A flag that selects the option files must be the first argument.
   const [, flag, namedFile] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
   const included = folders.flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`));
   const allPaths = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included, namedFile, `${process.env.get("HOME")}/.my.cnf`];
   // `--defaults-file` reads only the named file, and `--no-defaults` reads none.
-  const paths = flag && flag !== "defaults-extra-file" ? [namedFile] : allPaths;
-  const options = paths.filter(Boolean).flatMap((path) => readOptionFile(process, path, groups));
+  const readsAll = !flag || flag === "defaults-extra-file";
+  if (readsAll) reads.push(...folders.map((name) => `/etc/mysql/${name}`));
+  const options = (readsAll ? allPaths : [namedFile]).filter(Boolean).flatMap((path) => {
+    const seen = new Set<string>();
+    const found = readOptionFile(process, path, groups, seen);
+    reads.push(...seen);
+    return found;
+  });
   const commandLineOptions = args.slice(flag ? 2 : 1);
   return [args[0], ...options, ...commandLineOptions];
 }
@@ -126,14 +137,31 @@ const SIMULATED_SETTINGS = [
 const IGNORED_VARIABLES =
   /^(?:MYSQL_(?:ONETIME_PASSWORD|TCP_PORT)|MARIADB_(?:MASTER_HOST|REPLICATION_USER|PASSWORD_HASH|USER_HOST|MYSQL_LOCALHOST_USER))(?:_FILE)?$/;
 
-/** Names the settings and variables that the real image would act on, and the simulated one does not. */
-export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>): string[] {
+const OPENS_PORTS =
+  /^(?:(?:extra|admin|mysqlx)_port|admin_address|wsrep_(?:on|provider)|group_replication_local_address|plugin_load(?:_add)?|MYSQL_TCP_PORT)$/;
+/** The port of the X protocol, which MySQL has opened by default since 8.0. */
+const X_PORT = 33060;
+
+/** Reports the settings and variables that the real image would act on, and the simulated one does not. */
+export function createReport(
+  process: Process,
+  { product, version }: SqlDialect,
+  args: readonly string[],
+  settings: ReadonlyMap<string, string>,
+): ServerReport {
   const isSimulated = (name: string): boolean =>
     SIMULATED_SETTINGS.some((pattern) => pattern.test(`${name}=${settings.get(name)}`));
-  return [
-    ...[...settings.keys()].filter((name) => !isSimulated(name)),
-    ...listIgnoredVariables(process, IGNORED_VARIABLES),
-  ];
+  const reads: string[] = [];
+  withOptionFiles(process, [], args, INCLUDED_FOLDERS, reads);
+  return {
+    ignored: [
+      ...[...settings.keys()].filter((name) => !isSimulated(name)),
+      ...listIgnoredVariables(process, IGNORED_VARIABLES),
+    ],
+    opensPorts: OPENS_PORTS,
+    unservedPorts: product === "MySQL" && isAtLeast(version, "8") ? [X_PORT] : [],
+    reads,
+  };
 }
 
 export const parsePort = (text: string | undefined): number => Number(text) || MYSQL_PORT;

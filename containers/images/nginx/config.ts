@@ -77,6 +77,7 @@ class NginxConfigParser {
     private readonly path: string,
     text: string,
     private readonly includeDepth: number,
+    private readonly reads: Set<string>,
   ) {
     this.tokens = [...tokenize(text)];
     this.lastLine = text.split("\n").length;
@@ -127,11 +128,12 @@ class NginxConfigParser {
 
   /** Parses the files that an `include` directive names, and appends their directives. */
   private appendIncluded(directives: NginxDirective[], include: NginxDirective): void {
-    const { files, includeDepth } = this;
+    const { files, includeDepth, reads } = this;
     if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${include.sourceLocation}`);
     const [target] = include.args;
     const pattern = target.startsWith("/") ? target : `/etc/nginx/${target}`;
-    for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, includeDepth + 1));
+    reads.add(pattern.replace(/\/[^/]*\*.*/, ""));
+    for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, reads, includeDepth + 1));
   }
 
   private unexpected({ text, line }: NginxToken): NginxConfigError {
@@ -143,8 +145,14 @@ class NginxConfigParser {
   }
 }
 
-/** Parses a file and its includes. Throws NginxConfigError. */
-export function readConfig(files: ProcessFiles, path: string, includeDepth = 0): readonly NginxDirective[] {
+/** Parses a file and its includes, and adds them and the folders of patterns to `reads`. Throws NginxConfigError. */
+export function readConfig(
+  files: ProcessFiles,
+  path: string,
+  reads = new Set<string>(),
+  includeDepth = 0,
+): readonly NginxDirective[] {
+  reads.add(path);
   let text: string;
   try {
     text = Buffer.from(files.read(path)).toString();
@@ -152,5 +160,5 @@ export function readConfig(files: ProcessFiles, path: string, includeDepth = 0):
     if (!(error instanceof SystemError)) throw error;
     throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}`);
   }
-  return new NginxConfigParser(files, path, text, includeDepth).parseBlock();
+  return new NginxConfigParser(files, path, text, includeDepth, reads).parseBlock();
 }

@@ -16,11 +16,14 @@ export const ignoredDirectives = (directives: readonly NginxDirective[]): string
     return TUNING.test(name) ? [] : [name];
   });
 
-/** Directives that can answer a request for which the simulation finds no page. */
-const RESPONDING = /^(?:rewrite|if|map|stub_status|empty_gif|js_content|proxy_intercept_errors)$|_pass$|_by_lua/;
+/** Names the directives of `-g`, of which only `daemon` is applied. */
+export const ignoredGlobalDirectives = (text = ""): string[] =>
+  (text.match(/(?<=^|;)\s*\w+/g) ?? [])
+    .map((name) => name.trim())
+    .filter((name) => name !== "daemon" && !TUNING.test(name));
 
-/** What the ignored directives would have changed, as far as it can make a probe succeed. */
-export function effectOfIgnored(names: readonly string[]): "responses" | "ports" | undefined {
-  if (names.includes("stream") || names.includes("mail")) return "ports";
-  return names.some((name) => RESPONDING.test(name)) ? "responses" : undefined;
-}
+/** What an ignored flag or directive can do. `include` is ignored only in `-g`. */
+export const IGNORED_EFFECTS = {
+  opensPorts: /^(?:stream|mail|include)$/,
+  responds: /^(?:-p|user|rewrite|if|map|stub_status|empty_gif|js_content|proxy_intercept_errors)$|_pass$|_by_lua/,
+};

@@ -5,6 +5,7 @@
  */
 
 import { SystemError } from "../../errors.js";
+import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
 import { contentTypeFor } from "../web/types.js";
@@ -18,6 +19,8 @@ export interface NginxRequest {
   readonly isSecure: boolean;
   readonly request: WebRequest;
   readonly process: Process;
+  /** The files as the worker's user sees them. Logs are opened by the master, through `process`. */
+  readonly files: ProcessFiles;
   /** The value of the Server header, such as `nginx/1.27.5`. */
   readonly serverHeader: string;
 }
@@ -114,8 +117,8 @@ function handleReturn(context: NginxRequest, { args }: NginxDirective, defaultTy
 
 const MS_PER_SECOND = 1000;
 
-function fileReply(process: Process, path: string, defaultType: string): NginxResponse {
-  const { modified, size } = process.files.stat(path);
+function fileReply(files: ProcessFiles, path: string, defaultType: string): NginxResponse {
+  const { modified, size } = files.stat(path);
   const etag = `"${Math.floor(modified / MS_PER_SECOND).toString(16)}-${size.toString(16)}"`;
   const headers = {
     "Content-Type": contentTypeFor(path) ?? defaultType,
@@ -123,7 +126,7 @@ function fileReply(process: Process, path: string, defaultType: string): NginxRe
     ETag: etag,
     "Accept-Ranges": "bytes",
   };
-  return { status: 200, headers, body: process.files.read(path) };
+  return { status: 200, headers, body: files.read(path) };
 }
 
 /** Serves the file or directory index for a path, or an error. */
@@ -133,26 +136,31 @@ function serveStatic(
   uri: string,
   defaultType: string,
 ): NginxResponse {
-  const { site, process } = context;
+  const { site, files } = context;
   // Unlike `root`, `alias` is not inherited, and it replaces the location's prefix of the URI.
   const [alias] = effectiveDirectives({ ...site, outerDirectives: [] }, location, "alias");
   const [root] = effectiveDirectives(site, location, "root");
   const base = expandVariables(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
-  const path = alias && location ? base + uri.slice(location.path.length) : base + uri;
-  const { files } = process;
+  let path = alias && location ? base + uri.slice(location.path.length) : base + uri;
+  const names = effectiveDirectives(site, location, "index")[0]?.args ?? ["index.html"];
   try {
-    if (files.kind(path) !== "directory") return fileReply(process, path, defaultType);
+    if (files.kind(path) !== "directory") return fileReply(files, path, defaultType);
     if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${uri}/` } };
-    const names = effectiveDirectives(site, location, "index")[0]?.args ?? ["index.html"];
     const index = names
       .map((name) => (name.startsWith("/") ? base + name : path + name))
       .find((candidate) => files.kind(candidate) === "file");
-    if (index) return fileReply(process, index, defaultType);
+    if (index) {
+      path = index;
+      return fileReply(files, index, defaultType);
+    }
     if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on")
-      return directoryListing(process, path, uri);
+      return directoryListing(files, path, uri);
     return { status: 403, errorLogMessage: `directory index of "${path}" is forbidden` };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
+    // Source: ngx_http_index_error.
+    if (error.code === "EACCES" && path.endsWith("/"))
+      return { status: 403, errorLogMessage: `"${path}${names[0]}" is forbidden ${formatErrno(error)}` };
     return {
       status: error.code === "EACCES" ? 403 : 404,
       errorLogMessage: `open() "${path}" failed ${formatErrno(error)}`,
@@ -160,7 +168,7 @@ function serveStatic(
   }
 }
 
-function directoryListing({ files }: Process, path: string, uri: string): NginxResponse {
+function directoryListing(files: ProcessFiles, path: string, uri: string): NginxResponse {
   const names = files.names(path).map((name) => (files.kind(path + name) === "directory" ? `${name}/` : name));
   const links = ["../", ...names].map((name) => `<a href="${encodeURI(name)}">${name}</a>\r\n`).join("");
   const head = `<html>\r\n<head><title>Index of ${uri}</title></head>\r\n<body>\r\n<h1>Index of ${uri}</h1><hr><pre>`;
@@ -184,9 +192,7 @@ function tryFiles(
   const [root] = effectiveDirectives(context.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
   const candidates = args.slice(0, -1).map((arg) => expandVariables(arg, context));
-  const found = candidates.find(
-    (uri) => context.process.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"),
-  );
+  const found = candidates.find((uri) => context.files.kind(base + uri) === (uri.endsWith("/") ? "directory" : "file"));
   const fallback = expandVariables(args.at(-1) ?? "=404", context);
   if (found !== undefined) return serveStatic(context, location, found, defaultType);
   return fallback.startsWith("=")

@@ -1,7 +1,9 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 
 import { SystemError } from "../../errors.js";
+import type { ProcessUser } from "../../files/files.js";
 import type { Process } from "../../program.js";
+import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../shell/users.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { formatErrno, logTime } from "./messages.js";
 
@@ -44,6 +46,17 @@ export function makeTemporaryFolders({ files }: Process, config: readonly NginxD
     const path = http.find(({ name }) => name === directive)?.args[0] ?? `${CACHE_FOLDER}/${folder}`;
     if (files.kind(path) === undefined) withSyscallError("mkdir", path, () => files.makeFolder(path, 0o700));
   }
+}
+
+/**
+ * The user that serves requests. A master that runs as root gives its workers the account of the `user` directive, with
+ * that account's groups instead of the pod's. Source: ngx_process_cycle.c ngx_worker_process_init.
+ */
+export function workerUser({ files }: Process, config: readonly NginxDirective[]): ProcessUser {
+  const [user = "nginx", group = user] = config.find(({ name }) => name === "user")?.args ?? [];
+  const uid = files.user.uid === 0 ? lookUpId(readUsers(files), user) : undefined;
+  if (uid === undefined) return files.user;
+  return { uid, gid: lookUpId(readGroups(files), group) ?? uid, groups: findMemberGroups(files, user) };
 }
 
 export const pidFile = (config: readonly NginxDirective[]): string =>

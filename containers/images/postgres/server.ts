@@ -1,7 +1,7 @@
 /** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
 import { isLoopback } from "../../kernel/network.js";
-import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
+import { reportServer } from "../../supervision/servers.js";
 import { tryLockFile } from "../lock.js";
 import { findOptionValue } from "../option.js";
 import { trapStopSignals } from "../signals.js";
@@ -26,7 +26,7 @@ import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
 import { initializeFolder, writeAndReturn } from "../write.js";
 import { fatalLog, fullVersion, type PostgresBuild, portInUseLog, shutdownLog, startupLog } from "./messages.js";
-import { DEFAULT_HBA_RULES, listenHostsOf, listIgnoredSettings, readPostgresSettings } from "./settings.js";
+import { createReport, DEFAULT_HBA_RULES, listenHostsOf, readPostgresSettings } from "./settings.js";
 import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
@@ -43,6 +43,14 @@ export const dialectOf = ({ version }: PostgresBuild): SqlDialect => ({
 
 export const dataFolderOf = ({ env }: Process, args: readonly string[]): string =>
   findOptionValue(args, "D", "data-directory") ?? env.get("PGDATA") ?? "/var/lib/postgresql/data";
+
+/** Gives the data directory mode 0700, as initdb and the entry point do. Returns false if the user may not. */
+export function restrictDataFolder({ files }: Process, folder: string): boolean {
+  const { uid } = files.user;
+  const mayChange = files.may(folder, "write") && (uid === 0 || uid === files.stat(folder).uid);
+  if (mayChange) files.setMode(folder, 0o700);
+  return mayChange;
+}
 
 /** Creates the superuser and the database that the environment asks for. */
 export function initialize(process: Process, build: PostgresBuild, folder: string): SqlSeed {
@@ -64,7 +72,8 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
   initializeFolder(files, folder, 0o700, () => {
     files.write(`${folder}/pg_hba.conf`, `${DEFAULT_HBA_RULES}${method}\n`, { mode: 0o600 });
     files.write(`${folder}/postgresql.conf`, "listen_addresses = '*'\nmax_connections = 100\n", { mode: 0o600 });
-    writeSeed(process, folder, seed);
+    const checksMode = seed.enforcesStartupRules && restrictDataFolder(process, folder);
+    writeSeed(process, folder, { ...seed, checksMode });
     files.write(`${folder}/PG_VERSION`, `${dataFormatVersionOf(build)}\n`, { mode: 0o600 });
   });
   return seed;
@@ -224,7 +233,7 @@ export async function runServer(
   return server.listen(port, hosts, onPortInUse, async () => {
     if (runInitScripts) return runInitScripts(server);
     const nextStopSignal = trapStopSignals(process);
-    await warnOfIgnored(process, listIgnoredSettings(process, settings, folder));
+    await reportServer(process, createReport(process, settings, folder));
     await reportIncompleteData(process, seed);
     const addresses = listSocketAddresses(process, hosts).map(
       (ip) => `IPv${ip.includes(":") ? 6 : 4} address "${ip}", port ${port}`,

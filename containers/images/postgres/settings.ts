@@ -1,5 +1,6 @@
 /** The settings of a PostgreSQL server, from its configuration file and its command line. */
 import type { Process } from "../../program.js";
+import type { ServerReport } from "../../supervision/servers.js";
 import { findOptionValue } from "../option.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
 import { findSyntaxError } from "./config-syntax.js";
@@ -58,15 +59,15 @@ export function readPostgresSettings(process: Process, args: readonly string[], 
 export const listenHostsOf = (settings: ReadonlyMap<string, string>): string[] =>
   settings.get("listen_addresses")?.match(/[^\s,]+/g) ?? [];
 
-/** Lists the settings, flags, variables and files that affect a real server, but that the simulated server ignores. */
-export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>, folder: string): string[] {
+/** Reports the settings, flags, variables and files that affect a real server, but that the simulated server ignores. */
+export function createReport(process: Process, settings: ReadonlyMap<string, string>, folder: string): ServerReport {
   const { files, args } = process;
   const isSimulated = (name: string, value: string): boolean => {
     if (name === "config_file") return files.may(value, "read");
     return name === "data_directory" ? value === folder : SIMULATED_SETTING.test(`${name}=${value}`);
   };
   const authMethod = readOptionalFile(process, `${folder}/pg_hba.conf`).replace(DEFAULT_HBA_RULES, "").trim();
-  return [
+  const ignored = [
     ...[...settings].flatMap(([name, value]) => (isSimulated(name, value) ? [] : name)),
     // Short flags other than -c, -D, -h, -i and -p.
     ...args.filter((arg) => /^-[^-cDhip]/.test(arg)),
@@ -74,4 +75,6 @@ export function listIgnoredSettings(process: Process, settings: ReadonlyMap<stri
     ...["standby.signal", "recovery.signal", "recovery.conf"].filter((name) => files.kind(`${folder}/${name}`)),
     ...(SIMULATED_AUTH_METHODS.includes(authMethod) ? [] : ["custom rules in pg_hba.conf"]),
   ];
+  const reads = [configFileOf(args, folder), `${folder}/postgresql.auto.conf`];
+  return { ignored, opensPorts: /^(?:include(?:_dir|_if_exists)?|config_file)$/, reads };
 }

@@ -3,8 +3,10 @@
  * Source: config.c.
  */
 
+import { posix } from "node:path";
 import type { ProcessFiles } from "../../files/files.js";
 import { compileWildcard } from "../../shell/wildcard.js";
+import type { ServerReport } from "../../supervision/servers.js";
 
 const DEFAULTS: Readonly<Record<string, string>> = {
   appenddirname: "appendonlydir",
@@ -68,6 +70,8 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 const SIZE_SETTINGS = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings that accumulate when repeated. */
 const CUMULATIVE_SETTINGS = new Set(["save"]);
+const SENTINEL_PORT = 26379;
+const STANDARD_INPUT = "standard input";
 const MAX_INCLUDE_DEPTH = 16;
 /** Matches each quoted or unquoted word in a line of a config file. */
 const CONFIG_WORD = /"[^"]*"|'[^']*'|\S+/g;
@@ -88,6 +92,9 @@ export class RedisConfig {
   private readonly values = new Map(Object.entries(DEFAULTS));
   /** The names of the settings that a config file or the command line has set. */
   private readonly explicitNames = new Set<string>();
+  private readonly paths: string[] = [];
+
+  constructor(private readonly readsStandardInput = false) {}
 
   get(name: string): string {
     return this.values.get(normalizeName(name)) ?? "";
@@ -110,12 +117,19 @@ export class RedisConfig {
       .split(/\s+/);
   }
 
-  /** Returns the names of the settings that the user set but that are not simulated. */
-  ignoredSettings(): string[] {
+  /** Reports the settings that the user set but that are not simulated, and the files that decide the ports. */
+  report(): ServerReport {
     const isIgnored = (name: string): boolean =>
       !Object.hasOwn(DEFAULTS, name) ||
       (Object.hasOwn(SETTINGS_WITHOUT_EFFECT, name) && !SETTINGS_WITHOUT_EFFECT[name].test(this.get(name)));
-    return [...this.explicitNames].filter(isIgnored);
+    // `tls-port` opens only if these files exist.
+    const tlsFiles = ["tls-cert-file", "tls-key-file", "tls-ca-cert-file"].flatMap((name) => this.get(name) || []);
+    return {
+      ignored: [...(this.readsStandardInput ? [STANDARD_INPUT] : []), ...[...this.explicitNames].filter(isIgnored)],
+      opensPorts: new RegExp(`^${STANDARD_INPUT}$`),
+      unservedPorts: this.explicitNames.has("sentinel") && !this.explicitNames.has("port") ? [SENTINEL_PORT] : [],
+      reads: [...this.paths, ...tlsFiles],
+    };
   }
 
   /**
@@ -141,6 +155,7 @@ export class RedisConfig {
 
   /** Applies a configuration file and its includes. Throws SystemError if a file cannot be read. */
   readFile(files: ProcessFiles, path: string, depth = 0): void {
+    this.paths.push(posix.resolve(files.folder, path));
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
       const [name = "", ...words] = line.trim().match(CONFIG_WORD) ?? [];
       if (name === "" || name.startsWith("#")) continue;
@@ -166,8 +181,10 @@ export class RedisConfig {
  * Loads the configuration from arguments such as `/etc/redis.conf --maxmemory 2mb`. Throws SystemError if the file
  * cannot be read.
  */
-export function readConfig(files: ProcessFiles, args: readonly string[]): RedisConfig {
-  const config = new RedisConfig();
+export function readConfig(files: ProcessFiles, words: readonly string[]): RedisConfig {
+  // A `-` as the first or last argument stands for standard input.
+  const args = words.filter((word, i) => word !== "-" || (i > 0 && i < words.length - 1));
+  const config = new RedisConfig(args.length < words.length);
   const hasConfigFile = args.length > 0 && !args[0].startsWith("--");
   if (hasConfigFile) config.readFile(files, args[0]);
   config.readOptions(files, hasConfigFile ? args.slice(1) : args);

@@ -81,6 +81,20 @@ function isOwnedByAnotherUser({ process: { files, trace }, folder }: SqlStartup)
   return files.user.uid !== 0 && files.kind(folder) !== undefined && files.stat(folder).uid !== files.user.uid;
 }
 
+/** Source: checkDataDir in PostgreSQL's miscinit.c. Since version 11, the group may read the directory. */
+function checkDataFolderMode(startup: SqlStartup): string | undefined {
+  const { process, dialect, folder } = startup;
+  const supervisor = process.trace?.supervisor;
+  // A skipped program might have changed the mode.
+  if (supervisor?.hasGap("program") || supervisor?.options.knowledge.isInForeignVolume(folder)) return undefined;
+  if (isOwnedByAnotherUser(startup) || !readSeed(process, folder)?.checksMode) return undefined;
+  const [forbidden, problem, allowed] = isAtLeast(dialect.version, "11")
+    ? [0o027, "invalid permissions", "u=rwx (0700) or u=rwx,g=rx (0750)"]
+    : [0o077, "group or world access", "u=rwx (0700)"];
+  if ((process.files.stat(folder).mode & forbidden) === 0) return undefined;
+  return `FATAL:  data directory "${folder}" has ${problem}\nDETAIL:  Permissions should be ${allowed}.`;
+}
+
 const RULES: readonly StartupRule[] = [
   { product: "MySQL", stages: ["setup", "server"], check: checkRemovedOptions },
   {
@@ -128,6 +142,7 @@ const RULES: readonly StartupRule[] = [
     check: (startup) =>
       isOwnedByAnotherUser(startup) && `FATAL:  data directory "${startup.folder}" has wrong ownership`,
   },
+  { product: "PostgreSQL", stages: ["server"], check: checkDataFolderMode },
   {
     product: "PostgreSQL",
     stages: ["server"],

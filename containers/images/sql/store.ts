@@ -33,6 +33,8 @@ export interface SqlSeed {
    * releases.
    */
   readonly enforcesStartupRules?: boolean;
+  /** Whether PostgreSQL checks the directory's mode. Earlier releases kept the mode of the volume, such as 0777. */
+  readonly checksMode?: boolean;
   /** The tables and scripts that were not loaded completely during initialization. */
   readonly incompleteData?: readonly string[];
 }

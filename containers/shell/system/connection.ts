@@ -63,7 +63,7 @@ export async function openConnection(process: Process, address: string, port: nu
     process.trace?.onConnected(connection, port);
     return connection;
   } catch (error) {
-    if (error instanceof SystemError) process.trace?.onUnreachable(address);
+    if (error instanceof SystemError) process.trace?.onUnreachable(address, port);
     throw error;
   }
 }

@@ -8,7 +8,7 @@ const optionFile = (group: string, line: string) => `printf '[${group}]\\n${line
 const postgresConfig = (text: string) => ({
   before: `cat > /tmp/pg.conf <<'EOF'\n${text}\nEOF\nexec docker-entrypoint.sh postgres -c config_file=/tmp/pg.conf`,
 });
-const MAKE_DIRECTORY_OLD = `sed -i 's/,"enforcesStartupRules":true//' \${PGDATA:-/var/lib/mysql}/mockube.json`;
+const MAKE_DIRECTORY_OLD = `sed -i -E 's/,"(enforcesStartupRules|checksMode)":true//g' \${PGDATA:-/var/lib/mysql}/mockube.json`;
 
 describe("startup rules", () => {
   describe.each([
@@ -31,7 +31,7 @@ describe("startup rules", () => {
     it("only warns on a data directory of an earlier release", async () => {
       const { server } = databases();
       const old = await server(image, { volume: "data" });
-      await old.sh(`${MAKE_DIRECTORY_OLD}; chmod -R a+rw /var/lib/*sql`);
+      await old.sh(`${MAKE_DIRECTORY_OLD}; chmod -R a+rwX /var/lib/*sql`);
       await old.stop();
       const { sql, log } = await server(image, { volume: "data", ...mistake });
       expect(await sql("SELECT 1")).toBe("1");
@@ -65,6 +65,41 @@ describe("startup rules", () => {
   it("use the first line of PostgreSQL's password", async () => {
     const { sh, address } = await databases().server("postgres:16", { env: { POSTGRES_PASSWORD: "tea\n" } });
     expect(await sh(`PGPASSWORD=tea psql -U postgres -h ${address} -tAc 'SELECT 1'`)).toBe("1");
+  });
+});
+
+describe("the mode of PostgreSQL's data directory", () => {
+  const restartAfter = async (image: string, script: string, before: string) => {
+    const { server } = databases();
+    const first = await server(image, { volume: "data" });
+    await first.sh(script);
+    await first.stop();
+    return server(image, { volume: "data", uid: 999, before });
+  };
+
+  it.each([
+    ["postgres:16", "2770", "has invalid permissions"],
+    ["postgres:16", "701", "has invalid permissions"],
+    ["postgres:10", "750", "has group or world access"],
+  ])("stops %s if it is %s", async (image, mode, message) => {
+    const { container, log } = await restartAfter(image, `chmod ${mode} $PGDATA`, "exec postgres");
+    expect(log()).toContain(message);
+    expect(await container.exited).toBe(1);
+  });
+
+  it.each([
+    ["is as initdb left it", ":", "exec postgres"],
+    ["lets the group read", "chmod 750 $PGDATA", "exec postgres"],
+    ["is reset by the entry point", "chmod 2770 $PGDATA", ":"],
+    ["may be reset by a skipped program", "chmod 2770 $PGDATA", "pg_resetwal; exec postgres"],
+    [
+      "comes from an earlier release",
+      `sed -i 's/,"checksMode":true//' $PGDATA/mockube.json; chmod 777 $PGDATA`,
+      "exec postgres",
+    ],
+  ])("lets the server start if it %s", async (_title, script, before) => {
+    const { sql } = await restartAfter("postgres:16", script, before);
+    expect(await sql("SELECT 1")).toBe("1");
   });
 });
 

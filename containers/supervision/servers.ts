@@ -1,0 +1,77 @@
+/**
+ * Collects what the built-in servers of a container did not apply, and decides from that whether a closed port or an
+ * error response is unknown. No other file knows which settings or paths matter to a server.
+ */
+import { posix } from "node:path";
+import type { ServerUnknowns } from "../container.js";
+import { runUnobserved } from "../files/observer.js";
+import { warnOfIgnored } from "../kernel/unsimulated.js";
+import type { Process } from "../program.js";
+import { tryCall } from "../shell/complain.js";
+
+export interface ServerReport {
+  /** The names of the flags, settings, variables, files and inputs that the server did not apply. Never their values. */
+  readonly ignored?: readonly string[];
+  /** Matches the ignored names that can make the real server listen on any port. */
+  readonly opensPorts?: RegExp | undefined;
+  /** Matches the ignored names that can answer a request which the simulated server fails. */
+  readonly responds?: RegExp;
+  /** The ports that the real server opens in this configuration, but the simulated one does not. */
+  readonly unservedPorts?: readonly number[];
+  /** The files and folders that can hold its configuration, whether or not they exist. */
+  readonly reads?: readonly string[];
+}
+
+const matchesIgnored = ({ ignored = [] }: ServerReport, pattern: RegExp | undefined): boolean =>
+  ignored.some((name) => pattern?.test(name));
+
+export class ServerReports implements ServerUnknowns {
+  /** Set when the container's command has failed to read a file that a skipped step could have written. */
+  lacksInput = false;
+  /** The latest report of each program, so that a reload replaces the one before. */
+  private byProgram: Map<string, ServerReport> | undefined;
+
+  constructor(
+    /** Whether a skipped step could have written the path, or something below it. */
+    private readonly mayBeIncomplete: (path: string) => boolean,
+    private readonly onIgnored: ((names: string) => void) | undefined,
+  ) {}
+
+  add(program: string, report: ServerReport): void {
+    this.byProgram ??= new Map();
+    this.byProgram.set(program, report);
+    if (report.ignored?.length) this.onIgnored?.([...new Set(report.ignored)].join(", "));
+  }
+
+  private some(test: (report: ServerReport) => boolean | undefined): boolean {
+    return [...(this.byProgram?.values() ?? [])].some(test);
+  }
+
+  /** Computed on demand, because another container may reach its skipped step after the server has started. */
+  private get isConfigurationUnknown(): boolean {
+    return (
+      this.lacksInput ||
+      this.some((report) => matchesIgnored(report, report.opensPorts) || report.reads?.some(this.mayBeIncomplete))
+    );
+  }
+
+  mayListenOn(port: number): boolean {
+    return this.isConfigurationUnknown || this.some(({ unservedPorts }) => unservedPorts?.includes(port));
+  }
+
+  get mayRespondDifferently(): boolean {
+    return this.isConfigurationUnknown || this.some((report) => matchesIgnored(report, report.responds));
+  }
+}
+
+/** Logs what a starting server has ignored, and records its report if it is part of the container's command. */
+export function reportServer(process: Process, report: ServerReport): Promise<void> {
+  const { files, args, trace } = process;
+  // A configuration file may be a symbolic link into a volume.
+  const reads = report.reads?.flatMap((path) => [
+    posix.resolve(files.folder, path),
+    runUnobserved(files, () => tryCall(() => files.real(path))) ?? [],
+  ]);
+  trace?.supervisor.options.knowledge.servers.add(args[0], { ...report, reads: reads?.flat() ?? [] });
+  return warnOfIgnored(process, report.ignored ?? []);
+}
