@@ -15,14 +15,14 @@ import { formatList, type RawFinding } from "../finding.js";
 import { findSimilarNames } from "../similar-names.js";
 import { podsOf, templateOf } from "../workloads.js";
 
-type Labels = Readonly<Record<string, string>>;
+type ServiceLabels = Readonly<Record<string, string>>;
 
 /** Returns a Service's selector, or undefined if Kubernetes does not manage its endpoints. */
-export const selectorOf = ({ spec }: Service): Labels | undefined =>
+export const selectorOf = ({ spec }: Service): ServiceLabels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
 /** Lists the pod templates of workloads that have the label with the fewest matches, or all if there is no label. */
-function listTemplates(informers: Informers, namespace: string, labels: Labels): PodTemplateSpec[] {
+function listTemplates(informers: Informers, namespace: string, labels: ServiceLabels): PodTemplateSpec[] {
   return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].flatMap((resource) => {
     const informer = informers.informer<Deployment | StatefulSet | DaemonSet>(resource);
     informer.addIndex("template-label", ({ metadata, spec }) =>
@@ -36,7 +36,7 @@ function listTemplates(informers: Informers, namespace: string, labels: Labels):
 }
 
 /** Finds the active pods with these labels, falling back to the pod templates of workloads. */
-function selectPods(informers: Informers, namespace = "", labels: Labels = {}): PodTemplateSpec[] {
+function selectPods(informers: Informers, namespace = "", labels: ServiceLabels = {}): PodTemplateSpec[] {
   const selector = selectorFromSet(labels);
   const matches = ({ metadata }: PodTemplateSpec): boolean => selector.matches(metadata?.labels);
   const pods = listByLabels(informers.informer<Pod>(PODS), namespace, labels, matches).filter(isPodActive);
@@ -79,7 +79,7 @@ export function nearestService(context: CheckContext, namespace: string, wanted:
 function findIntendedValue(
   context: CheckContext,
   namespace: string,
-  selector: Labels,
+  selector: ServiceLabels,
   key: string,
 ): string | undefined {
   const { informers } = context;

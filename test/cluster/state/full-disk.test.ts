@@ -56,7 +56,7 @@ async function start(state: string, options: ClusterOptions = {}) {
     return (stdout + stderr).trim();
   };
   const redis = async (command: string) => {
-    await expect.poll(() => sh("redis-cli ping")).toBe("PONG");
+    await expect.poll(() => sh("redis-cli echo up")).toBe("up");
     return sh(`redis-cli ${command}`);
   };
   return { cluster, api, post, sh, redis, notices };
@@ -192,7 +192,7 @@ describe("Redis that may not write to its volume", () => {
 describe("copies on a full disk", () => {
   it("restores a snapshot completely or not at all", async () => {
     const state = stateFolder();
-    const { cluster, post, sh } = await start(state);
+    let { cluster, post, sh } = await start(state);
     await cluster.apply(cache());
     await sh("echo old > /data/word; chmod 777 /data/word");
     await post("snapshots?name=a");
@@ -202,6 +202,11 @@ describe("copies on a full disk", () => {
       const disk = fill(state);
       const { code, body } = await post("snapshots/restore?name=a");
       disk.free();
+      // If the old files cannot be moved back either, the next start does that.
+      if (body.message?.includes("until the cluster is restarted")) {
+        await cluster.stop();
+        ({ cluster, post, sh } = await start(state));
+      }
       // The container has to restart if it was resumed while the disk was full.
       await expect.poll(() => sh("echo up")).toBe("up");
       expect(await sh("cat /data/word; stat -c %a /data/word"), body.message).toBe(
