@@ -1,10 +1,9 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { parseDuration, TimeError } from "../api/kinds/time.js";
-import { inEnglish } from "../client/component/phrase.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { CheckReport } from "../diagnosis/check.js";
-import { type Finding, formatFinding, formatList, NOT_RUN } from "../diagnosis/finding.js";
+import { formatReport } from "../diagnosis/report.js";
 import { green, print, printJson, printProgress, red } from "./print.js";
 import { targetSuggestedCommands } from "./suggested-commands.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
@@ -58,45 +57,6 @@ Examples:
     .action(check);
 }
 
-const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
-
-function findingLines(finding: Finding): readonly string[] {
-  const lines = formatFinding(finding, inEnglish);
-  // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
-  // always the same.
-  return finding.code === NOT_RUN ? lines.slice(0, 1) : lines;
-}
-
-/** Replaces the "not run" notes of each workload with one. */
-function summarizeSkips(findings: readonly Finding[]): Finding[] {
-  const groups = new Map<Finding | string, Finding[]>();
-  for (const finding of findings) {
-    const key = finding.code === NOT_RUN ? JSON.stringify(finding.object) : finding;
-    groups.set(key, [...(groups.get(key) ?? []), finding]);
-  }
-  return [...groups.values()].map((group) => {
-    if (group.length === 1) return group[0];
-    const containers = formatList(group.map(({ field }) => /\[(.*?)\]/.exec(field)?.[1] ?? field));
-    return {
-      ...group[0],
-      message: `${group.length} commands were not really run (containers: ${containers}); --all-notes lists them`,
-    };
-  });
-}
-
-function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
-  const formatSeverityCount = (severity: Finding["severity"]): string =>
-    pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
-  const verdict = passed ? green("passed") : red("failed");
-  const counts = [
-    pluralize(workloads, "workload"),
-    formatSeverityCount("error"),
-    formatSeverityCount("warning"),
-    formatSeverityCount("note"),
-  ];
-  return [...findings.flatMap(findingLines), `${verdict}: ${counts.join(", ")}`];
-}
-
 async function check(flags: CheckFlags, command: Command): Promise<void> {
   if (flags.namespace === "") throw new UserError("--namespace may not be empty");
   const kubeconfigs = resolveKubeconfig(command, flags);
@@ -118,7 +78,6 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
     ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),
   );
   if (flags.json) printJson(JSON.stringify({ ...report, passed }, null, 2));
-  else
-    print(...formatReport(flags.allNotes ? report : { ...report, findings: summarizeSkips(report.findings) }, passed));
+  else print(...formatReport(report, passed ? green("passed") : red("failed"), flags.allNotes));
   if (!passed) process.exitCode = 1;
 }

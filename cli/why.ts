@@ -52,7 +52,11 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
-    const explanation = (await requireSuccess(api.request("GET", `/mockube/why?${query}`))) as Explanation;
+    // POST also quotes logs. GET works with an older server, and for a user who may only read.
+    const path = `/mockube/why?${query}`;
+    const explanation = (await requireSuccess(api.request("POST", path)).catch(() =>
+      requireSuccess(api.request("GET", path)),
+    )) as Explanation;
     explanations.push(targetSuggestedCommands(explanation, file));
   }
 

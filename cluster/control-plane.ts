@@ -27,8 +27,7 @@ import { createAuditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createReadyCheck } from "./calls/conditions.js";
 import { createLibraryClient } from "./calls/library-client.js";
-import { readLogText } from "./calls/logs.js";
-import { createWhy } from "./calls/why.js";
+import { createWhy, type Why } from "./calls/why.js";
 import { lazyNodeLeases } from "./components/lazy-node-leases.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
 import { quietAfterStop } from "./components/quiet-log.js";
@@ -336,27 +335,24 @@ export function createControlPlane(
     journal,
     writeLoops,
     skipHistory,
+    deletedPods: new Map(),
     clusterDomain: config.clusterDomain,
     now: () => clock.now(),
     hasManualClock: manualTime !== undefined && !isSkipping(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
-    async readLog({ metadata: { namespace = "", name = "", uid = "" } }, container, { previous, tail }) {
-      if (!pods) return "";
-      const target = { namespace, pod: name, uid, container };
-      // Ignore errors, because a container that never started has no log.
-      return pods.streamingRuntime
-        .logs(target, { container, previous, tailLines: tail })
-        .then(readLogText)
-        .catch(() => "");
-    },
+    logTail: (attempt, lines) => pods?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",
     get connect() {
       return pods?.streamingRuntime.connect;
     },
     corefileError: () => plane.dns?.corefileError(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
+    containerEvidence: (uid, container) => pods?.kubelet.containerAccess.evidence(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
-  const explain = createWhy(checkContext);
+  const createGatedWhy = (withLogs: boolean): Why => {
+    const explain = createWhy(checkContext, withLogs);
+    return (...args) => startupGates.waitForComponents().then(() => explain(...args));
+  };
 
   const podParts: SimulatedPodsParts = {
     server,
@@ -416,7 +412,8 @@ export function createControlPlane(
       maxRetryDelayMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     manualTime,
-    why: (...args) => startupGates.waitForComponents().then(() => explain(...args)),
+    why: createGatedWhy(true),
+    whyWithoutLogs: createGatedWhy(false),
     checkContext,
     volumesDir: path.join(folder, "volumes"),
     pods,

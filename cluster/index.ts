@@ -6,6 +6,7 @@ export type { Clock, Logger } from "../client/component/types.js";
 export { ApiError, type ResourceRef } from "../client/index.js";
 export type { PodProgram, ProgramContext, Programs, WebProgram } from "../containers/own/types.js";
 export type { Process as PodProcess } from "../containers/program.js";
+export type { CheckReport } from "../diagnosis/check.js";
 export type { Finding } from "../diagnosis/finding.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
@@ -16,6 +17,7 @@ export type { AuditSettings } from "./audit/log.js";
 export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 export {
   type AnyObject,
+  type CheckOptions,
   type ClusterMethods,
   type DeleteCallOptions,
   type DiagnoseOptions,

@@ -81,6 +81,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly manualTime: ManualTime | undefined;
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
+  readonly whyWithoutLogs: Why;
   /** What the rules of `mockube check` can read. */
   readonly checkContext: CheckContext;
   readonly volumesDir: string;

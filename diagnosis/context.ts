@@ -1,12 +1,13 @@
 import type { KindCatalogue } from "../api/kinds/catalogue.js";
 import type { ConventionalObject } from "../api/kinds/conventions.js";
 import type { Kind, KindHook } from "../api/kinds/kind.js";
-import type { Pod } from "../client/api.js";
 import type { DecisionJournal } from "../client/component/journal.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ConfigLookup } from "../kubelet/config.js";
 import type { SkippedCommand } from "../kubelet/logs/skipped.js";
+import type { ContainerEvidence } from "../kubelet/runtime-manager/evidence.js";
 import type { StreamingRuntime } from "../server/streams/pods.js";
+import type { Advice } from "./causes/advice.js";
 import type { RawFinding } from "./finding.js";
 import type { PhraseTranslator } from "./sentence.js";
 import type { SkipHistory } from "./skip-history.js";
@@ -27,6 +28,8 @@ export interface CheckContext {
   readonly journal: DecisionJournal;
   readonly writeLoops: WriteLoopDetector;
   readonly skipHistory: SkipHistory;
+  /** Why the last pod that a Job deleted had failed, by the Job's UID. */
+  readonly deletedPods: Map<string, Advice>;
   readonly clusterDomain: string;
   /** Set only during a pass over many objects: see `withNameCache`. */
   readonly nameSearches?: Map<string, SimilarNameSearch>;
@@ -35,14 +38,18 @@ export interface CheckContext {
   now(): number;
   /** Judges an object as `cluster.wait(…, "ready")` does. */
   readyVerdict(kind: Kind, object: ConventionalObject): ReadyVerdict;
-  /** Reads the last lines of a container's log. Resolves to "" if it has none. */
-  readLog(pod: Pod, container: string, options: { readonly previous: boolean; readonly tail: number }): Promise<string>;
+  /** Returns the last lines of the log of one run of a container, or "" if it has none. */
+  logTail(
+    attempt: { readonly uid: string; readonly container: string; readonly restartCount: number },
+    lines: number,
+  ): string;
   /** Opens a connection to a pod from the API server's address. Undefined if no kubelet runs. */
   readonly connect: StreamingRuntime["connect"] | undefined;
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;
   /** Finds ConfigMaps and Secrets as a running container read them at its start. */
   configAtStart(podUid: string, container: string): ConfigLookup | undefined;
+  containerEvidence(podUid: string, container: string): ContainerEvidence | undefined;
   /** Lists the commands of a container that mockube skipped instead of running. */
   skippedCommands(podUid: string, container: string): readonly SkippedCommand[];
 }

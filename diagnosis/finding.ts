@@ -17,7 +17,7 @@ export interface Finding {
   readonly message: string;
   /** What to do. Commands are in backticks, and words in capitals, such as `IMAGE`, are for you to fill in. */
   readonly fix: string;
-  /** The last log lines of the container that failed. Only `mockube check` sets it. */
+  /** The lines with the error from the log of the container that failed. */
   readonly log?: readonly string[];
   /** The workload whose failure causes this one, such as the server of a client that cannot connect. */
   readonly causedBy?: NamedObject;
@@ -26,6 +26,23 @@ export interface Finding {
 /** The code of the notes about skipped commands. */
 export const NOT_RUN = "NotRun";
 
+export interface FailedContainer {
+  readonly pod: string;
+  readonly container: string;
+  /** Whether the run that failed is the one before the current one. */
+  readonly isPrevious?: boolean;
+  /** Whether nothing but the log can explain the failure. Its end is then quoted even if no line looks like an error. */
+  readonly isOnlyEvidence?: boolean;
+  /** The lines to quote, if the pod is gone. */
+  readonly log?: readonly string[];
+}
+
+/** Admits that a cause is unknown if only the log could explain it, and is empty. */
+export const unlessLogged = (message: Phrase, failed: FailedContainer | undefined, log: readonly string[]): Phrase =>
+  failed?.isOnlyEvidence && log.length === 0
+    ? say`${message}. The cause is unknown, because it logged nothing`
+    : message;
+
 /** A finding before it is translated. */
 export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   readonly message: Phrase;
@@ -33,7 +50,7 @@ export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   /** Whether `mockube why` already prints this problem as a reason. The finding then adds only the field's name. */
   readonly repeatsReasons?: boolean;
   /** The container whose log is included in the report. */
-  readonly failedContainer?: { readonly pod: string; readonly container: string };
+  readonly failedContainer?: FailedContainer;
 }
 
 export const translateFinding = (
@@ -49,7 +66,13 @@ export const translateFinding = (
   ...(causedBy ? { causedBy } : {}),
 });
 
+export const formatLog = (log: readonly string[] = []): string[] => log.map((line) => `  | ${line}`);
+
 export const formatObject = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()}/${name}`;
+
+/** Names an object as kubectl's arguments would. */
+export const formatTarget = (object: NamedObject): string =>
+  formatObject(object) + (object.namespace && object.namespace !== "default" ? ` -n ${object.namespace}` : "");
 
 const SEVERITIES: Readonly<Record<Finding["severity"], Phrase>> = {
   error: say`error`,
@@ -58,15 +81,14 @@ const SEVERITIES: Readonly<Record<Finding["severity"], Phrase>> = {
 };
 
 export function formatFinding(
-  { severity, object, field, message, fix, log = [] }: Finding,
+  { severity, object, field, message, fix, log }: Finding,
   translate: PhraseTranslator,
 ): string[] {
-  const namespace = object.namespace && object.namespace !== "default" ? ` -n ${object.namespace}` : "";
   return [
-    `${translate(SEVERITIES[severity])}: ${formatObject(object)}${namespace}: ${message}`,
+    `${translate(SEVERITIES[severity])}: ${formatTarget(object)}: ${message}`,
     `  ${translate(say`field: ${field}`)}`,
     `  ${translate(say`fix: ${fix}`)}`,
-    ...log.map((line) => `  | ${line}`),
+    ...formatLog(log),
   ].map(escapeControlCharacters);
 }
 

@@ -15,6 +15,7 @@ import { checkCorefile } from "./rules/corefile.js";
 import { checkDataDirectories } from "./rules/data-directories.js";
 import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
 import { checkIngressBackends } from "./rules/ingresses.js";
+import { checkLiveness } from "./rules/liveness.js";
 import { checkPlaceholder, checkUsedPlaceholders } from "./rules/placeholders.js";
 import { checkProbePorts, checkTargetPorts } from "./rules/ports.js";
 import { checkClaim, checkReadiness } from "./rules/readiness.js";
@@ -30,6 +31,7 @@ import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js
 const WORKLOAD_RULES: readonly CheckRule[] = [
   checkReadiness,
   checkRestarts,
+  checkLiveness,
   checkProbePorts,
   checkGoverningService,
   checkDataDirectories,
@@ -62,7 +64,7 @@ export const hasRules = ({ group, kind }: { readonly group: string; readonly kin
   KINDS.get(kind)?.resource.group === group;
 
 /** Whether an annotation on the finding's object, or on a workload that manages that object, silences it. */
-export function isSilenced(informers: Informers, finding: RawFinding): boolean {
+function isSilenced(informers: Informers, finding: RawFinding): boolean {
   const { kind, namespace = "", name } = finding.object;
   const resource = KINDS.get(kind)?.resource;
   const object = resource && informers.informer(resource).get(namespace, name);

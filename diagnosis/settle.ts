@@ -3,17 +3,13 @@ import type { Pod } from "../client/api.js";
 import { parseTime } from "../client/helpers/time.js";
 import type { CheckContext } from "./context.js";
 import { listSubjects } from "./inspect.js";
-import { findFailingLivenessProbes } from "./liveness.js";
+import { checkLiveness } from "./rules/liveness.js";
 import { readinessOf } from "./rules/readiness.js";
 import { recentlyRestarted } from "./rules/restarts.js";
 import { containerStatusesOf, podsOf } from "./workloads.js";
 
 /** `minUptimeMs` is how long every container must have been running: it can be ready for a moment and then crash. */
-export async function isSettled(
-  context: CheckContext,
-  namespace: string | undefined,
-  minUptimeMs: number,
-): Promise<boolean> {
+export function isSettled(context: CheckContext, namespace: string | undefined, minUptimeMs: number): boolean {
   const { informers } = context;
   const subjects = listSubjects(informers, namespace);
   for (const subject of subjects) {
@@ -29,5 +25,5 @@ export async function isSettled(
     );
   const pods = subjects.flatMap((subject) => podsOf(informers, subject));
   if (pods.some((pod) => isYoung(pod) || recentlyRestarted(pod, now).length > 0)) return false;
-  return (await findFailingLivenessProbes(context, namespace)).length === 0;
+  return subjects.every((subject) => checkLiveness(context, subject).length === 0);
 }

@@ -6,16 +6,16 @@ import type { ConventionalObject } from "../api/kinds/conventions.js";
 import { isKind } from "../api/kinds/conventions.js";
 import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
 import { escapeControlCharacters } from "../api/kinds/text.js";
-import type { NamedObject } from "../client/component/journal.js";
-import { formatPhraseValue, inEnglish, type Phrase, say } from "../client/component/phrase.js";
+import { isSameObject, type NamedObject } from "../client/component/journal.js";
+import { formatPhraseValue, inEnglish, type Phrase, say, verbatim } from "../client/component/phrase.js";
 import { isNotFound } from "../server/errors.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "./causes/index.js";
 import { buildDecisionChains } from "./chains.js";
 import { explainClosedPorts } from "./closed-ports.js";
 import type { CheckContext } from "./context.js";
-import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "./finding.js";
-import { hasRules, isSilenced, runCheckRules } from "./inspect.js";
-import { findFailingLivenessProbes } from "./liveness.js";
+import { type Finding, formatFinding, formatLog, NOT_RUN, translateFinding, unlessLogged } from "./finding.js";
+import { hasRules, runCheckRules } from "./inspect.js";
+import { completeFinding, readExcerpt } from "./log-excerpt.js";
 import {
   type DecisionChain,
   describeWait,
@@ -24,7 +24,7 @@ import {
   objectPhrase,
   type PhraseTranslator,
 } from "./sentence.js";
-import type { CheckSubject } from "./workloads.js";
+import { findWriteLoops } from "./write-loop-findings.js";
 
 /** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
 export interface Reason {
@@ -67,6 +67,8 @@ export interface Explanation {
     readonly message: string;
     /** What to do. Omitted if no fix is known or needed. */
     readonly fix?: string;
+    /** The lines with the error from the log of the container that failed. */
+    readonly log?: readonly string[];
   }[];
   /** What the object is waiting for. */
   readonly reasons: readonly Reason[];
@@ -99,8 +101,21 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
   };
 }
 
-const toCause = (cause: RootCause, now: number, translate: PhraseTranslator) => ({
-  message: escapeControlCharacters(formatCause(cause, now, translate)),
+type LoggedCause = RootCause & { readonly log?: readonly string[] };
+
+const addLog = (context: CheckContext, cause: RootCause): LoggedCause => ({
+  ...cause,
+  log: readExcerpt(context, cause.reason.about.namespace, cause.failedContainer),
+});
+
+function formatLoggedCause(cause: LoggedCause, now: number, translate: PhraseTranslator): string {
+  const message = formatCause(cause, now, translate);
+  return cause.log ? translate(unlessLogged(verbatim(message), cause.failedContainer, cause.log)) : message;
+}
+
+const toCause = (cause: LoggedCause, now: number, translate: PhraseTranslator) => ({
+  message: escapeControlCharacters(formatLoggedCause(cause, now, translate)),
+  ...(cause.log?.length ? { log: cause.log } : {}),
   ...(cause.fix ? { fix: escapeControlCharacters(translate(cause.fix)) } : {}),
 });
 
@@ -164,7 +179,7 @@ interface WhyEvidence {
   /** Undefined if the object has not been created yet. */
   readonly storedObject: ConventionalObject | undefined;
   readonly reasonChains: readonly DecisionChain[];
-  readonly causes: readonly RootCause[];
+  readonly causes: readonly LoggedCause[];
   /** The findings that add something to the reasons, other than the notes about skipped commands. */
   readonly problems: readonly Finding[];
   readonly skippedNotes: readonly string[];
@@ -173,11 +188,15 @@ interface WhyEvidence {
 }
 
 /** Formats a cause, its fix, and the chain that leads to it from the explained object. */
-function describeCause(cause: RootCause, now: number, translate: PhraseTranslator): string[] {
+function describeCause(cause: LoggedCause, now: number, translate: PhraseTranslator): string[] {
   const remedy = cause.fix ? say`fix: ${cause.fix}` : describeWait(cause.reason, now);
   const effects = formatEffects(cause, now, translate).map((effect) => say`effect: ${effect}`);
   const details = [...(remedy ? [remedy] : []), ...effects];
-  return [formatCause(cause, now, translate), ...details.map((detail) => `  ${translate(detail)}`)];
+  return [
+    formatLoggedCause(cause, now, translate),
+    ...details.map((detail) => `  ${translate(detail)}`),
+    ...formatLog(cause.log),
+  ];
 }
 
 /** Describes what the object waits for. Without reasons or errors, says that it is ready. */
@@ -206,17 +225,6 @@ function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string 
   return [...lines, ...evidence.skippedNotes].join("\n");
 }
 
-const runChecks = async (
-  context: CheckContext,
-  subject: CheckSubject,
-  translate: PhraseTranslator,
-): Promise<RawFinding[]> => [
-  ...runCheckRules(context, subject, translate),
-  ...(await findFailingLivenessProbes(context, subject.ref.namespace, subject)).filter(
-    (finding) => !isSilenced(context.informers, finding),
-  ),
-];
-
 export async function explain(
   context: CheckContext,
   {
@@ -224,7 +232,7 @@ export async function explain(
     name,
     namespace: targetNamespace,
   }: { readonly kind: Kind; readonly namespace: string; readonly name: string },
-  language?: string,
+  { language, withLogs }: { readonly language?: string | undefined; readonly withLogs: boolean },
 ): Promise<Explanation> {
   const { client, informers, journal, connect, hasManualClock, now } = context;
   const translate = await loadTranslator(language);
@@ -246,13 +254,18 @@ export async function explain(
     });
 
   const currentTime = now();
-  const rawFindings =
-    storedObject && hasRules(kind) ? await runChecks(context, { ref: object, object: storedObject }, translate) : [];
-  const findings = rawFindings.map((finding) => translateFinding(finding, translate));
+  const rawFindings = [
+    ...(storedObject && hasRules(kind) ? runCheckRules(context, { ref: object, object: storedObject }, translate) : []),
+    ...(await findWriteLoops(context, (looping) => looping.group === kind.group && isSameObject(looping, object))),
+  ];
+  const findings = rawFindings.map((raw) =>
+    withLogs ? completeFinding(context, raw, translate) : translateFinding(raw, translate),
+  );
   const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
   const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
 
-  const causes = findRootCauses(context, reasonChains);
+  const rootCauses = findRootCauses(context, reasonChains);
+  const causes = withLogs ? rootCauses.map((cause) => addLog(context, cause)) : rootCauses;
   const evidence: WhyEvidence = {
     object,
     storedObject,

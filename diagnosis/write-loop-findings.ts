@@ -21,12 +21,13 @@ function toFinding({ object: { kind, namespace, name }, fields, clients, changes
   };
 }
 
-/** Reports the write loops in all namespaces. See `WriteLoopDetector.find` for `afterFailure`. */
+/** Reports the write loops of the objects that `isWanted` selects. See `WriteLoopDetector.find` for `afterFailure`. */
 export async function findWriteLoops(
   { writeLoops, kinds, informers }: CheckContext,
+  isWanted: (object: WriteLoop["object"]) => boolean,
   afterFailure?: boolean,
 ): Promise<RawFinding[]> {
-  return (await writeLoops.find(afterFailure)).flatMap((loop) => {
+  return (await writeLoops.find(afterFailure, isWanted)).flatMap((loop) => {
     const { group, version, kind: kindName, namespace = "", name } = loop.object;
     const kind = kinds.findKind(group, version, kindName);
     const finding = toFinding(loop);

@@ -82,6 +82,8 @@ function describeLoop({ object, series }: TrackedObject, looping: readonly Chang
   };
 }
 
+type ObjectFilter = (object: WriteLoop["object"]) => boolean;
+
 export class WriteLoopDetector {
   private readonly objects = new Map<string, TrackedObject>();
   private podUpdates = 0;
@@ -125,8 +127,9 @@ export class WriteLoopDetector {
     touch(tracked.series, key, series, MAX_SERIES_PER_OBJECT);
   }
 
-  private loopsWhere(matches: (series: ChangeSeries) => boolean): WriteLoop[] {
+  private loopsWhere(isWanted: ObjectFilter, matches: (series: ChangeSeries) => boolean): WriteLoop[] {
     return [...this.objects.values()].flatMap((tracked) => {
+      if (!isWanted(tracked.object)) return [];
       const looping = [...tracked.series.values()].filter((series) => exceedsThreshold(series) && matches(series));
       return looping.length > 0 ? [describeLoop(tracked, looping)] : [];
     });
@@ -136,10 +139,10 @@ export class WriteLoopDetector {
    * Returns the loops that are running. If there is a candidate, it waits until that continues or ends. The cleanup of
    * a failed test may have stopped its operator already, so `afterFailure` includes long loops that have just ended.
    */
-  async find(afterFailure = false): Promise<WriteLoop[]> {
+  async find(afterFailure = false, isWanted: ObjectFilter = () => true): Promise<WriteLoop[]> {
     const cutoff = this.now() - MAX_PAUSE_MS;
     const isRecent = (series: ChangeSeries): boolean => lastChangeOf(series) >= cutoff;
-    if (this.loopsWhere(isRecent).length === 0) return [];
+    if (this.loopsWhere(isWanted, isRecent).length === 0) return [];
     await this.pause(OBSERVATION_MS);
     const observedFrom = this.now();
     const isLoop = (series: ChangeSeries): boolean =>
@@ -147,7 +150,7 @@ export class WriteLoopDetector {
       (afterFailure && isRecent(series) && lastChangeOf(series) - series.startedAt >= SUSTAINED_MS);
     const isUndecided = (series: ChangeSeries): boolean =>
       !isLoop(series) && this.now() - lastChangeOf(series) <= MAX_PAUSE_MS;
-    while (this.loopsWhere(isUndecided).length > 0) await this.pause(POLL_INTERVAL_MS);
-    return this.loopsWhere(isLoop);
+    while (this.loopsWhere(isWanted, isUndecided).length > 0) await this.pause(POLL_INTERVAL_MS);
+    return this.loopsWhere(isWanted, isLoop);
   }
 }

@@ -18,7 +18,7 @@ import type { ContainerSpec } from "./runtime-manager/runtime.js";
  * The prefix of the annotations that control simulated pods. An annotation applies to all of a pod's containers, unless
  * its key ends in `.<container>`. examples/failures/README.md has an example of each annotation.
  */
-const ANNOTATION_PREFIX = "simulate.mockube.dev/";
+export const ANNOTATION_PREFIX = "simulate.mockube.dev/";
 
 /** Matches image names and tags that simulate a missing image. */
 const MISSING_IMAGE = /does-?not-?exist|non-?existent|no-such|not-?found/;

@@ -70,6 +70,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       hasSlowServer: () => inside?.hasSlowServer() ?? false,
       skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],
       configAtStart: (uid, name) => inside?.configAtStart(uid, name),
+      evidence: (uid, name) => inside?.evidence(uid, name),
       writtenBytes: (uid, name) => inside?.writtenBytes(uid, name) ?? 0,
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,

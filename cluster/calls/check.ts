@@ -1,13 +1,17 @@
-/** Implements `mockube check`: waits for rollouts to end, and then asks the diagnosis. */
+/** Implements `cluster.check` and `mockube check`: waits for rollouts to end, and then asks the diagnosis. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { NAMESPACES } from "../../client/api.js";
 import { type CheckReport, checkCluster } from "../../diagnosis/check.js";
+import { formatReport } from "../../diagnosis/report.js";
 import { isSettled } from "../../diagnosis/settle.js";
+import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
+import { NAMESPACE_RULES, TIMEOUT_RULE } from "./options.js";
 import { assertRunning } from "./stopped.js";
+import { defaultWaitTimeoutMs } from "./wait-timeout.js";
 
-interface CheckOptions {
+interface CheckSettings {
   /** Default: all namespaces. */
   readonly namespace?: string | undefined;
   readonly timeoutMs: number;
@@ -27,7 +31,7 @@ const MAX_IDLE_WAIT_MS = 1000;
  * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
  * the timeout on that clock.
  */
-async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
+async function settle(plane: ControlPlane, options: CheckSettings): Promise<void> {
   const { clock, controllerContext } = plane;
   const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
@@ -37,7 +41,7 @@ async function settle(plane: ControlPlane, options: CheckOptions): Promise<void>
     await Promise.race([controllerContext.activity.whenIdle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
     assertRunning(plane);
     const started = performance.now();
-    if (now() >= deadline || (await isSettled(plane.checkContext, options.namespace, options.minUptimeMs))) return;
+    if (now() >= deadline || isSettled(plane.checkContext, options.namespace, options.minUptimeMs)) return;
 
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
@@ -46,10 +50,48 @@ async function settle(plane: ControlPlane, options: CheckOptions): Promise<void>
   }
 }
 
-export async function check(plane: ControlPlane, options: CheckOptions): Promise<CheckReport> {
+export async function check(plane: ControlPlane, options: CheckSettings): Promise<CheckReport> {
   const { namespace } = options;
   // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
   if (namespace) await plane.client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
   return checkCluster(plane.checkContext, namespace);
 }
+
+/** The options of `cluster.check`. */
+export interface CheckOptions {
+  /** Checks only this namespace. Default: all. */
+  readonly namespace?: string;
+  /**
+   * How long to wait for rollouts and Jobs. A manual clock is advanced by at most this much. Default: as for
+   * `cluster.wait`, or a minute with a manual clock.
+   */
+  readonly timeoutMs?: number;
+  /** Within the timeout, also waits until each container has run this long. Default: 0. */
+  readonly minUptimeMs?: number;
+}
+
+/** The type of `cluster.check`. */
+export type Check = (
+  options?: CheckOptions,
+) => Promise<CheckReport & { readonly passed: boolean; readonly text: string }>;
+
+const OPTIONS: Readonly<Record<keyof CheckOptions, OptionRule>> = {
+  ...NAMESPACE_RULES,
+  timeoutMs: TIMEOUT_RULE,
+  minUptimeMs: TIMEOUT_RULE,
+};
+const MANUAL_CLOCK_TIMEOUT_MS = 60_000;
+
+export const createCheckCall =
+  (plane: ControlPlane): Check =>
+  async (options = {}) => {
+    validateCallOptions("check", options, OPTIONS);
+    const defaultTimeoutMs = plane.checkContext.hasManualClock
+      ? MANUAL_CLOCK_TIMEOUT_MS
+      : defaultWaitTimeoutMs(process.env);
+    const { namespace, timeoutMs = defaultTimeoutMs, minUptimeMs = 0 } = options;
+    const report = await check(plane, { namespace, timeoutMs: Number(timeoutMs), minUptimeMs: Number(minUptimeMs) });
+    const passed = report.findings.every(({ severity }) => severity !== "error");
+    return { ...report, passed, text: formatReport(report, passed ? "passed" : "failed").join("\n") };
+  };

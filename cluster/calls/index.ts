@@ -4,6 +4,7 @@ import { createHostAccess } from "../network/host-access/index.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { type Apply, createApplyCall } from "./apply.js";
+import { type Check, createCheckCall } from "./check.js";
 import type { CallContext } from "./context.js";
 import { createDeleteCall, type DeleteCall } from "./delete.js";
 import { createEventsCall, type Events } from "./events.js";
@@ -151,6 +152,15 @@ export interface ClusterMethods {
    * console.log(await cluster.diagnose());
    */
   readonly diagnose: Diagnose;
+  /**
+   * Waits for rollouts and Jobs, and then reports what is wrong and what was not really run, like `mockube check`. It
+   * resolves also if there are errors: `passed` is false then, and `text` is the printed report.
+   *
+   * @example
+   * const { passed, text } = await cluster.check();
+   * expect(passed, text).toBe(true);
+   */
+  readonly check: Check;
 }
 
 export function createClusterMethods(plane: ControlPlane, hostAccess = createHostAccess(plane)): ClusterMethods {
@@ -182,6 +192,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess = createHos
       delete: createDeleteCall(callContext),
       events: createEventsCall(callContext),
       diagnose: createDiagnoseCall(callContext),
+      check: createCheckCall(plane),
     }),
     ...abortedByStop(plane, {
       exec: createExecCall(callContext),
@@ -192,6 +203,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess = createHos
   };
 }
 
+export type { CheckOptions } from "./check.js";
 export type { DeleteCallOptions } from "./delete.js";
 export type { ExecOptions, ExecResult } from "./exec.js";
 export type { DiagnoseOptions } from "./failure-report/index.js";

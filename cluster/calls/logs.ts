@@ -55,7 +55,7 @@ async function openLog(
   });
 }
 
-export async function readLogText(log: LogStream): Promise<string> {
+async function readLogText(log: LogStream): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
   for await (const chunk of log) text += decoder.decode(chunk, { stream: true });

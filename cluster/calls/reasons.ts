@@ -1,12 +1,9 @@
 /** Explains why an object is not in the state that a test waits for. */
 
-import { PODS } from "../../api/kinds/resources.js";
-import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { ApiError, isNotFound } from "../../client/index.js";
 import type { CallContext } from "./context.js";
-import { createLogsCall } from "./logs.js";
 import type { ObjectTarget } from "./targets.js";
-import type { Explanation, Reason } from "./why.js";
+import type { Explanation } from "./why.js";
 
 const MAX_NAMES_IN_HINT = 5;
 
@@ -38,54 +35,18 @@ export function rethrowWithHint(context: CallContext, target: ObjectTarget, erro
   throw new ApiError({ ...status, message: `${status.message}. ${notFoundHint(context, target)}` }, headers);
 }
 
-const LOG_TAIL_LINES = 5;
-
-/** Yields the pods that these reasons, or their nested reasons, are about. */
-function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespace?: string; readonly name: string }> {
-  for (const { about, below } of reasons) {
-    if (about.kind === "Pod") yield about;
-    yield* blockingPods(below);
-  }
-}
-
-/** Returns the end of the log of the first container that keeps crashing. */
-async function crashLogTail(context: CallContext, { reasons }: Explanation): Promise<string> {
-  const pods = context.informers.informer(PODS);
-  for (const { namespace = "", name } of blockingPods(reasons)) {
-    const { initContainerStatuses = [], containerStatuses = [] } = pods.get(namespace, name)?.status ?? {};
-    for (const { name: container, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
-      const lastExit = state?.terminated ?? lastState?.terminated;
-      if (!lastExit?.exitCode) continue;
-
-      const readLog = createLogsCall(context);
-      const log = await readLog(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(() => "");
-      if (!log) continue;
-      const lines = log.trimEnd().split("\n");
-      const indentedLog = lines.map((line) => `\n  ${escapeControlCharacters(line)}`).join("");
-      return `\nThe log of ${name} (${container}) ends with:${indentedLog}`;
-    }
-  }
-  return "";
-}
-
 export const explainObject = ({ why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<Explanation> =>
   why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace });
 
-/** Returns the explanation of `mockube why`, and the last log lines of a container that crashed. */
-export async function formatExplanation(context: CallContext, explanation: Explanation): Promise<string> {
-  // Replace the suggested CLI command with the library method. Appending `_000` turns seconds into milliseconds.
-  const text = explanation.text.replace(
-    / \(--clock manual\): mockube clock advance (\d+)s$/m,
-    ": await cluster.time.advance($1_000)",
-  );
-  return text + (await crashLogTail(context, explanation));
-}
+/** Replaces the suggested CLI command with the library method. Appending `_000` turns seconds into milliseconds. */
+export const formatExplanation = ({ text }: Explanation): string =>
+  text.replace(/ \(--clock manual\): mockube clock advance (\d+)s$/m, ": await cluster.time.advance($1_000)");
 
 /** Returns a message suffix that explains what blocks the object, or where to find it if it is missing. */
 export async function explainTarget(context: CallContext, target: ObjectTarget): Promise<string> {
   try {
     const explanation = await explainObject(context, target);
-    return explanation.reasons.length === 0 ? "" : `\n${await formatExplanation(context, explanation)}`;
+    return explanation.reasons.length === 0 ? "" : `\n${formatExplanation(explanation)}`;
   } catch (error) {
     if (!isNotFound(error)) throw error;
     return `. ${notFoundHint(context, target)}`;

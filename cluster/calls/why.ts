@@ -28,9 +28,9 @@ const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {
 };
 
 export const createWhy =
-  (context: CheckContext): Why =>
+  (context: CheckContext, withLogs: boolean): Why =>
   async (reference, options = {}) => {
     validateCallOptions("why", options, OPTIONS, /* warnOnUnknown */ true);
     const { namespace = "default", language } = options;
-    return explain(context, resolveTarget(context.kinds, reference, namespace), language);
+    return explain(context, resolveTarget(context.kinds, reference, namespace), { language, withLogs });
   };

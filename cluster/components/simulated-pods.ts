@@ -103,6 +103,8 @@ export interface SimulatedPods {
    * before copying the folder.
    */
   flush(): readonly UnsavedData[];
+  /** Returns the last lines of a container's log, without starting a deferred program. */
+  readonly logTail: ContainerLogs["tail"];
   /** The data that was lost when the kubelets last stopped. */
   lostData(): readonly UnsavedData[];
   stop(): void;
@@ -301,6 +303,7 @@ export function createSimulatedPods({
       logs.flush();
       return unsaved;
     },
+    logTail: logs.tail,
     lostData: () => lostData,
     stop() {
       network.stop();

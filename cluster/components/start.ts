@@ -1,6 +1,7 @@
 import { isManual } from "../../client/clock/clock.js";
 import type { Controller, RunningController } from "../../client/component/types.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
+import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { certificateClock } from "../identity/credential-clock.js";
@@ -83,7 +84,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   if (!runsAnyController(config)) return;
 
   const { skipHistory } = plane.checkContext;
-  if (pods) yield toStartStep(skipHistory);
+  if (pods) yield* [skipHistory, rememberDeletedPods(plane.checkContext)].map(toStartStep);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));
   const components = createControllers({
     kinds: server.services.kinds,

@@ -38,7 +38,7 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...loadRoutes(apply),
     ...waitRoutes(wait),
     ...objectRoutes(tracked, mayOpenPorts),
-    ...whyRoutes(plane.why),
+    ...whyRoutes(plane),
     ...checkRoutes(plane),
     ...faultRoutes(plane.faults),
     ...recordedRequestRoutes(plane.requestRecorder),

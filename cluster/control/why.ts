@@ -1,10 +1,15 @@
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Why } from "../calls/why.js";
+import type { ControlPlane } from "../types.js";
 
-export const whyRoutes = (why: Why): ControlRoutes => ({
-  "GET why": (query) =>
-    why(requiredParameter(query, "object"), {
-      namespace: query.get("namespace") || undefined,
-      language: query.get("language") || undefined,
-    }),
+const route = (why: Why) => (query: URLSearchParams) =>
+  why(requiredParameter(query, "object"), {
+    namespace: query.get("namespace") || undefined,
+    language: query.get("language") || undefined,
+  });
+
+/** Only POST quotes logs, so that the permission to read `/mockube/` does not expose them. */
+export const whyRoutes = ({ why, whyWithoutLogs }: ControlPlane): ControlRoutes => ({
+  "GET why": route(whyWithoutLogs),
+  "POST why": route(why),
 });

@@ -224,6 +224,7 @@ export function createThreadClusterProxy(
     scale: channel.remoteMethod("scale"),
     delete: channel.remoteMethod("delete"),
     diagnose: channel.remoteMethod("diagnose"),
+    check: channel.remoteMethod("check"),
     logs: ((object, options) =>
       options?.follow
         ? followLogs(channel, object, options)

@@ -62,6 +62,7 @@ const FORWARDED_METHODS = [
   "scale",
   "delete",
   "diagnose",
+  "check",
   "logs",
   "exec",
   "portForward",

@@ -21,7 +21,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
   const change =
     failure.reason === "DeadlineExceeded"
       ? say`raise activeDeadlineSeconds, or make the pods finish sooner`
-      : say`correct what makes its pods fail (restartPolicy Never keeps their logs)`;
+      : say`correct what makes its pods fail`;
   return [
     {
       about: refOf(job),

@@ -24,8 +24,11 @@ export interface RootCause extends Advice {
 function adviseOnJob(context: CheckContext, { about, rule }: DecisionChain): Advice | undefined {
   const job = context.informers.informer(JOBS).get(about.namespace ?? "", about.name);
   if (!job || typeof rule !== "string" || rule === "spec.suspend" || rule === "DeadlineExceeded") return undefined;
-  const pod = podsOf(context.informers, subjectOf("Job", job)).find(({ status }) => status?.phase === "Failed");
-  return pod && adviseOnFailedPod(context, pod);
+  const latest = podsOf(context.informers, subjectOf("Job", job))
+    .filter(({ metadata, status }) => status?.phase === "Failed" && !metadata.deletionTimestamp)
+    .sort((a, b) => Date.parse(b.metadata.creationTimestamp ?? "") - Date.parse(a.metadata.creationTimestamp ?? ""))
+    .at(0);
+  return latest ? adviseOnFailedPod(context, latest) : context.deletedPods.get(job.metadata.uid ?? "");
 }
 
 function advise(context: CheckContext, reason: DecisionChain): Advice | undefined {

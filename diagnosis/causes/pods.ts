@@ -1,18 +1,17 @@
 /** Finds the cause and the fix for a scheduled pod that is not ready. */
 
 import { posix } from "node:path";
-import type { Container, ContainerStateTerminated } from "../../api/kinds/schema/api/core.v1.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
+import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { say } from "../../client/component/phrase.js";
 import {
   type ConfigReference,
   configReferences,
   containersWithFields,
 } from "../../client/helpers/config-references.js";
 import type { Informers } from "../../client/index.js";
-import { podRef } from "../../controllers/runtime/explanations.js";
 import type { ConfigObject } from "../../kubelet/config.js";
 import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
@@ -21,6 +20,7 @@ import { maskSecrets } from "../secret-masking.js";
 import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
 import { type Advice, type InspectedContainer, objectRef } from "./advice.js";
+import { adviseOnExit, adviseOnKill, adviseOnProbe, evidenceOf, logOf } from "./containers.js";
 import { withNetworkFailure } from "./network.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 
@@ -77,9 +77,6 @@ export function findContainer(pod: Pod, name: string | undefined): InspectedCont
   return container && field && status ? { pod, container, status, field } : undefined;
 }
 
-const logsCommand = ({ pod, container }: InspectedContainer, ...args: string[]): string =>
-  kubectl("logs", podRef(pod), "-c", container.name, ...args);
-
 /** Names the volume that holds a file, if the pod's spec sets the modes of that volume's files. */
 function findVolumeWithModes(
   { spec }: Pod,
@@ -118,37 +115,6 @@ function adviseOnStartError(
   };
 }
 
-function changeForExit(target: InspectedContainer, { exitCode }: ContainerStateTerminated): Phrase {
-  const { container, status } = target;
-  const logs = status.state?.running ? logsCommand(target, "--previous") : logsCommand(target);
-  const change =
-    exitCode === 0
-      ? say`give the container a command that keeps running, or run it as a Job`
-      : say`correct the error behind exit code ${exitCode}, which ${logs} may show`;
-  // These are the exit codes of a program that the kubelet stops: a clean exit, SIGKILL and SIGTERM.
-  const mayBeKilled = [0, 137, 143].includes(exitCode);
-  const probes = (["startupProbe", "livenessProbe"] as const).filter((probe) => mayBeKilled && container[probe]);
-  if (probes.length === 0) return change;
-  return say`correct the ${probes.join("/")} if ${kubectl("describe", podRef(target.pod))} shows that it fails; otherwise ${change}`;
-}
-
-export function adviseOnExit(
-  informers: Informers,
-  target: InspectedContainer,
-  exit: ContainerStateTerminated,
-): Advice & { readonly fix: Phrase } {
-  const { pod, container, field } = target;
-  const setLimit = ["set resources", "-c", container.name, "--limits=memory=SIZE"] as const;
-  return {
-    field,
-    failedContainer: { pod: pod.metadata.name ?? "", container: container.name },
-    cause: say`container ${container.name} of ${pod.metadata.name} exited with code ${exit.exitCode} (${exit.reason})`,
-    ...(exit.reason === "OOMKilled"
-      ? changePodSpec(informers, pod, say`raise the memory limit`, setLimit)
-      : changePodSpec(informers, pod, changeForExit(target, exit))),
-  };
-}
-
 function adviseOnImage(
   informers: Informers,
   { pod, container, status, field }: InspectedContainer,
@@ -169,17 +135,23 @@ function adviseOnImage(
   return { field: `${field}.image`, cause, fix: lacksSecret && !cause ? say`${fix}. Or ${createSecret}` : fix };
 }
 
-function adviseOnRunningContainer(informers: Informers, target: InspectedContainer): Advice {
+/** A container that has restarted and not failed a probe since is explained by its last exit. */
+function adviseOnRunningContainer(context: CheckContext, target: InspectedContainer): Advice {
   const { pod, container, status, field } = target;
+  const killed = adviseOnKill(context, target, status.containerID);
+  if (killed) return killed;
   const probe = status.started ? "readinessProbe" : "startupProbe";
-  if (container[probe]) {
-    const change = say`unless the container is still starting, correct the probe, whose error ${kubectl("describe", podRef(pod))} shows`;
-    return { field: `${field}.${probe}`, ...changePodSpec(informers, pod, change) };
-  }
-  const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
-  if (!field.startsWith("initContainers")) return { field, failedContainer };
-  const fix = say`if it does not finish, provide what it waits for, which ${logsCommand(target)} may show`;
-  return { field, failedContainer, fix, ...adviseOnStuckRevision(informers, pod) };
+  const failure = evidenceOf(context, target).probeFailures.find((candidate) => candidate.probe === probe);
+  if (failure) return adviseOnProbe(context, target, failure);
+  const lastExit = status.lastState?.terminated;
+  if (lastExit && (lastExit.exitCode !== 0 || pod.spec.restartPolicy === "Always"))
+    return adviseOnExit(context, target, lastExit);
+
+  if (container[probe]) return { field: `${field}.${probe}` };
+  if (!field.startsWith("initContainers")) return { field };
+  const fix = say`if it does not finish, correct its command or provide what it waits for`;
+  const failedContainer = logOf(target, { isOnlyEvidence: true });
+  return { field, failedContainer, fix, ...adviseOnStuckRevision(context.informers, pod) };
 }
 
 function adviseOnContainer(
@@ -197,23 +169,34 @@ function adviseOnContainer(
       : say`correct what the message names in ${field}`;
     return adviseOnMissingConfig(context, pod, field) ?? { field, ...changePodSpec(informers, pod, change) };
   }
-  if (rule === "postStart" || reason === "PostStartHookError")
+  if (rule === "postStart")
     return {
       field: `${field}.lifecycle.postStart`,
       ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
     };
-  if (running) return withNetworkFailure(context, target, adviseOnRunningContainer(informers, target));
+  if (running) return withNetworkFailure(context, target, adviseOnRunningContainer(context, target));
 
   const exit = terminated ?? status.lastState?.terminated;
-  if (!exit || (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")) return {};
+  if (!exit) return adviseOnKill(context, target, status.containerID) ?? {};
+  if (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")
+    return adviseOnKill(context, target, exit.containerID) ?? {};
   if (exit.reason === "StartError" && exit.message) return adviseOnStartError(informers, target, exit.message);
-  return withNetworkFailure(context, target, adviseOnExit(informers, target, exit));
+  return withNetworkFailure(context, target, adviseOnExit(context, target, exit));
+}
+
+/** Explains the first container whose latest exit was a failure, if there is one. */
+export function adviseOnFailedContainer(context: CheckContext, pod: Pod): Advice | undefined {
+  const failed = containerStatusesOf(pod).find(
+    ({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.exitCode,
+  );
+  const target = findContainer(pod, failed?.name);
+  return target && adviseOnContainer(context, target);
 }
 
 export function adviseOnFailedPod(context: CheckContext, pod: Pod): Advice {
   const { reason, message } = pod.status ?? {};
-  const target = findContainer(pod, containerStatusesOf(pod).find(({ state }) => state?.terminated?.exitCode)?.name);
-  if (target && !reason) return adviseOnContainer(context, target);
+  const advice = reason ? undefined : adviseOnFailedContainer(context, pod);
+  if (advice) return advice;
   // The kubelet has ended or rejected the pod, so its containers are not to blame.
   return {
     ...(message ? { cause: say`${pod.metadata.name} has failed: ${message}` } : {}),

@@ -12,7 +12,8 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "시크릿 {0}이(가) 없습니다. 생성 권한이 있는 프로그램이 실제로 실행되지 않았기 때문일 수 있습니다: {1}",
   "correct the probe, or add a startupProbe if the container starts slowly":
     "프로브를 고치거나, 컨테이너의 시작이 느리다면 startupProbe를 추가하세요",
-  "container {0} of pod {1} keeps restarting ({2} restarts)": "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회)",
+  "container {0} of pod {1} keeps restarting ({2} restarts): {3}":
+    "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회): {3}",
   "add it to the container's ports": "컨테이너의 ports에 추가하세요",
   "the {0} of container {1} uses port {2}, which the container does not declare":
     "컨테이너 {1}의 {0}이(가) 선언되지 않은 포트 {2}을(를) 사용합니다",

@@ -93,21 +93,29 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
     "command를 이미지나 볼륨에 있는 실행 파일로 지정하세요",
   "give the container a command that keeps running, or run it as a Job":
     "컨테이너에 계속 실행되는 명령을 지정하거나 잡으로 실행하세요",
-  "correct the error behind exit code {0}, which {1} may show":
-    "{1} 명령으로 로그를 확인하고 종료 코드 {0}의 원인을 고치세요",
-  "correct the {0} if {1} shows that it fails; otherwise {2}":
-    "{1} 출력에 {0} 실패가 보이면 프로브를 고치세요. 그렇지 않으면 {2}",
   "raise the memory limit": "메모리 제한을 늘리세요",
   "load the image: {0}": "이미지를 로드하세요: {0}",
   "correct the image's name or tag": "이미지의 이름이나 태그를 고치세요",
   "create the pull secret, if the image is private": "프라이빗 이미지라면 이미지 풀 시크릿을 만드세요",
-  "unless the container is still starting, correct the probe, whose error {0} shows":
-    "컨테이너가 아직 시작 중인 것이 아니라면 {0} 명령으로 오류를 확인하고 프로브를 고치세요",
-  "if it does not finish, provide what it waits for, which {0} may show":
-    "끝나지 않는다면 {0} 명령으로 무엇을 기다리는지 확인하고 준비하세요",
   "set securityContext.runAsUser to a number other than 0": "securityContext.runAsUser를 0이 아닌 숫자로 지정하세요",
   "correct what the message names in {0}": "메시지에 따라 {0} 필드를 고치세요",
   "make the postStart hook exit with code 0": "postStart 훅이 코드 0으로 끝나게 하세요",
   "DNS has rejected this Corefile, and does not use it: {0}": "DNS가 이 Corefile을 거부하여 사용하지 않습니다: {0}",
   "correct the Corefile": "Corefile을 수정하세요",
+  "container {0} of {1}": "{1}의 컨테이너 {0}",
+  "{0} was killed, because it failed its {1}": "{0}이(가) {1} 실패로 종료되었습니다",
+  "{0} fails its {1}": "{0}의 {1} 검사가 실패합니다",
+  "{0}, which prints nothing": "{0}. 프로브의 출력은 없습니다",
+  "container {0} of {1} was killed, because its postStart hook failed: {2}":
+    "{1}의 컨테이너 {0}이(가) postStart 훅 실패로 종료되었습니다: {2}",
+  "{0}, at its memory limit of {1}": "{0}. 메모리 제한은 {1}입니다",
+  "remove the annotation that simulates this: {0}": "이 상황을 시뮬레이션하는 어노테이션을 제거하세요: {0}",
+  "correct the probe, or what it checks": "프로브나 프로브가 검사하는 대상을 고치세요",
+  "correct the probe, or raise its failureThreshold if the container needs more time":
+    "프로브를 고치거나, 컨테이너에 시간이 더 필요하다면 failureThreshold를 늘리세요",
+  "wait for the next attempt: the cause of this exit is unknown":
+    "다음 시도를 기다리세요: 이번 종료의 원인은 알 수 없습니다",
+  "correct the error behind exit code {0}": "종료 코드 {0}의 원인을 고치세요",
+  "if it does not finish, correct its command or provide what it waits for":
+    "끝나지 않는다면 명령을 고치거나 기다리는 대상을 준비하세요",
 };

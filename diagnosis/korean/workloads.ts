@@ -153,8 +153,7 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "delete the old pods, one at a time": "이전 파드를 하나씩 삭제하세요",
   "raise activeDeadlineSeconds, or make the pods finish sooner":
     "activeDeadlineSeconds를 늘리거나 파드가 더 빨리 끝나게 하세요",
-  "correct what makes its pods fail (restartPolicy Never keeps their logs)":
-    "파드가 실패하는 원인을 고치세요 (restartPolicy가 Never이면 로그가 남습니다)",
+  "correct what makes its pods fail": "파드가 실패하는 원인을 고치세요",
   "request less, or raise the quota: {0}": "요청을 줄이거나 쿼터를 늘리세요: {0}",
   "correct serviceAccountName, or create the account: {0}":
     "serviceAccountName을 고치거나 서비스어카운트를 만드세요: {0}",

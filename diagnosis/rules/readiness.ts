@@ -1,7 +1,6 @@
 /** Reports unready workloads, failed Jobs and unbound claims, each with its root cause (see ../causes). */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { kubectl } from "../../client/component/commands.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
 import { buildDecisionChains } from "../chains.js";
@@ -52,11 +51,25 @@ export function readinessOf(context: CheckContext, subject: CheckSubject): Ready
 }
 
 /** Without a known fix, the object is usually still making progress. */
-const fixOf = ({ ref }: CheckSubject, cause: RootCause | undefined): Phrase =>
-  cause?.fix ?? say`wait longer, or read the Events: ${kubectl("describe", cause?.reason.reconciledObject ?? ref)}`;
+function fixOf(cause: RootCause | undefined): Phrase {
+  if (cause?.fix) return cause.fix;
+  const unblocks = cause?.reason.unblocks;
+  return unblocks
+    ? say`wait longer: it continues when ${unblocks}`
+    : say`wait longer: mockube saw no failure, so the cause is unknown`;
+}
 
+/** States the cause, and its nearest effect. */
 const messageOf = (cause: RootCause, now: number, translate: PhraseTranslator): Phrase =>
-  verbatim([formatCause(cause, now, translate), ...formatEffects(cause, now, translate)].join(". "));
+  verbatim([formatCause(cause, now, translate), ...formatEffects(cause, now, translate).slice(-1)].join(". "));
+
+const MAX_CAUSES = 3;
+
+/** Returns the root causes that the user must fix, or else the first one. */
+function causesToReport(context: CheckContext, chains: readonly DecisionChain[]): (RootCause | undefined)[] {
+  const causes = findRootCauses(context, chains);
+  return [causes.at(0), ...causes.slice(1).filter(({ fix }) => fix)].slice(0, MAX_CAUSES);
+}
 
 /** Returns the workload's field to look at. For a claim, that is the field that declares it. */
 function workloadField({ ref, object }: CheckSubject, cause: RootCause | undefined): string {
@@ -74,24 +87,21 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
   if (verdict === true || !workload) return [];
 
   const { ref } = subject;
-  const cause = findRootCauses(context, findWaitChains(context, workload)).at(0);
   // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
   // trying and may still become ready.
   const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
-  return [
-    {
-      severity: "error",
-      code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),
-      object: ref,
-      field: workloadField(subject, cause),
-      message: cause ? messageOf(cause, context.now(), translate) : verbatim(verdict.because),
-      fix: fixOf(workload, cause),
-      // A CronJob does not wait for its failed Job, so its reasons do not mention it.
-      repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
-      failedContainer: cause?.failedContainer,
-      causedBy: cause?.causedBy,
-    },
-  ];
+  return causesToReport(context, findWaitChains(context, workload)).map((cause) => ({
+    severity: "error",
+    code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),
+    object: ref,
+    field: workloadField(subject, cause),
+    message: cause ? messageOf(cause, context.now(), translate) : verbatim(verdict.because),
+    fix: fixOf(cause),
+    // A CronJob does not wait for its failed Job, so its reasons do not mention it.
+    repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
+    failedContainer: cause?.failedContainer,
+    causedBy: cause?.causedBy,
+  }));
 };
 
 export const checkClaim: CheckRule = (context, subject, translate) => {
@@ -105,7 +115,7 @@ export const checkClaim: CheckRule = (context, subject, translate) => {
       object: subject.ref,
       field: typeof rule === "string" && rule.startsWith("spec.") ? rule : "spec.storageClassName",
       message: messageOf(cause, context.now(), translate),
-      fix: fixOf(subject, cause),
+      fix: fixOf(cause),
       repeatsReasons: true,
     },
   ];

@@ -4,9 +4,11 @@ import type { Pod } from "../../client/api.js";
 import { say } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { adviseOnExit, findContainer } from "../causes/pods.js";
+import { adviseOnExit } from "../causes/containers.js";
+import { withNetworkFailure } from "../causes/network.js";
+import { findContainer } from "../causes/pods.js";
 import type { CheckRule } from "../context.js";
-import { containerFieldPath, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import { containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
@@ -33,21 +35,32 @@ function isRecovering({ state, lastState }: ContainerStatus, now: number): boole
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
   isPodActive(pod) ? containerStatusesOf(pod).filter((status) => isRecovering(status, now)) : [];
 
-export const checkRestarts: CheckRule = ({ informers, now }, subject) => {
+export const checkRestarts: CheckRule = (context, subject) => {
+  const { informers, now } = context;
   for (const pod of podsOf(informers, subject)) {
-    for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
+    for (const { name, restartCount = 0, lastState, ready } of recentlyRestarted(pod, now())) {
       if (restartCount < MIN_REPORTED_RESTARTS) continue;
       const target = findContainer(pod, name);
       if (!target || !lastState?.terminated) continue;
+      const exit = adviseOnExit(context, target, lastState.terminated);
+      const {
+        cause = exit.cause,
+        fix = exit.fix,
+        field,
+        failedContainer,
+        causedBy,
+      } = withNetworkFailure(context, target, exit);
       return [
         {
           severity: "error",
           code: "Restarting",
           object: subject.ref,
-          field: podSpecField(subject.ref, containerFieldPath(pod.spec, name)),
-          message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts)`,
-          fix: adviseOnExit(informers, target, lastState.terminated).fix,
-          failedContainer: { pod: pod.metadata.name ?? "", container: name },
+          field: podSpecField(subject.ref, field),
+          message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts): ${cause}`,
+          fix,
+          failedContainer,
+          causedBy,
+          repeatsReasons: !ready,
         },
       ];
     }

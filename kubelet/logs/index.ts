@@ -3,7 +3,7 @@
  * ("segments"). The output of a program's startup is backdated: it is stamped with the container's start time.
  */
 
-import { type Dirent, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import { maxBackdateMs, type Sink } from "../../containers/container.js";
@@ -246,13 +246,28 @@ function readLogChunks(
   return { [Symbol.asyncIterator]: readChunks, end: unfollow };
 }
 
+const MAX_TAIL_BYTES = 256 * 1024;
+
+/** Reads the complete records within the last MAX_TAIL_BYTES of a segment. */
+function readLastRecords(file: string): Buffer {
+  const descriptor = openSync(file, "r");
+  try {
+    const { size } = fstatSync(descriptor);
+    const buffer = Buffer.alloc(Math.min(size, MAX_TAIL_BYTES));
+    readSync(descriptor, buffer, 0, buffer.length, size - buffer.length);
+    return size > MAX_TAIL_BYTES ? buffer.subarray(buffer.indexOf("\n") + 1) : buffer;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
 /** Returns the last `lines` lines of the newest segment, truncated to `bytes` bytes. */
 function readTail(logFolder: string, lines: number, bytes: number): string {
   const newest = listSegments(logFolder).at(-1);
   if (newest === undefined) return "";
 
   const extractOutput = createLogLineFilter({ timestamps: false });
-  const text = extractOutput(readFileSync(segmentPath(logFolder, newest))).toString();
+  const text = extractOutput(readLastRecords(segmentPath(logFolder, newest))).toString();
   // Split after each newline, so that the lines keep their terminators.
   const lastLines = text
     .split(/(?<=\n)/)

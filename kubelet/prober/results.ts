@@ -2,6 +2,8 @@
 import { createProbeWarningEvent, type PodEvent, unhealthyEvent } from "../events.js";
 import { probeHost } from "../ports.js";
 import type { ProbeResult } from "../programs/run-probe.js";
+import type { ProbeFailure } from "../runtime-manager/evidence.js";
+import { PROBE_FIELDS } from "../runtime-manager/runtime.js";
 import type { ProbeTask } from "./predict.js";
 import { type ProbeWorker, periodMs } from "./worker.js";
 
@@ -12,6 +14,7 @@ const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Live
  * some point of the first period, and not in the moment in which the container starts.
  */
 const FIRST_ROUND_DELAY_MS = 3000;
+const MAX_RECORDED_OUTPUT = 2048;
 
 /** One run of a probe. */
 export interface ProbeAttempt {
@@ -26,6 +29,7 @@ export interface ProbeAttempt {
 function applySuccess(task: ProbeTask, worker: ProbeWorker, { result }: ProbeResult, attempt: ProbeAttempt): void {
   const { container, type, probe } = task;
   worker.failures = 0;
+  if (worker.lastFailure) worker.lastFailure = undefined;
   worker.successes++;
   // Repeating a probe adds nothing if its result is unknown, or if it only confirms the status.
   const isEnough = result === "unknown" || worker.needsRecheck || worker.successes >= (probe.successThreshold ?? 1);
@@ -40,12 +44,28 @@ function applySuccess(task: ProbeTask, worker: ProbeWorker, { result }: ProbeRes
   else if (type === "readiness") container.ready = true;
 }
 
-function applyFailure({ container, type, probe }: ProbeTask, worker: ProbeWorker): void {
+function recordFailure({ type, annotated }: ProbeTask, worker: ProbeWorker, { output }: ProbeResult): ProbeFailure {
+  worker.lastFailure = {
+    probe: PROBE_FIELDS[type],
+    // Copy the text, because a slice would keep the whole output in memory.
+    output: Buffer.from(output.slice(0, MAX_RECORDED_OUTPUT)).toString(),
+    count: worker.failures,
+    isAnnotated: annotated !== undefined,
+  };
+  return worker.lastFailure;
+}
+
+function applyFailure(task: ProbeTask, worker: ProbeWorker, result: ProbeResult): void {
+  const { container, type, probe } = task;
   worker.successes = 0;
   worker.failures++;
+  const failure = recordFailure(task, worker, result);
   if (worker.failures < (probe.failureThreshold ?? 3)) return;
   if (type === "readiness") container.ready = false;
-  else container.failedProbe = type;
+  else {
+    container.failedProbe = type;
+    container.endCause = { containerID: container.id ?? "", by: "probe", failure };
+  }
 }
 
 /** Postpones a first round that came before the container could open any port. Returns whether it did. */
@@ -75,14 +95,16 @@ export function applyResult(
     if (result.isWarning) events.push(createProbeWarningEvent(container, name, result.output));
     applySuccess(task, worker, result, attempt);
   } else if (attempt.isEarly) {
+    recordFailure(task, worker, result);
     // The failure does not count, but the successes that make a container ready must be consecutive.
     if (result.result === "failure") worker.successes = 0;
     if (worker.needsRecheck && type === "readiness") container.ready = false;
   } else if (result.result === "error") {
     events.push(unhealthyEvent(container, `${name} probe errored and resulted in unknown state`, result.output));
+    recordFailure(task, worker, result);
   } else if (!postponeFirstRound(task, worker, result, attempt)) {
     events.push(unhealthyEvent(container, `${name} probe failed`, result.output));
-    applyFailure(task, worker);
+    applyFailure(task, worker, result);
   }
   worker.hasRun = true;
   worker.needsRecheck = false;

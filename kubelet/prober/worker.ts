@@ -5,6 +5,7 @@
  */
 import { atPace, type Pace, type PacedDuration } from "../pace.js";
 import { NEVER } from "../pod-workers/step.js";
+import type { ProbeFailure } from "../runtime-manager/evidence.js";
 import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/runtime.js";
 
 export interface ProbeWorker {
@@ -16,6 +17,7 @@ export interface ProbeWorker {
   /** How many probes in a row have succeeded or failed. */
   successes: number;
   failures: number;
+  lastFailure?: ProbeFailure | undefined;
   /** Whether the probe has reached its success threshold since the container's command started. */
   hasPassed: boolean;
   hasRun: boolean;

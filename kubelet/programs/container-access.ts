@@ -3,7 +3,13 @@
  * "wakes" (starts) the program.
  */
 import type { RunningContainer } from "../../containers/container.js";
-import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import {
+  allContainers,
+  type ContainerRuntime,
+  evidenceOf,
+  isRunning,
+  type PodRuntime,
+} from "../runtime-manager/runtime.js";
 import type { ContainerAccess } from "./types.js";
 
 interface ContainerAccessDeps {
@@ -52,6 +58,10 @@ export function createContainerAccess({
       const container = find(uid)?.containers.find((candidate) => candidate.spec.name === name && isRunning(candidate));
       const objects = container?.program?.snapshot.objects;
       return objects && ((kind, objectName) => objects.get(`${kind}/${objectName}`));
+    },
+    evidence(uid, name) {
+      const container = find(uid)?.containers.find(({ spec }) => spec.name === name);
+      return container && evidenceOf(container);
     },
     writtenBytes(uid, name) {
       const runtime = find(uid);

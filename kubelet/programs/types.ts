@@ -16,6 +16,7 @@ import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
 import type { ContainerLogs } from "../logs/index.js";
 import type { SkippedCommand } from "../logs/skipped.js";
+import type { ContainerEvidence } from "../runtime-manager/evidence.js";
 import type { Folders } from "./folders.js";
 import type { IssueToken } from "./tokens.js";
 
@@ -129,6 +130,8 @@ export interface ContainerAccess {
   skippedCommands(uid: string, name: string): readonly SkippedCommand[];
   /** Finds ConfigMaps and Secrets as a container read them at its start. Undefined unless it runs and uses any. */
   configAtStart(uid: string, name: string): ConfigLookup | undefined;
+  /** What the kubelet saw of a container's probes and its last exit. */
+  evidence(uid: string, name: string): ContainerEvidence | undefined;
   /** How many bytes a container has written outside of its volumes. */
   writtenBytes(uid: string, name: string): number;
   /** The running pod that has the address. */

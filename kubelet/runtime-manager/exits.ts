@@ -18,6 +18,7 @@ interface PendingExit {
   readonly reason?: string | undefined;
   /** Whether the container will exit again and again, so that `settle()` must not wait for it. */
   readonly isRoutine?: boolean;
+  readonly isAnnotated?: true;
 }
 
 /** The shortest run of a container whose exit is annotated or estimated. */
@@ -37,7 +38,7 @@ function ownExit(view: PodView, container: ContainerRuntime): PendingExit | unde
   const { pod, behaviour, pace } = view;
   const { program, prediction, role, stop } = container;
   const annotated = behaviour.annotatedExit?.(pod, container);
-  if (annotated) return timedExit(view, container, annotated);
+  if (annotated) return { ...timedExit(view, container, annotated), isAnnotated: true };
   if (program?.exit) return prediction?.outlivesProgram || stop?.signalledAt !== undefined ? undefined : program.exit;
   if (program?.runsCommand) return undefined;
 
@@ -72,6 +73,14 @@ function wakeAt(view: PodView, container: ContainerRuntime): number {
   return Math.min(container.program.idleUntil, ownExit(view, container)?.at ?? NEVER);
 }
 
+/** Records what ended a run, unless a probe or hook is known to have. */
+function recordEndCause(container: ContainerRuntime, { exitCode, isAnnotated }: PendingExit): void {
+  const { id: containerID = "", role, stop, endCause } = container;
+  if (endCause?.containerID === containerID || (role === "init" && exitCode === 0)) return;
+  const ownCause = stop ? "kubelet" : "program";
+  container.endCause = { containerID, by: isAnnotated ? "annotation" : ownCause };
+}
+
 /** Starts the deferred programs that are due, or else records the exits that are due. */
 function observe(view: PodView): StepEffects {
   const { runtime, runner, now } = view;
@@ -82,7 +91,9 @@ function observe(view: PodView): StepEffects {
 
   for (const container of running) {
     const exit = nextExit(view, container);
-    if (exit && exit.at <= now) stopContainer(container, exit.exitCode, formatTimestamp(now), exit.reason);
+    if (!exit || exit.at > now) continue;
+    recordEndCause(container, exit);
+    stopContainer(container, exit.exitCode, formatTimestamp(now), exit.reason);
   }
   return { events: [] };
 }

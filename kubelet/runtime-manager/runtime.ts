@@ -11,6 +11,7 @@ import { containerID, type ResolvedImage, resolveImage } from "../identity.js";
 import type { ContainerPrediction } from "../prediction.js";
 import type { ProbeWorker } from "../prober/worker.js";
 import type { ContainerProgram } from "../programs/program.js";
+import type { ContainerEndCause, ContainerEvidence } from "./evidence.js";
 import type { ContainerKill } from "./pod-actions.js";
 
 export type { Probe } from "../../api/kinds/schema/api/core.v1.js";
@@ -107,6 +108,7 @@ export interface ContainerRuntime {
   probes?: { [T in ProbeType]?: ProbeWorker };
   /** The probe that has reached its failure threshold, for which the container must be killed. */
   failedProbe?: "startup" | "liveness";
+  endCause?: ContainerEndCause;
   /** Whether the container's resize policy requires a restart for its new resources. */
   needsResizeRestart?: true;
   /** Failures in a row, for the back-off. */
@@ -271,6 +273,11 @@ export const allContainers = ({ containers, ephemeralContainers }: PodRuntime): 
   ephemeralContainers.length > 0 ? [...containers, ...ephemeralContainers] : containers;
 
 export const isRunning = ({ state }: ContainerRuntime): boolean => state.kind === "running";
+
+export const evidenceOf = ({ endCause, probes = {} }: ContainerRuntime): ContainerEvidence => ({
+  endCause,
+  probeFailures: Object.values(probes).flatMap(({ lastFailure }) => lastFailure ?? []),
+});
 
 /** Names a pod as the kubelet's messages do. Source: pkg/kubelet/util/format Pod. */
 export const formatPod = ({ name, namespace, uid }: PodRuntime): string => `${name}_${namespace}(${uid})`;

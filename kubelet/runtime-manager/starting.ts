@@ -94,6 +94,7 @@ export function finishPostStart(view: PodView, container: ContainerRuntime): Ste
   if (isRepeated) return { events, keepsStatus: true };
 
   container.startFailure = { reason: "PostStartHookError", message: error, at: view.now };
+  container.endCause = { containerID: container.id ?? "", by: "postStart", error };
   killContainer(view, container, gracePeriodMs(view.pod));
   return { events: [...events, killingEvent(container, "FailedPostStartHook")], keepsStatus: true };
 }

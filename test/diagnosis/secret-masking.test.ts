@@ -26,7 +26,7 @@ describe("Secret values in findings", () => {
         ...script("sleep 999"),
         livenessProbe: { periodSeconds: 1, exec: { command: ["sh", "-c", "echo $TOKEN; false"] } },
       },
-      "probe failed: ***",
+      "): ***",
     ],
   ])("masks them in %s", async (_, container, expected, value = "hunter2") => {
     const cluster = await start();

@@ -3,21 +3,22 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { expect, onTestFinished } from "vitest";
 
+// biome-ignore lint/suspicious/noExplicitAny: the functions of node:fs have many signatures
 type Call = (...args: any[]) => any;
 
 const noSpace = () => Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
-const half = (data: any) => Buffer.from(data).subarray(0, Buffer.byteLength(data) / 2);
+const half: Call = (data) => Buffer.from(data).subarray(0, Buffer.byteLength(data) / 2);
 
 /** Replaces methods, and returns a function that restores them. The end of the test also does. */
-function replace(replacements: [target: any, name: string, wrap: (original: Call) => Call][]): () => void {
-  const originals = replacements.map(([target, name]) => [target, name, target[name]] as const);
-  for (const [target, name, wrap] of replacements) target[name] = wrap(target[name]);
+function replace(replacements: [target: object, name: string, wrap: (original: Call) => Call][]): () => void {
+  const originals = replacements.map(([target, name]) => [target, name, Reflect.get(target, name)] as const);
+  for (const [target, name, wrap] of replacements) Reflect.set(target, name, wrap(Reflect.get(target, name)));
   syncBuiltinESMExports();
   let isRestored = false;
   const restore = (): void => {
     if (isRestored) return;
     isRestored = true;
-    for (const [target, name, original] of originals) target[name] = original;
+    for (const [target, name, original] of originals) Reflect.set(target, name, original);
     syncBuiltinESMExports();
   };
   onTestFinished(restore);
@@ -51,7 +52,7 @@ export function failWrite(root: string, nth: number, stays: boolean): FullDisk {
   };
   /** `fileOf` returns the file that a call needs space for, and `tear` does what is done before the failure. */
   const failing =
-    (fileOf: Call, tear: (original: Call, ...args: any[]) => unknown = () => {}) =>
+    (fileOf: Call, tear: Call = () => {}) =>
     (original: Call): Call =>
     (...args) => {
       const fails = shouldFail(fileOf(...args));
@@ -69,7 +70,8 @@ export function failWrite(root: string, nth: number, stays: boolean): FullDisk {
   const first: Call = (file) => file;
   const second: Call = (_, file) => file;
   const writeHalf: Call = (original, file, data, options) => original(file, half(data), options);
-  const creates: Call = (flags) => (typeof flags === "number" ? flags & fs.constants.O_CREAT : /[wa]/.test(flags ?? ""));
+  const creates: Call = (flags) =>
+    typeof flags === "number" ? flags & fs.constants.O_CREAT : /[wa]/.test(flags ?? "");
   const failingPromise =
     (fileOf: Call) =>
     (original: Call): Call =>
@@ -112,9 +114,9 @@ export async function failEachWrite(attempt: (fill: (root: string) => FullDisk) 
       let disk: FullDisk | undefined;
       try {
         await attempt((root) => (disk = failWrite(root, nth, stays)));
-      } catch (error: any) {
-        error.message = `after write ${nth}${stays ? " and all later ones" : ""} failed: ${error.message}`;
-        throw error;
+      } catch (error) {
+        const writes = `write ${nth}${stays ? " and all later ones" : ""}`;
+        throw Object.assign(error as Error, { message: `after ${writes} failed: ${(error as Error).message}` });
       } finally {
         hasFailed = disk?.free() ?? false;
       }

@@ -55,6 +55,7 @@ const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
   "scale",
   "delete",
   "diagnose",
+  "check",
   "exec",
   "events",
   "why",

@@ -53,7 +53,7 @@ export async function describeUnreadyObjects(context: CallContext): Promise<stri
       if (!explanation?.reasons.length) continue;
       coveredUids.add(uid);
       for (const key of dependencyKeys(explanation.reasons)) mentionedKeys.add(key);
-      entries.push(await formatExplanation(context, explanation));
+      entries.push(formatExplanation(explanation));
     }
   }
   return entries;

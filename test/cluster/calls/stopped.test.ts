@@ -18,6 +18,7 @@ const methods = (cluster: Cluster): Record<keyof ClusterMethods, () => Promise<u
   portForward: () => cluster.portForward("pod/web", 80),
   events: () => cluster.events(),
   diagnose: () => cluster.diagnose(),
+  check: () => cluster.check(),
 });
 
 it("rejects every call on a stopped cluster or fork", async () => {

@@ -86,9 +86,7 @@ describe("cluster.wait", () => {
     const message = await cluster
       .wait("deploy/crashing", "ready", { timeoutMs: 1 })
       .catch((error: Error) => error.message);
-    expect(message).toMatch(
-      /CrashLoopBackOff[\s\S]*\nThe log of crashing-\S+ \(main\) ends with:\n {2}starting\n {2}no config$/,
-    );
+    expect(message).toMatch(/CrashLoopBackOff[\s\S]*\n {2}\| starting\n {2}\| no config$/);
   });
   it("suggests other namespaces and names for a missing object", async () => {
     await expect(cluster.wait("sts/db", "ready", { namespace: "kube-system", timeoutMs: 1 })).rejects.toThrow(

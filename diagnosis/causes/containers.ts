@@ -1,0 +1,149 @@
+/** Explains a container that has ended or fails a probe, from what the kubelet recorded. */
+import type { ContainerStateTerminated, Probe } from "../../api/kinds/schema/api/core.v1.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { ANNOTATION_PREFIX } from "../../kubelet/annotations.js";
+import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
+import type { CheckContext } from "../context.js";
+import { type FailedContainer, formatList } from "../finding.js";
+import { quoteOutput } from "../log-excerpt.js";
+import type { Advice, InspectedContainer } from "./advice.js";
+import { changePodSpec } from "./spec-change.js";
+
+type ContainerAdvice = Advice & Required<Pick<Advice, "cause" | "fix" | "field">>;
+
+/** The exit codes of a program that the kubelet stops: a clean exit, SIGKILL and SIGTERM. */
+const STOPPED_EXIT_CODES = [0, 137, 143];
+const MAX_COMMAND_LENGTH = 120;
+
+export const evidenceOf = (context: CheckContext, { pod, container }: InspectedContainer): ContainerEvidence =>
+  context.containerEvidence(pod.metadata.uid ?? "", container.name) ?? { endCause: undefined, probeFailures: [] };
+
+export const logOf = (
+  { pod, container }: InspectedContainer,
+  options: Partial<FailedContainer> = {},
+): FailedContainer => ({
+  pod: pod.metadata.name ?? "",
+  container: container.name,
+  ...options,
+});
+
+/** Describes a probe or hook as `kubectl describe` does. */
+function describeHandler({ exec, httpGet, tcpSocket, grpc }: Probe): string {
+  if (httpGet)
+    return `http-get ${httpGet.scheme?.toLowerCase()}://${httpGet.host ?? ""}:${httpGet.port}${httpGet.path}`;
+  if (tcpSocket) return `tcp-socket ${tcpSocket.host ?? ""}:${tcpSocket.port}`;
+  if (grpc) return `grpc :${grpc.port}`;
+  const command = (exec?.command ?? []).join(" ").replace(/\s+/g, " ").trim();
+  return `exec ${command.length > MAX_COMMAND_LENGTH ? `${command.slice(0, MAX_COMMAND_LENGTH)}…` : command}`;
+}
+
+function removeAnnotation({ pod }: InspectedContainer, ...names: string[]): Phrase {
+  const keys = Object.keys(pod.metadata.annotations ?? {}).filter((key) =>
+    names.some((name) => `${key}.`.startsWith(`${ANNOTATION_PREFIX}${name}.`)),
+  );
+  return say`remove the annotation that simulates this: ${formatList(keys.length > 0 ? keys : names.map((name) => ANNOTATION_PREFIX + name))}`;
+}
+
+const PROBE_ANNOTATIONS = { startupProbe: "startup", readinessProbe: "ready", livenessProbe: "live" } as const;
+
+function changeForProbe(target: InspectedContainer, { probe, isAnnotated }: ProbeFailure): Phrase {
+  if (isAnnotated) return removeAnnotation(target, PROBE_ANNOTATIONS[probe]);
+  if (probe === "readinessProbe") return say`correct the probe, or what it checks`;
+  return probe === "livenessProbe" && !target.container.startupProbe
+    ? say`correct the probe, or add a startupProbe if the container starts slowly`
+    : say`correct the probe, or raise its failureThreshold if the container needs more time`;
+}
+
+/** `hasKilled` is whether the failure has reached the threshold at which the kubelet kills the container. */
+export function adviseOnProbe(
+  context: CheckContext,
+  target: InspectedContainer,
+  failure: ProbeFailure,
+  hasKilled = false,
+): ContainerAdvice {
+  const { pod, container, field } = target;
+  const handler = quoteOutput(context, pod, describeHandler(container[failure.probe] ?? {}));
+  const probe = `${failure.probe} (${handler})`;
+  const subject = say`container ${container.name} of ${pod.metadata.name}`;
+  const fails = hasKilled
+    ? say`${subject} was killed, because it failed its ${probe}`
+    : say`${subject} fails its ${probe}`;
+  const output = quoteOutput(context, pod, failure.output);
+  return {
+    field: `${field}.${failure.probe}`,
+    failedContainer: logOf(target),
+    cause: output ? say`${fails}: ${output}` : say`${fails}, which prints nothing`,
+    ...changePodSpec(context.informers, pod, changeForProbe(target, failure)),
+  };
+}
+
+/** Explains a kill by a probe or hook. Returns undefined unless one has ended the run, or is ending it. */
+export function adviseOnKill(
+  context: CheckContext,
+  target: InspectedContainer,
+  containerID?: string,
+): ContainerAdvice | undefined {
+  const { pod, container, status, field } = target;
+  const { endCause } = evidenceOf(context, target);
+  if (!endCause || endCause.containerID !== containerID) return undefined;
+  const failedContainer = logOf(target, { isPrevious: containerID !== status.containerID });
+  if (endCause.by === "probe") return { ...adviseOnProbe(context, target, endCause.failure, true), failedContainer };
+  if (endCause.by !== "postStart") return undefined;
+  return {
+    field: `${field}.lifecycle.postStart`,
+    cause: say`container ${container.name} of ${pod.metadata.name} was killed, because its postStart hook failed: ${quoteOutput(context, pod, endCause.error)}`,
+    ...changePodSpec(context.informers, pod, say`make the postStart hook exit with code 0`),
+  };
+}
+
+function adviseOnMemory(
+  context: CheckContext,
+  { pod, container, field }: InspectedContainer,
+  exited: Phrase,
+): ContainerAdvice {
+  const limit = container.resources?.limits?.memory;
+  const setLimit = ["set resources", "-c", container.name, "--limits=memory=SIZE"] as const;
+  return {
+    field: limit === undefined ? field : `${field}.resources.limits.memory`,
+    cause: limit === undefined ? exited : say`${exited}, at its memory limit of ${String(limit)}`,
+    ...changePodSpec(context.informers, pod, say`raise the memory limit`, setLimit),
+  };
+}
+
+export function adviseOnExit(
+  context: CheckContext,
+  target: InspectedContainer,
+  exit: ContainerStateTerminated,
+): ContainerAdvice {
+  const { pod, container, status, field } = target;
+  const { exitCode, reason, containerID } = exit;
+  const killed = adviseOnKill(context, target, containerID);
+  if (killed) return killed;
+  const exited = say`container ${container.name} of ${pod.metadata.name} exited with code ${exitCode} (${reason})`;
+  if (reason === "OOMKilled") return adviseOnMemory(context, target, exited);
+
+  const { endCause } = evidenceOf(context, target);
+  const endedBy = endCause?.containerID === containerID ? endCause?.by : undefined;
+  const isPrevious = status.state?.running !== undefined;
+  const mayBeKilled =
+    STOPPED_EXIT_CODES.includes(exitCode) &&
+    (container.livenessProbe ?? container.startupProbe ?? container.lifecycle?.postStart);
+  if (endedBy === "kubelet" || (!endedBy && mayBeKilled))
+    return { field, cause: exited, fix: say`wait for the next attempt: the cause of this exit is unknown` };
+  if (endedBy === "annotation")
+    return { field, cause: exited, ...changePodSpec(context.informers, pod, removeAnnotation(target, "exit")) };
+
+  const change =
+    exitCode === 0
+      ? say`give the container a command that keeps running, or run it as a Job`
+      : say`correct the error behind exit code ${exitCode}`;
+  // With the policy FallbackToLogsOnError, the message only repeats the log.
+  const message =
+    container.terminationMessagePolicy === "FallbackToLogsOnError" ? "" : quoteOutput(context, pod, exit.message ?? "");
+  return {
+    field,
+    failedContainer: logOf(target, { isPrevious, isOnlyEvidence: exitCode !== 0 && !message }),
+    cause: message ? say`${exited}: ${message}` : exited,
+    ...changePodSpec(context.informers, pod, change),
+  };
+}

@@ -1,0 +1,44 @@
+/**
+ * A Job that gives up deletes the pods that are still restarting, and their logs go with them. This keeps the cause of
+ * such a pod's failure for as long as the Job exists.
+ */
+import { JOBS, PODS, type Pod } from "../client/api.js";
+import type { Controller } from "../client/component/types.js";
+import { controllerOf } from "../client/helpers/pod-template.js";
+import { CHANGES_ONLY } from "../client/index.js";
+import { toRunningController } from "../client/workqueue/work-queue.js";
+import { adviseOnFailedContainer } from "./causes/pods.js";
+import type { CheckContext } from "./context.js";
+import { quoteLog } from "./log-excerpt.js";
+
+const MAX_JOBS = 200;
+
+function remember(context: CheckContext, pod: Pod, jobUid: string): void {
+  const advice = adviseOnFailedContainer(context, pod);
+  if (!advice) return;
+  const { deletedPods } = context;
+  const failed = advice.failedContainer;
+  deletedPods.delete(jobUid);
+  deletedPods.set(jobUid, { ...advice, failedContainer: failed && { ...failed, log: quoteLog(context, pod, failed) } });
+  if (deletedPods.size > MAX_JOBS) deletedPods.delete([...deletedPods.keys()][0]);
+}
+
+export const rememberDeletedPods = (context: CheckContext): Controller => ({
+  name: "deleted-pods",
+  start() {
+    const { informers, deletedPods } = context;
+    // Restoring a snapshot may have replaced the Jobs.
+    deletedPods.clear();
+    const update = (pod: Pod, old: Pod): void => {
+      const owner = pod.metadata.deletionTimestamp && !old.metadata.deletionTimestamp ? controllerOf(pod) : undefined;
+      if (owner?.kind !== "Job" || !informers.informer(JOBS).get(pod.metadata.namespace ?? "", owner.name)) return;
+      remember(context, pod, owner.uid);
+    };
+    return toRunningController(
+      informers.informer(PODS).handle({ update }, CHANGES_ONLY),
+      informers
+        .informer(JOBS)
+        .handle({ delete: ({ metadata }) => void deletedPods.delete(metadata.uid ?? "") }, CHANGES_ONLY),
+    );
+  },
+});

@@ -1,0 +1,61 @@
+/** Quotes a container's output in a finding, because `mockube exec` deletes the cluster before the user can read it. */
+import { PODS, type Pod } from "../client/api.js";
+import type { CheckContext } from "./context.js";
+import { type FailedContainer, type Finding, type RawFinding, translateFinding, unlessLogged } from "./finding.js";
+import { maskSecrets } from "./secret-masking.js";
+import type { PhraseTranslator } from "./sentence.js";
+import { containerStatusesOf } from "./workloads.js";
+
+const SEARCHED_LINES = 200;
+const QUOTED_LINES = 5;
+const MAX_LINE_LENGTH = 300;
+
+/** A line with a severity, such as `ERROR:` or `[emerg]`, or with the wording of a system error. */
+const ERROR_LINE =
+  /\b(?:error|fatal|panic|emerg|crit|exception)\b|\b(?:cannot|can't|could not|unable to|failed|denied|refused|not found|no such|timed out|bad address|not permitted|not supported|read-only)\b/i;
+
+/**
+ * Returns the last run of lines that report an error, and the lines that continue it. Without one, returns the last
+ * lines if `orEnd` is set. A line that is repeated is quoted once.
+ */
+export function selectLines(text: string, orEnd: boolean): string[] {
+  const all = text.split("\n").map((line) => line.trimEnd());
+  const lines = all.filter((line, i) => line !== "" && all.lastIndexOf(line) === i);
+  const last = lines.findLastIndex((line) => ERROR_LINE.test(line));
+  if (last < 0) return orEnd ? lines.slice(-QUOTED_LINES) : [];
+  let first = last;
+  while (first > 0 && last - first < QUOTED_LINES - 1 && ERROR_LINE.test(lines[first - 1])) first--;
+  return lines.slice(first, first + QUOTED_LINES);
+}
+
+const shorten = (text: string): string => (text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text);
+
+/** Reduces the output of a probe or hook to one line. */
+export const quoteOutput = ({ informers }: CheckContext, pod: Pod, output: string): string =>
+  shorten(
+    selectLines(maskSecrets(informers, pod, output), true)
+      .join(" ")
+      .replace(/\s+/g, " ")
+      .trim(),
+  );
+
+export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContainer): string[] {
+  const { container, isPrevious = false, isOnlyEvidence = false } = failed;
+  const { restartCount = 0 } = containerStatusesOf(pod).find(({ name }) => name === container) ?? {};
+  const attempt = { uid: pod.metadata.uid ?? "", container, restartCount: restartCount - Number(isPrevious) };
+  const text = maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES));
+  return selectLines(text, isOnlyEvidence).map(shorten);
+}
+
+/** Returns the lines to quote for a container of a pod in the namespace. */
+export function readExcerpt(context: CheckContext, namespace = "", failed?: FailedContainer): readonly string[] {
+  const pod = failed && !failed.log ? context.informers.informer(PODS).get(namespace, failed.pod) : undefined;
+  return pod && failed ? quoteLog(context, pod, failed) : (failed?.log ?? []);
+}
+
+/** Translates a finding, and adds the log of its container. */
+export function completeFinding(context: CheckContext, raw: RawFinding, translate: PhraseTranslator): Finding {
+  const log = readExcerpt(context, raw.object.namespace, raw.failedContainer);
+  const finding = translateFinding({ ...raw, message: unlessLogged(raw.message, raw.failedContainer, log) }, translate);
+  return log.length > 0 ? { ...finding, log } : finding;
+}

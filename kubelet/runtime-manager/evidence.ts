@@ -1,0 +1,30 @@
+/**
+ * What the kubelet saw of a container and the API does not show. It is only for the diagnosis, and is lost in a fork and
+ * after a restart. A healthy container has none.
+ */
+
+export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
+
+/** The last error of a probe. A success clears it. */
+export interface ProbeFailure {
+  readonly probe: ProbeField;
+  readonly output: string;
+  /** The consecutive failures that count toward the threshold. */
+  readonly count: number;
+  /** Set if an annotation failed the probe. */
+  readonly isAnnotated: boolean;
+}
+
+/** What ended a run of a container, or is ending it. An OOM kill counts as the program's own exit. */
+export type ContainerEndCause = { readonly containerID: string } & (
+  | { readonly by: "program" | "annotation" | "kubelet" }
+  | { readonly by: "probe"; readonly failure: ProbeFailure }
+  | { readonly by: "postStart"; readonly error: string }
+);
+
+export interface ContainerEvidence {
+  /** Of the latest run that has ended or is being killed. */
+  readonly endCause: ContainerEndCause | undefined;
+  /** Of the current run. */
+  readonly probeFailures: readonly ProbeFailure[];
+}
