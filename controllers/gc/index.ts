@@ -5,6 +5,7 @@
  */
 import { groupOf, referenceNamesOf } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
+import { KINDS } from "../../api/kinds/registry.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import type {
@@ -344,10 +345,9 @@ class GarbageCollector implements RunningController {
         return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
       case "unblock owners":
         await this.unblockOwners(graphKey);
-        // If admission has undone the change, deciding again would never end.
         if (sameReferences(this.getObject(graphKey)?.metadata.ownerReferences, object.metadata.ownerReferences))
           return this.applyDecision(graphKey, object, { do: "delete", policy: "Foreground" }, dependents);
-        // Upstream's deletion now conflicts with that write, and is retried after a backoff, so the owners go first.
+        // Upstream's deletion conflicts with the changed references. By its retry, the owners have usually gone ahead.
         await Promise.all(this.findWaitingOwners(object).map((key) => this.reconcile(key)));
         return this.enqueue(graphKey);
       case "delete":
@@ -393,13 +393,18 @@ class GarbageCollector implements RunningController {
     });
   }
 
-  /** Sets `blockOwnerDeletion` to false in the object's owner references. */
+  /**
+   * Sets `blockOwnerDeletion` to false in the object's owner references. A custom object also gets the field where it was
+   * absent. Source: patch.go unblockOwnerReferencesJSONMergePatch.
+   */
   private unblockOwners(graphKey: GraphKey): Promise<void> {
+    const isCustom = !KINDS.some((kind) => groupResourceKey(kind) === graphKey.resource);
+    const needsChange = (ref: OwnerReference): boolean => ref.blockOwnerDeletion ?? isCustom;
     return this.modifyObject(graphKey, undefined, (object) => {
       const refs = object.metadata.ownerReferences ?? [];
-      if (!refs.some((owner) => owner.blockOwnerDeletion)) return undefined;
+      if (!refs.some(needsChange)) return undefined;
       const ownerReferences = refs.map((owner) =>
-        owner.blockOwnerDeletion ? { ...owner, blockOwnerDeletion: false } : owner,
+        needsChange(owner) ? { ...owner, blockOwnerDeletion: false } : owner,
       );
       return { ...object, metadata: { ...object.metadata, ownerReferences } };
     });

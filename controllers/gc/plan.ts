@@ -23,7 +23,7 @@ export type GarbageDecision =
   | { readonly do: "drop finalizer" }
   /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
-  /** Clear `blockOwnerDeletion` in the object's owner references, and then decide again. */
+  /** Clear `blockOwnerDeletion` in the object's references. If that changes nothing, delete it in the foreground. */
   | { readonly do: "unblock owners" }
   | { readonly do: "delete"; readonly policy: Propagation };
 
@@ -71,8 +71,9 @@ export function planGarbageCollection(
   if (!hasWaitingOwner || dependents.length === 0) return { do: "delete", policy: policyFromFinalizers(object) };
   // If one of this object's dependents is also in foreground deletion, the owner references may form a cycle. To avoid
   // a deadlock, this object then stops blocking its owners.
-  const mayDeadlock = owners.some(([ref]) => ref.blockOwnerDeletion) && dependents.some(hasBegunForegroundDeletion);
-  return mayDeadlock ? { do: "unblock owners" } : { do: "delete", policy: "Foreground" };
+  return dependents.some(hasBegunForegroundDeletion)
+    ? { do: "unblock owners" }
+    : { do: "delete", policy: "Foreground" };
 }
 
 function policyFromFinalizers(object: ApiObject): Propagation {

@@ -91,7 +91,7 @@ const held = { finalizers: ["example.com/hold"] };
 const custom = { kind: "Widget" };
 
 describe("garbage collection of owner graphs", () => {
-  // Kubernetes 1.37.3 leaves the same objects.
+  // Kubernetes 1.37.3 leaves the same objects. Where its workers race, these are the usual outcomes.
   it.each<[string, Step[], string[]]>([
     [
       "deletes a dependent that does not block its owner's foreground deletion",
@@ -137,6 +137,16 @@ describe("garbage collection of owner graphs", () => {
       "lets an owner go first when it breaks a cycle",
       [create("a", held), create("b", {}, blocking("a")), own("a", blocking("b")), remove("a")],
       ["a terminating [example.com/hold] -> b!", "b -> a"],
+    ],
+    [
+      "breaks a cycle at a custom object even if it does not block its owner",
+      [create("a", held), create("b", custom, ref("a")), own("a", ref("b")), remove("a")],
+      ["a terminating [example.com/hold] -> b", "b -> a"],
+    ],
+    [
+      "deletes a built-in object in a cycle at once if it does not block its owner",
+      [create("a", held), create("b", {}, ref("a")), own("a", ref("b")), remove("a")],
+      ["a terminating [example.com/hold] -> b"],
     ],
     [
       "suspects a cycle at a dependent whose foreground deletion has finished",
