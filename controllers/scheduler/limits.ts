@@ -149,7 +149,7 @@ const countForDriver = (volumes: CountedVolumes, driver: string): number =>
   [...volumes.values()].filter((d) => d === driver).length;
 
 /** The maximum number of attached volumes on a node, by driver. Drivers without a limit are omitted. */
-export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
+function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
   const limits = new Map<string, number>();
   for (const { name, allocatable } of csiNode?.spec.drivers ?? [])
     if (allocatable?.count !== undefined) limits.set(name, allocatable.count);

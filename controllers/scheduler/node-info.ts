@@ -47,7 +47,7 @@ const isSamePort = (a: HostPort, b: HostPort): boolean =>
   a.ip === b.ip && a.protocol === b.protocol && a.port === b.port;
 
 /** Lists the host ports of a pod's main containers and sidecars. */
-export function hostPorts(pod: Pod): HostPort[] {
+function hostPorts(pod: Pod): HostPort[] {
   const result: HostPort[] = [];
   const addPorts = (ports: readonly ContainerPort[] | undefined): void => {
     for (const { hostIP, protocol, hostPort } of ports ?? []) {

@@ -5,7 +5,7 @@ import type { Fixture } from "../../../support/fixture.js";
 /** A request, with a path as `TestPipeline` takes it. The body of a deletion holds its options. */
 export type Change = readonly [verb: "create" | "patch" | "remove", path: string, body?: Fixture];
 
-export interface Draw {
+interface Draw {
   random(): number;
   list(resource: string): readonly KubeObject[];
 }
