@@ -341,9 +341,8 @@ export function createControlPlane(
     hasManualClock: manualTime !== undefined && !isSkipping(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
     logTail: (attempt, lines) => pods?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",
-    get connect() {
-      return pods?.streamingRuntime.connect;
-    },
+    networkFailures: (uid, container) => pods?.kubelet.containerAccess.networkFailures(uid, container) ?? [],
+    findListeners: (uid, port) => pods?.kubelet.containerAccess.findListeners(uid, port),
     corefileError: () => plane.dns?.corefileError(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
     containerEvidence: (uid, container) => pods?.kubelet.containerAccess.evidence(uid, container),

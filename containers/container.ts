@@ -5,12 +5,14 @@
  */
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
+import type { OnNetworkAttempt } from "./kernel/attempts.js";
 import type { UnsavedData } from "./kernel/checkpoint.js";
 import type { ByteSink } from "./kernel/descriptor.js";
-import type { Connected } from "./kernel/network.js";
+import type { Connected, NetworkAddress } from "./kernel/network.js";
 import type { Signal } from "./kernel/signals.js";
 import type { Datagrams, Program } from "./program.js";
 
+export type { NetworkAttempt, NetworkRefusal, OnDenied, OnNetworkAttempt, PolicyRefusal } from "./kernel/attempts.js";
 export type { UnsavedData } from "./kernel/checkpoint.js";
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
 export type {
@@ -236,6 +238,8 @@ export interface ContainerConfig {
    * running.
    */
   onAbandoned?(): void;
+  /** Called for each lookup and connection of the container's command. */
+  readonly onNetworkAttempt?: OnNetworkAttempt;
   /** Called when a program opens a TCP port. */
   onListen?(): void;
   /** Receives the container's output. */
@@ -298,7 +302,13 @@ export interface RunningContainer {
    * Runs a command in the container, or throws SystemError if it cannot be started. Probes and hooks pass `skipped`.
    * Their command counts as successful if its result cannot be simulated, even if it is killed.
    */
-  exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
+  exec(
+    command: readonly string[],
+    streams: ProcessStreams,
+    tty?: WindowSize,
+    skipped?: OnSkipped,
+    onNetworkAttempt?: OnNetworkAttempt,
+  ): ContainerCommand;
   /**
    * Connects a client to the container's program until the program ends, stdin ends, or `disconnect` is called.
    * `exited` resolves to the program's exit code, or to 0 if the client detaches first.
@@ -425,6 +435,8 @@ export interface Containers {
    * immediately if the packets would be dropped.
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
+  /** Lists the TCP sockets of a pod's started programs. Undefined if it may accept connections on other ports too. */
+  findListeners(address: string): readonly NetworkAddress[] | undefined;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams;
 }

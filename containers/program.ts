@@ -7,6 +7,7 @@ import type { Duplex } from "node:stream";
 import type { SystemError } from "./errors.js";
 import type { ProcessFiles, ProcessUser } from "./files/files.js";
 import type { FolderNode } from "./files/node.js";
+import type { OnDenied, OnNetworkAttempt } from "./kernel/attempts.js";
 import type { Descriptor } from "./kernel/descriptor.js";
 import type { Signal } from "./kernel/signals.js";
 import type { Supervisor } from "./supervision/supervisor.js";
@@ -109,6 +110,8 @@ export interface Process {
   onCheckpoint(save: () => SystemError | undefined): void;
   /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
   readonly trace?: ProcessTrace | undefined;
+  /** @internal Reports the outcome of a lookup or connection. Absent for `kubectl exec`. */
+  readonly onNetworkAttempt?: OnNetworkAttempt | undefined;
   /** Sets a file descriptor, like dup2. Pass `undefined` to close it. */
   assign(number: number, descriptor: Descriptor | undefined): void;
 }
@@ -212,7 +215,7 @@ export interface NetworkStack {
   /** Interfaces that programs of this container have added, by name. */
   readonly links: Map<string, NetworkLink>;
   /** Sends a DNS message to the pod's name server. Resolves to the response, or to `undefined` if there is none. */
-  ask(message: Uint8Array): Promise<Uint8Array | undefined>;
+  ask(message: Uint8Array, onDenied?: OnDenied): Promise<Uint8Array | undefined>;
   /** Whether another pod serves DNS at this address. `ask` handles queries to all other addresses. */
   isPodServer(address: string): Promise<boolean>;
   /**

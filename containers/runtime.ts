@@ -8,6 +8,7 @@ import { classifyCommand, isNoOp } from "./images/classify.js";
 import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
+import type { OnDenied } from "./kernel/attempts.js";
 import type { CheckpointHandler } from "./kernel/checkpoint.js";
 import type { KernelClock, KernelOptions } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
@@ -31,7 +32,7 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
   readonly hasDiskRoom?: HasDiskRoom;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
-  ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
+  ask(message: Uint8Array, from: string, onDenied?: OnDenied): ReturnType<NetworkStack["ask"]>;
   /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
   /** Called when a container becomes busy or idle. */
@@ -108,7 +109,7 @@ export function createContainers({
     imageFileKind: (image, path) => imageFileKind(resolveImage(image).layer, path),
     start(config) {
       const { address, ports } = config;
-      const stack = podNetwork.createStack(address, (message) => ask(message, address), ports);
+      const stack = podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
       const networkStack: NetworkStack = {
         ...stack,
         listen(...args) {
@@ -141,6 +142,7 @@ export function createContainers({
     },
     connect: (address, port, from) => podNetwork.connect(address, port, from),
     dial: (address, port, from) => podNetwork.dial(address, port, from),
+    findListeners: (address) => podNetwork.findListeners(address),
     bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
   };
 }

@@ -5,8 +5,8 @@ import type { DecisionJournal } from "../client/component/journal.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ConfigLookup } from "../kubelet/config.js";
 import type { SkippedCommand } from "../kubelet/logs/skipped.js";
+import type { ContainerAccess } from "../kubelet/programs/types.js";
 import type { ContainerEvidence } from "../kubelet/runtime-manager/evidence.js";
-import type { StreamingRuntime } from "../server/streams/pods.js";
 import type { Advice } from "./causes/advice.js";
 import type { RawFinding } from "./finding.js";
 import type { PhraseTranslator } from "./sentence.js";
@@ -20,7 +20,7 @@ export type SimilarNameSearch = (wanted: string) => string[];
 export type ReadyVerdict = true | { readonly because: string; readonly isUnreachable?: true };
 
 /** All that the diagnosis knows of a cluster. */
-export interface CheckContext {
+export interface CheckContext extends Pick<ContainerAccess, "networkFailures" | "findListeners"> {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;
@@ -43,8 +43,6 @@ export interface CheckContext {
     attempt: { readonly uid: string; readonly container: string; readonly restartCount: number },
     lines: number,
   ): string;
-  /** Opens a connection to a pod from the API server's address. Undefined if no kubelet runs. */
-  readonly connect: StreamingRuntime["connect"] | undefined;
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;
   /** Finds ConfigMaps and Secrets as a running container read them at its start. */

@@ -2,6 +2,7 @@
 import type { Pod } from "../client/api.js";
 import { configReferences } from "../client/helpers/config-references.js";
 import type { Informers } from "../client/index.js";
+import type { ConfigObject } from "../kubelet/config.js";
 import { incompleteDataOf, type SkippedCommand } from "../kubelet/logs/skipped.js";
 import { findConfig } from "./settings.js";
 
@@ -11,16 +12,22 @@ const MIN_VALUE_LENGTH = 6;
 /** A text that ends with at least this much of a value was truncated within the value. */
 const MIN_TRUNCATED_LENGTH = 16;
 
+/** The host in a URL, in `user@host` or `host:port`, or in a setting such as `host=db`. */
+const HOST_IN_VALUE =
+  /(?:@|:\/\/|\b(?:host|server)=)([a-z\d][\w.-]*)(?![\w.-]|[^\s/@]{0,256}@)|(?<![\w.-])([a-z][\w.-]*):\d{2,5}(?![\w@])/gi;
+const HOST_WORD = /[a-z\d](?:[\w.-]*[a-z\d])?/gi;
+
+type ConfigSnapshot = ReadonlyMap<string, ConfigObject>;
+
 /** Lists each line of the values, because a quote may have only some. Longer ones, which may contain others, come first. */
-function secretLinesOf(informers: Informers, { metadata, spec }: Pod): string[] {
+function secretLinesOf(informers: Informers, { metadata, spec }: Pod, atStart?: ConfigSnapshot): string[] {
   const secrets = configReferences(spec)
     .filter(({ kind }) => kind === "Secret")
-    .map((reference) => findConfig(informers, metadata.namespace, reference));
+    .flatMap((secret) => [findConfig(informers, metadata.namespace, secret), atStart?.get(`Secret/${secret.name}`)]);
   return [...new Set(secrets)]
     .flatMap((secret) => Object.values(secret?.data ?? {}))
     .flatMap((value) => Buffer.from(value, "base64").toString().split("\n"))
     .map((line) => line.trim())
-    .filter(({ length }) => length >= MIN_VALUE_LENGTH)
     .sort((a, b) => b.length - a.length);
 }
 
@@ -32,9 +39,23 @@ function maskValue(text: string, value: string): string {
   return start >= 0 ? masked.slice(0, start) + MASK : masked;
 }
 
-/** Masks the current values of the Secrets that the pod references. */
-export const maskSecrets = (informers: Informers, pod: Pod, text: string): string =>
-  secretLinesOf(informers, pod).reduce(maskValue, text);
+/** Masks the values of the Secrets that the pod references, and the hosts in them, which errors quote on their own. */
+export function maskSecrets(informers: Informers, pod: Pod, text: string, atStart?: ConfigSnapshot): string {
+  const lines = secretLinesOf(informers, pod, atStart);
+  const hosts = new Set(lines.flatMap((line) => [...line.matchAll(HOST_IN_VALUE)].map(([, a, b]) => a ?? b)));
+  for (const host of ["localhost", "127.0.0.1"]) hosts.delete(host);
+  const masked = lines.filter(({ length }) => length >= MIN_VALUE_LENGTH).reduce(maskValue, text);
+  return hosts.size > 0 ? masked.replace(HOST_WORD, (word) => (hosts.has(word) ? MASK : word)) : masked;
+}
+
+/** Masks a host that a program has used, if it is a word of any Secret value, however short. */
+export function maskHost(informers: Informers, pod: Pod, host: string, atStart?: ConfigSnapshot): string {
+  const name = host.replace(/\.$/, "").toLowerCase();
+  const isSecret = secretLinesOf(informers, pod, atStart).some((line) =>
+    line.toLowerCase().match(HOST_WORD)?.includes(name),
+  );
+  return isSecret ? MASK : maskSecrets(informers, pod, host, atStart);
+}
 
 export function maskSecretsInSkip(informers: Informers, pod: Pod, skip: SkippedCommand): SkippedCommand {
   // mockube writes this kind of record itself, and recognizes it by its text.

@@ -11,7 +11,6 @@ import { formatPhraseValue, inEnglish, type Phrase, say, verbatim } from "../cli
 import { isNotFound } from "../server/errors.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "./causes/index.js";
 import { buildDecisionChains } from "./chains.js";
-import { explainClosedPorts } from "./closed-ports.js";
 import type { CheckContext } from "./context.js";
 import { type Finding, formatFinding, formatLog, NOT_RUN, translateFinding, unlessLogged } from "./finding.js";
 import { hasRules, runCheckRules } from "./inspect.js";
@@ -234,15 +233,11 @@ export async function explain(
   }: { readonly kind: Kind; readonly namespace: string; readonly name: string },
   { language, withLogs }: { readonly language?: string | undefined; readonly withLogs: boolean },
 ): Promise<Explanation> {
-  const { client, informers, journal, connect, hasManualClock, now } = context;
+  const { client, journal, hasManualClock, now } = context;
   const translate = await loadTranslator(language);
   const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
 
-  const recordedReasons = buildDecisionChains(object, (child) => journal.decisionsAbout(child));
-  const shouldProbePorts = connect && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
-  const reasonChains = shouldProbePorts
-    ? (await explainClosedPorts(informers, connect, object)).map((decision) => ({ ...decision, below: [] }))
-    : recordedReasons;
+  const reasonChains = buildDecisionChains(object, (child) => journal.decisionsAbout(child));
 
   // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
   const storedObject = await client

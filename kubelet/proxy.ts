@@ -38,6 +38,15 @@ const externalAddresses = ({ spec, status }: StoredService): readonly string[] =
   ),
 ];
 
+const addressesOf = (service: StoredService) => [...(service.spec?.clusterIPs ?? []), ...externalAddresses(service)];
+
+/** Lists the Services that have an IP address. */
+export function servicesAt(informers: Informers, address: string): readonly StoredService[] {
+  const services = serviceInformer(informers);
+  services.addIndex(BY_ADDRESS, addressesOf);
+  return services.byIndex(BY_ADDRESS, address);
+}
+
 const protocolOf = ({ protocol = "TCP" }: ServicePort): string => protocol;
 
 function shuffled<T>(items: readonly T[], random: () => number): T[] {
@@ -78,10 +87,7 @@ class KubeProxyRouter {
     const { informers, now } = options;
     this.services = serviceInformer(informers);
     this.slicesOf = slicesByService(informers);
-    this.services.addIndex(BY_ADDRESS, (service) => [
-      ...(service.spec?.clusterIPs ?? []),
-      ...externalAddresses(service),
-    ]);
+    this.services.addIndex(BY_ADDRESS, addressesOf);
     this.services.addIndex(BY_NODE_PORT, nodePortKeys);
     this.applySessionAffinity = createSessionAffinity(now);
     this.findHostPortTarget = createHostPorts(informers);

@@ -60,6 +60,7 @@ export function formatDnsQuery({
   rule,
   objects,
   corefileError,
+  blockedBy,
 }: DnsQueryResult): readonly string[] {
   const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string => {
     if (records > 0) return `${records} record${records === 1 ? "" : "s"}`;
@@ -82,6 +83,10 @@ export function formatDnsQuery({
       corefileError
         ? ["the Corefile in ConfigMap kube-system/coredns was rejected, and is not in use:", corefileError]
         : [],
+    ),
+    ...labeledLines(
+      "warning",
+      blockedBy ? ["the pod itself gets no answer, because its queries are dropped:", blockedBy] : [],
     ),
   ];
 }

@@ -1,7 +1,9 @@
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
-import type { Client } from "../../client/client.js";
+import type { Client, Informers } from "../../client/client.js";
+import { inEnglish } from "../../client/component/phrase.js";
+import { explainPolicies } from "../../diagnosis/network/policies.js";
 import { findIntendedName } from "../../dns/explain/intended-name.js";
 import { explainAnswer, type ServiceTarget } from "../../dns/explain/rule.js";
 import { expandSearchPath, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
@@ -10,6 +12,7 @@ import { rcodeName } from "../../dns/wire/rcodes.js";
 import { CLASS_IN, type DnsAnswer, joinLabels, RCODE, splitLabels } from "../../dns/wire/records.js";
 import { formatRecord } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
+import { NAME_SERVER } from "../../kubelet/policies/index.js";
 import { badRequest } from "../../server/errors.js";
 
 /** The response of `GET /mockube/dns/query`. */
@@ -32,6 +35,8 @@ export interface DnsQueryResult {
   readonly objects: readonly string[];
   /** Why the Corefile in the ConfigMap was rejected. If set, the answer comes from an earlier or the default Corefile. */
   readonly corefileError?: string | undefined;
+  /** Why NetworkPolicies drop the pod's own DNS queries, if they do. The answer is what it would get without them. */
+  readonly blockedBy?: string | undefined;
 }
 
 const RECURSION_DESIRED = 0x0100;
@@ -129,13 +134,13 @@ async function searchNames(
 export async function runDnsQuery(
   query: URLSearchParams,
   dns: DnsResponder,
-  client: Client,
+  { client, informers }: { readonly client: Client; readonly informers: Informers },
   domain: string,
 ): Promise<DnsQueryResult> {
   const { name, type } = parseQuestion(query);
   const [namespace, pod] = (query.get("from") || "default").split("/");
-  const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
-  const resolverConfig = podResolverConfig(namespace, domain, spec);
+  const source = pod ? await client.resource(PODS).get(namespace, pod) : undefined;
+  const resolverConfig = podResolverConfig(namespace, domain, source?.spec as PodDns | undefined);
   const from = { namespace, pod, ...resolverConfig };
 
   const names = resolverConfig.cluster ? expandSearchPath(name, resolverConfig) : [];
@@ -158,6 +163,7 @@ export async function runDnsQuery(
   }
 
   const { rule, target: serviceTarget } = explainAnswer(reported.name, type, reported.answer, dns.zone, domain);
+  const denial = source && explainPolicies(informers, source, NAME_SERVER, "UDP");
   const whyExternal = reported.answer.answers.length === 0 ? intended.whyExternal : undefined;
   return {
     from,
@@ -172,6 +178,7 @@ export async function runDnsQuery(
     rule: whyExternal ? `${whyExternal}; as an external name, ${rule}` : rule,
     objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
     corefileError: dns.corefileError(),
+    blockedBy: denial && inEnglish(denial.because),
   };
 }
 

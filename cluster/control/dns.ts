@@ -7,7 +7,7 @@ import { runDnsQuery } from "./dns-query.js";
 
 /** The routes that report the DNS settings and run DNS queries. */
 export function dnsRoutes(
-  plane: Pick<ControlPlane, "client" | "clusterDomain" | "config" | "dns" | "ensureStarted">,
+  plane: Pick<ControlPlane, "client" | "informers" | "clusterDomain" | "config" | "dns" | "ensureStarted">,
 ): ControlRoutes {
   const requireDns = async (): Promise<DnsResponder> => {
     // A fork starts its components lazily, so make sure that its DNS server is running.
@@ -16,7 +16,7 @@ export function dnsRoutes(
     return plane.dns;
   };
   return {
-    "GET dns/query": async (query) => runDnsQuery(query, await requireDns(), plane.client, plane.clusterDomain),
+    "GET dns/query": async (query) => runDnsQuery(query, await requireDns(), plane, plane.clusterDomain),
     async "GET dns"() {
       const { port, grpcPort } = await requireDns();
       return { address: toLocalHost(plane.config.host), port, grpcPort, domain: plane.clusterDomain };

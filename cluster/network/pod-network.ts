@@ -113,8 +113,8 @@ export function createNetwork({
   };
   return {
     runtimeHooks: {
-      ask: async (message, from) =>
-        getComponents().policies.allows(from, NAME_SERVER, "UDP") ? queryDns(message) : undefined,
+      ask: async (message, from, onDenied) =>
+        getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied) ? queryDns(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
         const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;

@@ -4,6 +4,7 @@ import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
 import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
 import type { Supervisor } from "../supervision/supervisor.js";
+import type { OnNetworkAttempt } from "./attempts.js";
 import type { CheckpointHandler } from "./checkpoint.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
@@ -54,6 +55,7 @@ export interface KernelOptions {
 
 /** The initial state of a process that has no parent. */
 export interface RootProcessState {
+  readonly onNetworkAttempt?: OnNetworkAttempt | undefined;
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
@@ -236,6 +238,7 @@ export class Kernel implements ContainerMachine {
       descriptors,
       ignoredSignals: parent?.ignoredSignals(),
       skip: from.skip ?? (() => false),
+      onNetworkAttempt: from.onNetworkAttempt,
       supervisor: chooseSupervisor(start, from),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);

@@ -2,6 +2,7 @@
 import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
+import { ConnectError, type NetworkRefusal, type OnDenied } from "./attempts.js";
 import { UdpNetwork } from "./datagrams.js";
 
 /** The net.Socket properties that servers read from a connection. */
@@ -130,8 +131,14 @@ export interface VirtualNetworkOptions {
    * no translation.
    */
   route?(to: NetworkAddress, from: string, protocol: TransportProtocol): ServiceRoute | "lost" | undefined;
-  /** Whether network policies allow the connection. */
-  isAllowedByPolicy?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
+  /** Whether network policies allow the connection. If not, `onDenied` gets the reason. */
+  isAllowedByPolicy?(
+    from: string,
+    to: NetworkAddress,
+    protocol: TransportProtocol,
+    as?: string,
+    onDenied?: OnDenied,
+  ): boolean;
 }
 
 /** A port number, or "others" for every port that has no listener of its own. */
@@ -206,6 +213,12 @@ export class VirtualNetwork {
     return sockets.sort((a, b) => a.port - b.port);
   }
 
+  /** Like `listTcpSockets`, but undefined if a placeholder or an external program may accept on other ports. */
+  findListeners(address: string): NetworkAddress[] | undefined {
+    const isOpenEnded = this.relays.has(address) || this.listenersByAddress.get(address)?.has("others");
+    return isOpenEnded ? undefined : this.listTcpSockets(address);
+  }
+
   /** Binds an ephemeral UDP port for a client outside any container. */
   bindUdp(address: string, onMessage: (message: Uint8Array) => void): Datagrams {
     return this.datagrams.bind(address, 0, onMessage);
@@ -224,11 +237,11 @@ export class VirtualNetwork {
     const serviceRoute = this.options.route?.(destination, from, "TCP");
     if (!serviceRoute && isLoopback(to)) return this.connect(from, port);
     const route = serviceRoute ?? { endpoints: [destination] };
-    if (route === "lost") throw new SystemError("ETIMEDOUT");
+    if (route === "lost") throw new ConnectError("ETIMEDOUT", { reason: "noRoute" });
     return this.connectToEndpoints(
       route,
       from,
-      (endpoint) => this.options.isAllowedByPolicy?.(from, endpoint, "TCP", route.as) !== false,
+      (endpoint, onDenied) => this.options.isAllowedByPolicy?.(from, endpoint, "TCP", route.as, onDenied) !== false,
     );
   }
 
@@ -289,14 +302,15 @@ export class VirtualNetwork {
   private async connectToEndpoints(
     route: ServiceRoute,
     from: string,
-    isAllowed = (_: NetworkAddress): boolean => true,
+    isAllowed = (_to: NetworkAddress, _onDenied: OnDenied): boolean => true,
   ): Promise<Connected> {
     const source = route.as ?? from;
     let hostExists = true;
+    let refusal: NetworkRefusal = { reason: "noEndpoint" };
     // If an endpoint has no listener, try the next one instead of failing. A simulated program may open fewer ports
     // than the real one.
     for (const destination of route.endpoints) {
-      if (!isAllowed(destination)) throw new SystemError("ETIMEDOUT");
+      if (!isAllowed(destination, (denial) => (refusal = denial))) throw new ConnectError("ETIMEDOUT", refusal);
       const { address, port } = destination;
       // If nothing listens yet, start any deferred container at that address, and then look again.
       hostExists = this.findListener(destination, from) !== undefined || ((await this.options.wake?.(address)) ?? true);
@@ -313,7 +327,10 @@ export class VirtualNetwork {
       const externalConnection = await this.options.connectExternal?.(address, port);
       if (externalConnection) return externalConnection;
     }
-    throw new SystemError(hostExists ? "ECONNREFUSED" : "EHOSTUNREACH");
+    if (!hostExists) throw new ConnectError("EHOSTUNREACH", { reason: "noRoute" });
+    const endpoint = route.endpoints.at(-1);
+    if (endpoint) refusal = { reason: "closed", endpoint, open: this.listTcpSockets(endpoint.address) };
+    throw new ConnectError("ECONNREFUSED", refusal);
   }
 
   /** Finds the port's own listener, or else a built-in server. */

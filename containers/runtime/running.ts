@@ -1,5 +1,6 @@
 import type {
   ContainerCommand,
+  OnNetworkAttempt,
   OnSkipped,
   ProcessSession,
   ProcessStreams,
@@ -85,12 +86,18 @@ export class KernelContainer implements RunningContainer {
     this.parts.kernel.kill();
   }
 
-  exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, onSkipped?: OnSkipped): ContainerCommand {
+  exec(
+    args: readonly string[],
+    streams: ProcessStreams,
+    size?: WindowSize,
+    onSkipped?: OnSkipped,
+    onNetworkAttempt?: OnNetworkAttempt,
+  ): ContainerCommand {
     const { kernel, initialState: boot, main } = this.parts;
     if (this.hasExited) throw new SystemError("ESRCH");
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
-    const initialState = { env, files: boot.files, descriptors: stdio.descriptors };
+    const initialState = { env, files: boot.files, descriptors: stdio.descriptors, onNetworkAttempt };
     // Only probes and hooks pass `onSkipped`.
     const task = onSkipped
       ? startSupervised(kernel, main, args, initialState, onSkipped)

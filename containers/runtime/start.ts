@@ -88,7 +88,7 @@ export function startContainer(
     config.onSkipped?.(name);
     return !isStrict;
   };
-  const initialState = { env, files, descriptors: stdio.descriptors, skip };
+  const initialState = { env, files, descriptors: stdio.descriptors, skip, onNetworkAttempt: config.onNetworkAttempt };
   const main = new MainProcess(kernel, config, image, initialState, isStrict);
 
   const { changeCount: changesAtStart } = quota;

@@ -170,8 +170,6 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "delete the adopted pods, which keeps their claims; do it one at a time to stay available, or all at once: {0}":
     "넘겨받은 파드를 삭제하세요 (클레임은 유지됩니다). 가용성을 지키려면 하나씩, 아니면 한꺼번에 삭제하세요: {0}",
   "publish the names of unready pods: {0}": "준비되지 않은 파드의 이름도 게시하세요: {0}",
-  "run {0}, and create the StatefulSet again with podManagementPolicy: Parallel":
-    "{0} 명령을 실행하고, podManagementPolicy: Parallel로 스테이트풀셋을 다시 만드세요",
 
   // fixes for other kinds
   "delete it, and make a new request": "삭제하고 새로 요청하세요",

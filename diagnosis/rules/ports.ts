@@ -1,22 +1,22 @@
-/** Probes and Services that refer to ports which containers do not declare. */
-import { isSidecar } from "../../api/kinds/core/pod/visit.js";
-import type { Container, ContainerPort, PodSpec, Service, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
+/** Probes and Services that refer to ports which containers do not declare, or do not listen on. */
+import type {
+  Container,
+  ContainerPort,
+  PodSpec,
+  Service,
+  ServicePort,
+  ServiceSpec,
+} from "../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
+import { describeClosedPort, isClosed, retarget, selectedPods } from "../network/endpoints.js";
 import { settingsOf, withoutComments } from "../settings.js";
 import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
-import { isMisspelling, selectedPodSpecs } from "./services.js";
-
-/**
- * Lists the ports declared by all containers of a pod, because they share one network namespace. Source:
- * pkg/api/v1/pod/util.go FindPort.
- */
-const declaredPorts = ({ containers, initContainers = [] }: PodSpec): ContainerPort[] =>
-  [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
+import { declaredPorts, isMisspelling, selectedPodSpecs, selectorOf } from "./services.js";
 
 const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
   ports.some(
@@ -132,8 +132,43 @@ export const checkProbePorts: CheckRule = (context, subject) => {
   });
 };
 
-/** Reports each `targetPort` of a Service that none of the selected pods declares. */
-export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => {
+/** How many of a Service's ready pods are examined for each port. */
+const MAX_EXAMINED_PODS = 3;
+
+/** Reports a target port that is certain to be closed in all examined pods. No pod is woken or connected to. */
+function checkClosedPort(
+  context: CheckContext,
+  service: Service,
+  servicePort: ServicePort,
+): Pick<RawFinding, "severity" | "message" | "fix"> | undefined {
+  const { port, targetPort = port, protocol = "TCP" } = servicePort;
+  const selector = selectorOf(service);
+  // The clients of a headless Service choose the pods' port themselves.
+  if (!selector || protocol !== "TCP" || service.spec.clusterIP === "None") return undefined;
+  const pods = selectedPods(context.informers, service, selector).filter(isPodReady).slice(0, MAX_EXAMINED_PODS);
+  const results = pods.map(({ metadata: { name = "", uid = "" }, spec }) => {
+    const target =
+      typeof targetPort === "number"
+        ? targetPort
+        : declaredPorts(spec).find((other) => other.name === targetPort)?.containerPort;
+    const open = target && !spec.hostNetwork ? context.findListeners(uid, target) : undefined;
+    return target && open && isClosed(target, open) ? { name, target, open } : undefined;
+  });
+  const [closed] = results;
+  if (!closed || results.includes(undefined)) return undefined;
+  const { name, target, open } = closed;
+  const fix = open.length > 0 ? retarget(service, servicePort, target, open) : undefined;
+  return {
+    // Without any open port, the server may still be starting.
+    severity: fix ? "warning" : "note",
+    message: say`port ${port} forwards to port ${target}, which is closed: ${describeClosedPort(name, target, open)}`,
+    fix: fix ?? say`unless it is still starting, run a server on that port`,
+  };
+}
+
+/** Reports each `targetPort` of a Service that is closed, or that none of the selected pods declares. */
+export const checkTargetPorts: CheckRule<Service> = (context, service) => {
+  const { informers } = context;
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service.object);
   if (specs.length === 0) return [];
@@ -154,9 +189,14 @@ export const checkTargetPorts: CheckRule<Service> = ({ informers }, service) => 
   };
 
   return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
-    if (declares(declared, targetPort, protocol)) return [];
     const target = formatPort(targetPort, protocol);
     const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: suggestPortFix(declared) };
+    const isDeclared = declares(declared, targetPort, protocol);
+    const closed = checkClosedPort(context, service.object, ports[i]);
+    const code = isDeclared || declared.length === 0 ? "ClosedTargetPort" : "UndeclaredTargetPort";
+    if (closed && (closed.severity === "warning" || code === "ClosedTargetPort"))
+      return [{ ...common, ...closed, code }];
+    if (isDeclared) return [];
     if (typeof targetPort === "string") {
       const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
       return [{ ...common, severity: unknownNameSeverity(port, targetPort), code: "UnknownTargetPort", message }];

@@ -1,10 +1,11 @@
 /** Services that do not select the pods that they are meant for. */
 
 import { isKind } from "../../api/kinds/conventions.js";
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import { selectorFromSet } from "../../api/kinds/labels.js";
 import { correctTypo } from "../../api/kinds/nearest.js";
 import type { DaemonSet, Deployment, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
-import type { PodSpec, PodTemplateSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerPort, PodSpec, PodTemplateSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
@@ -20,6 +21,13 @@ type ServiceLabels = Readonly<Record<string, string>>;
 /** Returns a Service's selector, or undefined if Kubernetes does not manage its endpoints. */
 export const selectorOf = ({ spec }: Service): ServiceLabels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
+
+/**
+ * Lists the ports declared by all containers of a pod, because they share one network namespace. Source:
+ * pkg/api/v1/pod/util.go FindPort.
+ */
+export const declaredPorts = ({ containers, initContainers = [] }: PodSpec): ContainerPort[] =>
+  [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
 
 /** Lists the pod templates of workloads that have the label with the fewest matches, or all if there is no label. */
 function listTemplates(informers: Informers, namespace: string, labels: ServiceLabels): PodTemplateSpec[] {

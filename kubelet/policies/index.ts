@@ -2,13 +2,15 @@
 
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Pod } from "../../client/api.js";
-import { NAMESPACES, NETWORK_POLICIES } from "../../client/api.js";
+import { NAMESPACES, NETWORK_POLICIES, PODS } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
 import type { DecisionJournal, DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
-import type { Place } from "../../containers/container.js";
-import { type AddressIndex, internalAddress } from "../addresses.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
+import type { OnDenied, Place } from "../../containers/container.js";
+import { type AddressIndex, createAddressIndex, internalAddress } from "../addresses.js";
 import {
+  type ConnectionAttempt,
   findBlockingPolicy,
   type NetworkPolicy,
   type PolicyDenial,
@@ -22,7 +24,7 @@ export interface Policies {
    * Whether the policies allow a connection. Also remembers a blocked connection. `snatAddress` is the source address
    * after SNAT, if it differs.
    */
-  allows(from: string, to: Place, protocol: PolicyProtocol, snatAddress?: string): boolean;
+  allows(from: string, to: Place, protocol: PolicyProtocol, snatAddress?: string, onDenied?: OnDenied): boolean;
   stop(): void;
 }
 
@@ -119,18 +121,42 @@ function explainBlockedConnection(
   };
 }
 
+function findPeer(
+  informers: Informers,
+  addresses: AddressIndex,
+  address: string,
+  pod = addresses.podByIP(address),
+): PolicyPeer {
+  const namespaces = informers.informer(NAMESPACES);
+  if (address === NAME_SERVER.address) return { address, pod: nameServerPod(namespaces) };
+  return { address, pod: pod && !pod.spec.hostNetwork ? toPolicyPod(pod, namespaces, addresses) : undefined };
+}
+
+/** Describes a connection as the policies would see it now. The client may have terminated. */
+export function attemptFrom(
+  informers: Informers,
+  client: Pod,
+  to: Place,
+  protocol: PolicyProtocol,
+  snatAddress?: string,
+): ConnectionAttempt {
+  const addresses = createAddressIndex(informers, () => undefined);
+  return {
+    from: findPeer(informers, addresses, client.status?.podIP ?? "", client),
+    to: findPeer(informers, addresses, to.address),
+    port: to.port,
+    protocol,
+    snatSource: snatAddress === undefined ? undefined : findPeer(informers, addresses, snatAddress),
+  };
+}
+
 export function createPolicies({ informers, addresses, journal, now }: PoliciesOptions): Policies {
   const policies = informers.informer<NetworkPolicy>(NETWORK_POLICIES);
-  const namespaces = informers.informer(NAMESPACES);
   policies.addIndex(BY_NAMESPACE, ({ metadata }) => [metadata.namespace ?? ""]);
   let policyCount = 0;
   const blockedConnections = new Map<string, TrackedConnection>();
 
-  const peerAt = (address: string): PolicyPeer => {
-    if (address === NAME_SERVER.address) return { address, pod: nameServerPod(namespaces) };
-    const pod = addresses.podByIP(address);
-    return { address, pod: pod && toPolicyPod(pod, namespaces, addresses) };
-  };
+  const peerAt = (address: string): PolicyPeer => findPeer(informers, addresses, address);
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
   const evaluate = ({ from, to, protocol, snatAddress }: Omit<TrackedConnection, "since">) => {
     const peers = { from: peerAt(from), to: peerAt(to.address) };
@@ -139,9 +165,14 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     return { peers, denial };
   };
 
-  /** Explains those of a pod's remembered connections that the current policies still block. */
+  /**
+   * Explains those of a Ready pod's remembered connections that the current policies still block, such as one of
+   * `kubectl exec`. Any other pod is explained by the evidence of its own containers.
+   */
   const explain = (about: NamedObject): DecisionStatement[] => {
-    if (about.kind !== "Pod") return [];
+    if (about.kind !== "Pod" || blockedConnections.size === 0) return [];
+    const pod = informers.informer(PODS).get(about.namespace ?? "", about.name);
+    if (!pod || !isPodReady(pod)) return [];
     return [...blockedConnections.values()].flatMap((connection) => {
       const { peers, denial } = evaluate(connection);
       const isInvolved = isSamePod(peers.from, about) || isSamePod(peers.to, about);
@@ -162,13 +193,16 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     journal.registerSource("network", explain),
   ];
   return {
-    allows(from, to, protocol, snatAddress) {
+    allows(from, to, protocol, snatAddress, onDenied) {
       if (policyCount === 0) return true;
       const { denial } = evaluate({ from, to, protocol, snatAddress });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
       if (!denial) blockedConnections.delete(key);
       else if (!blockedConnections.has(key)) rememberBlocked(key, { from, to, protocol, snatAddress, since: now() });
-      return denial === undefined;
+      if (!denial) return true;
+      const { direction, policies: names } = denial;
+      onDenied?.({ reason: "policy", direction, policies: names, endpoint: to, as: snatAddress });
+      return false;
     },
     stop() {
       for (const stop of unsubscribers) stop();

@@ -55,7 +55,7 @@ export interface PolicyDenial {
 export type NetworkPolicy = networking.NetworkPolicy;
 
 /** Whether a policy covers a direction. By default it covers ingress, and also egress if it has egress rules. */
-function appliesTo({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean {
+export function appliesTo({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean {
   if (policyTypes) return policyTypes.includes(direction);
   return direction === "Ingress" || Boolean(egress?.length);
 }
@@ -89,19 +89,20 @@ function matchesPort(
 /**
  * Returns the peer that a policy's rules are matched against: the source for ingress, and the destination for egress.
  */
-const remotePeerOf = (attempt: ConnectionAttempt, direction: Direction): PolicyPeer =>
+export const remotePeerOf = (attempt: ConnectionAttempt, direction: Direction): PolicyPeer =>
   direction === "Ingress" ? (attempt.snatSource ?? attempt.from) : attempt.to;
 
+export const rulesOf = ({ spec = {} }: NetworkPolicy, direction: Direction) =>
+  (direction === "Ingress"
+    ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
+    : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }))) ?? [];
+
 /** Whether any rule of a policy allows a connection. An empty list of peers or ports matches everything. */
-function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
-  const rules =
-    direction === "Ingress"
-      ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
-      : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }));
+export function allows(policy: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
   const remotePeer = remotePeerOf(attempt, direction);
-  return (rules ?? []).some(
+  return rulesOf(policy, direction).some(
     ({ peers = [], ports = [] }) =>
-      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", remotePeer))) &&
+      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, policy.metadata.namespace ?? "", remotePeer))) &&
       (ports.length === 0 || ports.some((port) => matchesPort(port, attempt))),
   );
 }

@@ -2,7 +2,7 @@
  * Gives API clients and other containers access to a container. Many programs are deferred, so each access first
  * "wakes" (starts) the program.
  */
-import type { RunningContainer } from "../../containers/container.js";
+import type { Containers, RunningContainer } from "../../containers/container.js";
 import {
   allContainers,
   type ContainerRuntime,
@@ -12,7 +12,7 @@ import {
 } from "../runtime-manager/runtime.js";
 import type { ContainerAccess } from "./types.js";
 
-interface ContainerAccessDeps {
+interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
   /** Starts a container's program, unless it is already running. */
@@ -28,10 +28,19 @@ const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
 const isSlowServer = ({ containers }: PodRuntime): boolean =>
   containers.some(({ program }) => program?.isSlow) && containers.some(isProbedReady);
 
+/** Whether the real container may listen on a port on which its simulated programs do not. */
+function mayListenOn({ program, prediction }: ContainerRuntime, port: number): boolean {
+  if (!program || program.standIn || program.hasSkippedProgram || program.isWaking) return true;
+  // A deferred server has not yet reported the ports of its image that it does not serve.
+  if (program.isDeferred && prediction?.ports?.includes(port)) return true;
+  return prediction?.outlivesProgram === true || program.mayListenOn(port);
+}
+
 export function createContainerAccess({
   pods,
   find,
   wake,
+  findListeners,
   sharesProcessNamespace,
 }: ContainerAccessDeps): Omit<ContainerAccess, "skippedCommands"> {
   // A connection does not start a program that waits for its turn after mockube has restarted.
@@ -62,6 +71,15 @@ export function createContainerAccess({
     evidence(uid, name) {
       const container = find(uid)?.containers.find(({ spec }) => spec.name === name);
       return container && evidenceOf(container);
+    },
+    networkFailures: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.networkFailures ?? [],
+    findListeners(uid, port) {
+      const { ip, containers = [] } = find(uid) ?? {};
+      const running = containers.filter(isRunning);
+      const listeners = ip && !running.some((container) => mayListenOn(container, port)) && findListeners(ip);
+      if (!listeners) return undefined;
+      const deferredPorts = running.flatMap(({ program }) => (program?.isDeferred && program.idle?.ports) || []);
+      return [...listeners, ...deferredPorts.map((deferred) => ({ address: ip, port: deferred }))];
     },
     writtenBytes(uid, name) {
       const runtime = find(uid);

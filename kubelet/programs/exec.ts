@@ -1,7 +1,13 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { OnSkipped, RunningContainer } from "../../containers/container.js";
+import type { OnNetworkAttempt, OnSkipped, RunningContainer } from "../../containers/container.js";
+
+export interface ExecTarget {
+  readonly running: RunningContainer;
+  readonly clock: Clock;
+  readonly onNetworkAttempt?: OnNetworkAttempt;
+}
 
 interface ExecOutcome {
   readonly exitCode: number;
@@ -28,15 +34,15 @@ function createOutputCollector(): { readonly stream: Writable; readonly chunks: 
 
 /** Runs a command and waits for it to exit. Resolves to undefined on timeout. Throws SystemError if it cannot start. */
 export async function execInContainer(
-  container: RunningContainer,
+  { running, clock, onNetworkAttempt }: ExecTarget,
   command: readonly string[],
-  clock: Clock,
   onSkipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
   const stdout = createOutputCollector();
   const stderr = createOutputCollector();
-  const execution = container.exec(command, { stdout: stdout.stream, stderr: stderr.stream }, undefined, onSkipped);
+  const streams = { stdout: stdout.stream, stderr: stderr.stream };
+  const execution = running.exec(command, streams, undefined, onSkipped, onNetworkAttempt);
 
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {

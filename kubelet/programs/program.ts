@@ -13,6 +13,7 @@ import {
 } from "../runtime-manager/runtime.js";
 import { isForeignVolume } from "./foreign-volumes.js";
 import type { StartSnapshot } from "./launch-config/start.js";
+import { recordAttempt } from "./network-failures.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
 import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "./types.js";
 
@@ -257,6 +258,7 @@ export class ContainerProgram {
       hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
       onSkipped: this.createSkipRecorder("command"),
       onIgnored: this.createSkipRecorder("settings"),
+      onNetworkAttempt: (attempt) => recordAttempt(containerRuntime, "command", attempt, host.now()),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
       onListen: () => {
         this.hasListened = true;

@@ -1,15 +1,14 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
 import type { Pod } from "../../client/api.js";
-import type { Clock } from "../../client/component/types.js";
-import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
+import type { Containers, OnSkipped } from "../../containers/container.js";
 import { execID, resolveImage } from "../identity.js";
 import type { SkippedCommands } from "../logs/skipped.js";
 import { connectionRefusedMessage, networkErrorMessage, ownProbePort, probeHost, probePort } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/runtime.js";
 import { DialError, dialFromNode, mayHideServer, UnknownTargetError } from "./dial.js";
-import { execInContainer } from "./exec.js";
+import { type ExecTarget, execInContainer } from "./exec.js";
 import { isForeignVolume } from "./foreign-volumes.js";
 import { NotTlsError, type ProbeResponse, sendHttpGet } from "./http.js";
 import { expandReferences } from "./launch-config/expand.js";
@@ -29,17 +28,15 @@ export interface ProbeResult {
 }
 
 /** The container that a probe or hook runs against. */
-export interface HandlerTarget {
+export interface HandlerTarget extends ExecTarget {
   readonly kubernetesVersion: string;
   readonly pod: Pod;
   readonly runtime: PodRuntime;
   readonly container: ContainerRuntime;
-  readonly running: RunningContainer;
   readonly containers: Containers;
   readonly skipped: Pick<SkippedCommands, "list">;
   /** Reports something that the probe or hook needed but that is not simulated. */
   readonly onSkipped: OnSkipped;
-  readonly clock: Clock;
 }
 
 const userAgent = ({ kubernetesVersion }: HandlerTarget): string => `kube-probe/${kubernetesVersion}`;
@@ -73,7 +70,7 @@ async function execProbe(target: HandlerTarget, argv: readonly string[], timeout
     target.onSkipped(missing, failure);
   };
   try {
-    const outcome = await execInContainer(target.running, argv, target.clock, onSkipped, timeoutSeconds * 1000);
+    const outcome = await execInContainer(target, argv, onSkipped, timeoutSeconds * 1000);
     if (!outcome)
       return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
     if (outcome.exitCode !== 0) return failed(outcome.output);

@@ -6,7 +6,7 @@
 
 import type { Pod } from "../../client/api.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { ProgramActivity, RunningContainer } from "../../containers/container.js";
+import type { OnNetworkAttempt, ProgramActivity, RunningContainer } from "../../containers/container.js";
 import { readContainerMode } from "../annotations.js";
 import { hookFailedEvent, type PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
@@ -25,6 +25,7 @@ import { classifyContainer, ownsItsPorts } from "./classify.js";
 import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";
 import { runHook } from "./hooks.js";
+import { recordAttempt } from "./network-failures.js";
 import { PodWork, waitAtMost } from "./pod-work.js";
 import { ContainerProgram, type ProgramHost } from "./program.js";
 import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, UNKNOWN } from "./run-probe.js";
@@ -296,10 +297,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     run: (target: HandlerTarget | undefined) => Promise<void>,
   ): void {
     const onSkipped = c.program?.createSkipRecorder(source) ?? (() => {});
+    const onNetworkAttempt: OnNetworkAttempt = (attempt) => recordAttempt(c, source, attempt, this.options.clock.now());
     const begin = async (): Promise<void> => {
       const running = await this.wakeContainer(runtime, c);
       if (running && waitsForIdle) await waitAtMost(running.whenIdle(), STARTUP_WAIT_MS);
-      const finished = run(running && this.targetOf(runtime, c, running, onSkipped));
+      const finished = run(running && { ...this.targetOf(runtime, c, running, onSkipped), onNetworkAttempt });
       // A command that sleeps has blocked. A command that has exited reports its result in the next turn.
       const blocked = isCommand ? running?.whenIdle().then(() => new Promise(setImmediate)) : undefined;
       this.work.track(runtime, blocked ? Promise.race([finished, blocked]) : finished);
@@ -396,6 +398,7 @@ export function createRunner(options: RunnerOptions): Runner {
       pods,
       find,
       wake: runner.wakeContainer,
+      findListeners: (address) => options.containers.findListeners(address),
       sharesProcessNamespace: (runtime) => helper.podOf(runtime).spec.shareProcessNamespace === true,
     }),
     skippedCommands(uid: string, name: string) {

@@ -5,6 +5,7 @@ import type { CSIDriver, Node, PersistentVolume, Pod } from "../../client/api.js
 import type {
   ContainerConfig,
   Containers,
+  Place,
   RunningContainer,
   Sink,
   StandIn,
@@ -18,6 +19,7 @@ import type { ContainerLogs } from "../logs/index.js";
 import type { SkippedCommand } from "../logs/skipped.js";
 import type { ContainerEvidence } from "../runtime-manager/evidence.js";
 import type { Folders } from "./folders.js";
+import type { NetworkFailure } from "./network-failures.js";
 import type { IssueToken } from "./tokens.js";
 
 /** A container's start configuration, without its start time and its output streams. */
@@ -132,6 +134,10 @@ export interface ContainerAccess {
   configAtStart(uid: string, name: string): ConfigLookup | undefined;
   /** What the kubelet saw of a container's probes and its last exit. */
   evidence(uid: string, name: string): ContainerEvidence | undefined;
+  /** Lists a container's recent failed lookups and connections, oldest first. */
+  networkFailures(uid: string, name: string): readonly NetworkFailure[];
+  /** Lists a pod's TCP sockets without waking it. Undefined if the real pod may listen on `port` too. */
+  findListeners(uid: string, port: number): readonly Place[] | undefined;
   /** How many bytes a container has written outside of its volumes. */
   writtenBytes(uid: string, name: string): number;
   /** The running pod that has the address. */

@@ -1,6 +1,7 @@
 /** Connections from programs to ports of pods. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
+import { ConnectError } from "../../kernel/attempts.js";
 import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
 import { toProgramInput, toProgramOutput } from "../streams.js";
@@ -60,9 +61,11 @@ const CONNECT_TIMEOUT_MS = 131_000;
 export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     const connection = await process.until(process.machine.network.connect(address, port));
+    process.onNetworkAttempt?.({ host: address, port });
     process.trace?.onConnected(connection, port);
     return connection;
   } catch (error) {
+    if (error instanceof ConnectError) process.onNetworkAttempt?.({ host: address, port, refusal: error.refusal });
     if (error instanceof SystemError) process.trace?.onUnreachable(address, port);
     throw error;
   }

@@ -13,7 +13,7 @@ import {
   reverseName,
 } from "./dns/message.js";
 import { parseNslookupArgs, recordText, resolveNameServer } from "./dns/request.js";
-import { resolverConfig, searchCandidates, sendDnsQuery } from "./dns/resolver.js";
+import { reportLookup, resolverConfig, searchCandidates, sendDnsQuery } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const NO_REPLY_EXIT_CODE = 9;
@@ -139,6 +139,7 @@ export const dig: Program = async (process) => {
       await process.stdout.write(NO_ANSWER);
       return NO_REPLY_EXIT_CODE;
     }
+    if (type === "A") reportLookup(process, found ? name : name.replace(/\.?$/, "."), answer.answers.length > 0);
     let text: string;
     if (flags.has("short")) text = answer.answers.map((record) => `${formatRecordData(record)}\n`).join("");
     else if (flags.has("noall")) text = answer.answers.map(formatRecord).join("");

@@ -3,7 +3,14 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
 import { type LookupRequest, parseNslookupArgs, recordText, resolveNameServer } from "./dns/request.js";
-import { isAddress, resolveAddresses, resolverConfig, reverseLookUp, sendDnsQuery } from "./dns/resolver.js";
+import {
+  isAddress,
+  reportLookup,
+  resolveAddresses,
+  resolverConfig,
+  reverseLookUp,
+  sendDnsQuery,
+} from "./dns/resolver.js";
 
 interface NslookupQuery {
   readonly name: string;
@@ -49,6 +56,12 @@ export const nslookup: Program = async (process) => {
   if (address === undefined || replies.length === 0) {
     await process.stdout.write(";; connection timed out; no servers could be reached\n\n");
     return 1;
+  }
+
+  const { name: host, types } = request;
+  if (!isAddress(host) && types.every((type) => type === "A")) {
+    const isFound = replies.some(({ answer }) => answer.answers.length > 0);
+    reportLookup(process, host.includes(".") ? host.replace(/\.?$/, ".") : host, isFound);
   }
 
   const text = replies.map(({ name, answer }) => answerText(name, answer)).join("");

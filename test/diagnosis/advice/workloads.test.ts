@@ -26,7 +26,6 @@ import {
 
 const NGINX = { image: "nginx" };
 const BAD_TAG = { image: "nginx:99.99" };
-const HEADLESS = service({}, { clusterIP: "None" });
 const DEPLOYMENT = "deployment/shop";
 const SET = "statefulset/shop";
 
@@ -34,9 +33,6 @@ function setWith(setSpec: object, container: object = NGINX, podSpec: object = {
   const set = statefulSet(container, podSpec);
   return { ...set, spec: { ...Reflect.get(set, "spec"), ...setSpec } };
 }
-const waitingFor = (name: string) => ({
-  initContainers: [{ name: "peers", ...script(`until nslookup ${name}; do sleep 5; done`), image: "busybox:1.28" }],
-});
 const probed = (probe: string, path: string, rest: object = {}) => ({
   ...NGINX,
   [probe]: { httpGet: { port: 80, path }, ...rest },
@@ -376,27 +372,6 @@ const ROLLOUTS: Failure[] = [
     cause: /serviceaccount "shop" not found/,
     follow: [run("kubectl create")],
   },
-  ...["shop-0.shop", "$(hostname).shop", "shop"].map((name) => ({
-    name: `a wait for the unready name ${name}`,
-    options: { dnsPort: 0 },
-    breakWith: [apply(HEADLESS, statefulSet(NGINX, waitingFor(name)))],
-    object: SET,
-    cause: /service shop publishes only pods that are Ready/,
-    follow: [run("kubectl patch service")],
-  })),
-  {
-    name: "a wait for a peer that is created later",
-    options: { dnsPort: 0 },
-    breakWith: [apply(HEADLESS, setWith({ replicas: 2 }, NGINX, waitingFor("shop-1.shop")))],
-    object: SET,
-    cause: /shop-1.shop, but statefulset shop creates no further pod/,
-    follow: [
-      run("kubectl patch service"),
-      run("kubectl delete"),
-      says("podManagementPolicy: Parallel"),
-      apply(setWith({ replicas: 2, podManagementPolicy: "Parallel" }, NGINX, waitingFor("shop-1.shop"))),
-    ],
-  },
 ];
 
 const SCHEDULING: Failure[] = [
@@ -456,18 +431,6 @@ describe.skipIf(!canFollowAdvice)("following the advice for workloads", () => {
 });
 
 describe("root causes", () => {
-  it.each(["other", "other-0.other", "shop-0.shop.elsewhere", "shop-7.shop"])(
-    "do not blame the StatefulSet's Service for a wait for %s",
-    async (name) => {
-      const cluster = await start();
-      await cluster.apply([HEADLESS, statefulSet(NGINX, waitingFor(name))]);
-      await cluster.time?.advance(10_000);
-      expect((await cluster.why(SET)).causes).toEqual([
-        { message: expect.stringContaining("peers is still running"), fix: expect.not.stringContaining("publish") },
-      ]);
-    },
-  );
-
   it("are listed once for all replicas, and separately for each container", async () => {
     const cluster = await start();
     await cluster.apply(

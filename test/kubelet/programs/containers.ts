@@ -137,6 +137,7 @@ export function fakeContainers({
     imageFileKind: () => undefined,
     connect: (address, port) => wires.connect(address, port),
     dial: (address, port, from) => wires.dial(address, port, from),
+    findListeners: () => undefined,
     bindUdp: (address, hear) => wires.bindUdp(address, hear),
   };
 }

@@ -5,6 +5,7 @@ import { randomInt } from "node:crypto";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { runUnobserved } from "../../../files/observer.js";
+import type { NetworkRefusal } from "../../../kernel/attempts.js";
 import type { Process } from "../../../program.js";
 import {
   type DnsRecord,
@@ -102,12 +103,15 @@ async function exchange(
   question: Uint8Array,
   server: string | undefined,
 ): Promise<LookupAnswer | undefined> {
+  let refusal: NetworkRefusal = { reason: "noAnswer" };
   try {
     if (server !== undefined && (await process.until(process.machine.network.isPodServer(server)))) {
       const answer = await queryPod(process, server, question);
+      process.onNetworkAttempt?.(answer ? {} : { refusal });
       return answer && decodeAnswer(answer);
     }
-    const answer = await process.until(process.machine.network.ask(question));
+    const answer = await process.until(process.machine.network.ask(question, (denial) => (refusal = denial)));
+    process.onNetworkAttempt?.(answer ? {} : { refusal });
     if (answer) return decodeAnswer(answer);
     await process.sleep(TIMEOUT_MS);
     return undefined;
@@ -116,6 +120,10 @@ async function exchange(
     return undefined;
   }
 }
+
+/** Reports the outcome of a lookup that the name server has answered. */
+export const reportLookup = (process: Process, host: string, isFound: boolean): void =>
+  process.onNetworkAttempt?.({ host, refusal: isFound ? undefined : { reason: "noName" } });
 
 /**
  * Looks a name up using the search list. Returns undefined if no candidate has records of this type. If the server does
@@ -152,6 +160,7 @@ export async function lookUpHost(
 
   const found = (await searchRecords(process, name, "A")) ?? (await searchRecords(process, name, "AAAA"));
   const records = found?.records ?? [];
+  if (!found || records.length > 0) reportLookup(process, name, records.length > 0);
   return { name: records[0]?.name ?? name, addresses: records.map(({ fields }) => fields[0]) };
 }
 

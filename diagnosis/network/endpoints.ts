@@ -1,0 +1,182 @@
+/** Explains a Service whose endpoints are missing, or refuse connections. */
+import { matchesLabelSet } from "../../api/kinds/labels.js";
+import { findClosestWord } from "../../api/kinds/nearest.js";
+import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
+import { PODS, type Pod } from "../../client/api.js";
+import { kubectl, kubectlPatch } from "../../client/component/commands.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
+import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
+import type { Informers } from "../../client/index.js";
+import type { Place } from "../../containers/container.js";
+import { listByLabels } from "../../controllers/runtime/label-index.js";
+import type { CheckContext } from "../context.js";
+import { formatList, formatObject } from "../finding.js";
+import { declaredPorts, selectorOf } from "../rules/services.js";
+import {
+  type CheckSubject,
+  containerStatusesOf,
+  subjectOf,
+  templateOf,
+  topWorkloadOf,
+  WORKLOADS,
+} from "../workloads.js";
+
+/** The cluster, and the pod whose attempt has failed. `secretLabel` starts its host name, if that is from a Secret. */
+export type Inquiry = CheckContext & { readonly pod: Pod; readonly secretLabel?: string | undefined };
+
+export interface NetworkCause {
+  readonly because: Phrase;
+  readonly fix?: Phrase | undefined;
+  /** Whether the fix may change the client's pod spec. */
+  readonly isInClient?: boolean;
+  /** Set if nothing in the cluster suggests that the attempt should have worked. */
+  readonly isUncertain?: boolean;
+  /** Set if the objects have changed, so that the next attempt should work. */
+  readonly isOver?: boolean;
+  readonly causedBy?: NamedObject;
+}
+
+type Labels = Readonly<Record<string, string>>;
+
+export const OVER: NetworkCause = { because: say`it had no ready endpoint at that time`, isOver: true };
+/** How many pods are compared with a selector that matches none. */
+const MAX_COMPARED_PODS = 200;
+const GENERATED_LABEL = /-hash$|controller-uid$|-generation$|^(statefulset|apps|batch|topology)\.kubernetes\.io\//;
+
+const refOf = (service: Service): NamedObject => subjectOf("Service", service).ref;
+export const formatLabels = (labels: Labels): string =>
+  Object.entries(labels)
+    .map((label) => label.join("="))
+    .join(",") || "<none>";
+
+/** Picks the labels that have one of these keys, or else the first that a user has set. */
+export function pickLabels(labels: Labels = {}, keys: readonly string[]): Labels {
+  const all = Object.entries(labels);
+  const picked = all.filter(([key]) => keys.includes(key));
+  return Object.fromEntries(picked.length > 0 ? picked : all.filter(([key]) => !GENERATED_LABEL.test(key)).slice(0, 3));
+}
+
+export function selectedPods(informers: Informers, { metadata }: Service, selector: Labels): Pod[] {
+  const isSelected = (pod: Pod): boolean => isPodActive(pod) && matchesLabelSet(selector, pod.metadata.labels);
+  return listByLabels(informers.informer<Pod>(PODS), metadata.namespace ?? "", selector, isSelected);
+}
+
+/** Puts the failure down to the server's workload, unless that is the client's own. */
+export function blame({ informers, pod }: Inquiry, { ref, object }: CheckSubject, because: Phrase): NetworkCause {
+  if (object === topWorkloadOf(informers, pod).object) return { because };
+  return { because, causedBy: ref, fix: say`make ${formatObject(ref)} ready` };
+}
+
+export const isPublished = ({ spec }: Service, pod: Pod): boolean =>
+  spec.publishNotReadyAddresses ? pod.status?.podIP !== undefined : isPodReady(pod);
+
+export const publishUnready = (service: Service): Phrase =>
+  say`publish the names of unready pods: ${kubectlPatch(refOf(service), { spec: { publishNotReadyAddresses: true } })}`;
+
+/** A pod that waits for its own workload through a Service never becomes Ready. */
+export function explainUnready(inquiry: Inquiry, service: Service, server: Pod): NetworkCause {
+  const { name, uid = "" } = server.metadata;
+  const because = say`service ${service.metadata.name} publishes only pods that are Ready, and ${name} is not`;
+  const cause = blame(inquiry, topWorkloadOf(inquiry.informers, server), because);
+  const isWaiting = containerStatusesOf(server).some((status) => inquiry.networkFailures(uid, status.name).length > 0);
+  const isDeadlock = !cause.causedBy && isWaiting && !service.spec.publishNotReadyAddresses;
+  return isDeadlock ? { because, fix: publishUnready(service) } : cause;
+}
+
+function findNearestPod(informers: Informers, service: Service, selector: Labels): Pod | undefined {
+  const { namespace, name = "" } = service.metadata;
+  const wanted = Object.entries(selector);
+  const scoreOf = ({ metadata: { labels = {}, name: podName = "" } }: Pod): number =>
+    wanted.filter(([key, value]) => labels[key] === value).length +
+    2 * wanted.filter(([, value]) => findClosestWord(value, Object.values(labels))).length +
+    Number(podName.startsWith(name));
+  const sharingLabel = wanted.flatMap(([key, value]) => selectedPods(informers, service, { [key]: value }));
+  const [best] = [sharingLabel, informers.informer<Pod>(PODS).list(namespace).filter(isPodActive)]
+    .flatMap((pods) => pods.slice(0, MAX_COMPARED_PODS).map((pod) => ({ pod, score: scoreOf(pod) })))
+    .sort((a, b) => b.score - a.score);
+  return best?.score ? best.pod : undefined;
+}
+
+export function explainSelector(service: Service, selector: Labels, pod: Pod | undefined): NetworkCause {
+  const selects = say`service ${service.metadata.name} selects ${formatLabels(selector)}`;
+  const labels = pickLabels(pod?.metadata.labels, Object.keys(selector));
+  if (!pod || Object.keys(labels).length === 0)
+    return {
+      because: say`${selects}, which no pod has`,
+      fix: say`correct the selector, or create pods with these labels`,
+    };
+  const removals = Object.fromEntries(Object.keys(selector).map((key) => [key, null]));
+  const patch = kubectlPatch(refOf(service), { spec: { selector: { ...removals, ...labels } } });
+  const because = say`${selects}, but ${pod.metadata.name} has ${formatLabels(labels)}`;
+  return { because, fix: say`if it should select that pod: ${patch}` };
+}
+
+/** Explains a selector that matches no pod. It may be right, if a workload has yet to create the pods. */
+function explainNoPods(inquiry: Inquiry, service: Service, selector: Labels): NetworkCause {
+  const { informers } = inquiry;
+  const { "statefulset.kubernetes.io/pod-name": podName, ...labels } = selector;
+  const owner = podName?.replace(/-\d+$/, "");
+  for (const [kind, resource] of [...WORKLOADS].filter(([kind]) => kind === "Deployment" || kind === "StatefulSet")) {
+    for (const workload of informers.informer(resource).list(service.metadata.namespace)) {
+      const subject = subjectOf(kind, workload);
+      const { ref, object } = subject;
+      if (!matchesLabelSet(labels, templateOf(subject)?.metadata?.labels) || (owner ?? ref.name) !== ref.name) continue;
+      const because = say`${formatObject(ref)} has no pod for service ${service.metadata.name}`;
+      const { replicas = 1 } = object.spec ?? {};
+      if (replicas === 0) return { because, fix: say`scale it up: ${kubectl("scale", ref, "--replicas=1")}` };
+      if ((object.status?.readyReplicas ?? 0) < replicas) return blame(inquiry, subject, because);
+    }
+  }
+  return explainSelector(service, selector, findNearestPod(informers, service, selector));
+}
+
+/** Formats the command that sets a `targetPort`. A strategic merge patch would confuse ports of different protocols. */
+function setTargetPort(service: Service, port: ServicePort, value: string | number | undefined): Phrase {
+  const instruction = say`set targetPort to a port that its pods listen on`;
+  const patch = [{ op: "replace", path: `/spec/ports/${service.spec.ports?.indexOf(port)}/targetPort`, value }];
+  return value
+    ? say`${instruction}: ${kubectl("patch", refOf(service), "--type=json", "-p", JSON.stringify(patch))}`
+    : instruction;
+}
+
+/** Says why a Service, or one of its ports, has no ready endpoint. Returns undefined if it has one. */
+export function explainEndpoints(inquiry: Inquiry, service: Service, port?: ServicePort): NetworkCause | undefined {
+  const selector = selectorOf(service);
+  if (!selector) {
+    const because = say`service ${service.metadata.name} has no selector, and had no ready endpoint`;
+    return { because, fix: say`add a selector, or create an EndpointSlice for it` };
+  }
+  const pods = selectedPods(inquiry.informers, service, selector);
+  if (pods.length === 0) return explainNoPods(inquiry, service, selector);
+
+  const portName = port?.targetPort;
+  const names = pods
+    .flatMap(({ spec }) => declaredPorts(spec))
+    .flatMap(({ name, protocol }) => (protocol === "TCP" && name) || []);
+  if (port && typeof portName === "string" && !names.includes(portName)) {
+    const because = say`its targetPort is ${portName}, but its pods' named TCP ports are: ${formatList(names) || "<none>"}`;
+    return { because, fix: setTargetPort(service, port, findClosestWord(portName, names) ?? names[0]) };
+  }
+  return pods.some((pod) => isPublished(service, pod)) ? undefined : explainUnready(inquiry, service, pods[0]);
+}
+
+const isLoopback = ({ address }: Place): boolean => address === "::1" || address.startsWith("127.");
+
+export function describeClosedPort(pod: PhraseValue, port: number, open: readonly Place[]): Phrase {
+  const ports = formatList(open.map((socket) => (isLoopback(socket) ? `localhost:${socket.port}` : socket.port)));
+  return ports
+    ? say`${pod} does not listen on port ${port}, only on ${ports}`
+    : say`${pod} does not listen on any port`;
+}
+
+/** The fix for a Service whose target port is closed. */
+export function retarget(service: Service, port: ServicePort, closed: number, open: readonly Place[]): Phrase {
+  if (open.some((socket) => socket.port === closed))
+    return say`make the server listen on the pod's IP, not only on localhost`;
+  const [only, other] = new Set(open.filter((socket) => !isLoopback(socket)).map((socket) => socket.port));
+  return setTargetPort(service, port, other ? undefined : only);
+}
+
+export const isClosed = (port: number, open: readonly Place[]): boolean =>
+  open.every((socket) => socket.port !== port || isLoopback(socket));

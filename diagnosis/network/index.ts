@@ -1,0 +1,89 @@
+/** Explains a failed lookup or connection. The record has the reason, and the current objects add the values and the fix. */
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
+import type { NetworkRefusal } from "../../containers/container.js";
+import { createAddressIndex } from "../../kubelet/addresses.js";
+import type { NetworkFailure } from "../../kubelet/programs/network-failures.js";
+import { servicesAt } from "../../kubelet/proxy.js";
+import { formatList } from "../finding.js";
+import { maskHost } from "../secret-masking.js";
+import { topWorkloadOf } from "../workloads.js";
+import {
+  blame,
+  describeClosedPort,
+  explainEndpoints,
+  type Inquiry,
+  isClosed,
+  type NetworkCause,
+  OVER,
+  retarget,
+} from "./endpoints.js";
+import { explainName } from "./names.js";
+import { explainDenial } from "./policies.js";
+
+interface Connection {
+  readonly port: number;
+  /** Undefined if the client has connected to itself, or to no pod. */
+  readonly server: Pod | undefined;
+  readonly service: Service | undefined;
+}
+
+type Closed = Extract<NetworkRefusal, { reason: "closed" }>;
+
+const findPort = (service: Service | undefined, port: number) =>
+  service?.spec.ports?.find((other) => other.port === port && other.protocol === "TCP");
+
+function explainConnection(inquiry: Inquiry, connection: Connection, refusal: NetworkRefusal): NetworkCause {
+  const { port, service } = connection;
+  if (refusal.reason === "policy") return explainDenial(inquiry, refusal, "TCP");
+  const servicePort = findPort(service, port);
+  if (service && !servicePort) {
+    const choices = formatList((service.spec.ports ?? []).map((other) => `${other.port}/${other.protocol}`));
+    const fix = say`add port ${port}/TCP to service ${service.metadata.name}, or connect to one of its ports`;
+    return { because: say`the Service has no port ${port}/TCP, only ${choices}`, fix, isInClient: true };
+  }
+  if (refusal.reason !== "closed") {
+    const cause = service && explainEndpoints(inquiry, service, servicePort);
+    return cause ?? (refusal.reason === "noEndpoint" ? OVER : { because: say`there was no route to it at that time` });
+  }
+  return explainClosedPort(inquiry, connection, refusal);
+}
+
+function explainClosedPort(inquiry: Inquiry, { port, server, service }: Connection, refusal: Closed): NetworkCause {
+  const servicePort = findPort(service, port);
+  const closed = refusal.endpoint.port;
+  const because = describeClosedPort(server?.metadata.name ?? say`the host`, closed, refusal.open);
+  const open = server ? inquiry.findListeners(server.metadata.uid ?? "", closed) : refusal.open;
+  // The real server may open more ports than the simulated one.
+  if (!open?.length)
+    return server && !isPodReady(server)
+      ? blame(inquiry, topWorkloadOf(inquiry.informers, server), because)
+      : { because };
+  const isRetargeted = typeof servicePort?.targetPort === "number" && servicePort.targetPort !== closed;
+  if (isRetargeted || (server && !isClosed(closed, open))) return { because, isOver: true };
+  if (service && servicePort) return { because, fix: retarget(service, servicePort, closed, open) };
+  return { because, fix: say`connect to an open port, or make the server listen on this one`, isInClient: true };
+}
+
+export function explainFailure(inquiry: Inquiry, failure: NetworkFailure): NetworkCause & { readonly what: Phrase } {
+  const { informers, pod } = inquiry;
+  const { host, port, refusal, config } = failure;
+  if (host === undefined) {
+    const denial = refusal.reason === "policy" && explainDenial(inquiry, refusal, "UDP");
+    return { what: say`a DNS query`, ...(denial || { because: say`the name server did not answer` }) };
+  }
+  const shownHost = maskHost(informers, pod, host, config);
+  const secretLabel = shownHost === host ? undefined : host.toLowerCase().split(".")[0];
+  if (port === undefined)
+    return { what: say`the lookup of ${shownHost}`, ...explainName({ ...inquiry, secretLabel }, host) };
+
+  const [service] = servicesAt(informers, host);
+  const address = "endpoint" in refusal ? refusal.endpoint.address : host;
+  const server =
+    address === pod.status?.podIP ? undefined : createAddressIndex(informers, () => undefined).podByIP(address);
+  const peer = service ? say`service ${service.metadata.name}` : (server?.metadata.name ?? shownHost);
+  const what = say`the connection to ${peer} on port ${port}`;
+  return { what, ...explainConnection(inquiry, { port, server, service }, refusal) };
+}

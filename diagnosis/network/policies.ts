@@ -1,0 +1,110 @@
+/** Compares a dropped connection with the rules of the NetworkPolicies that apply to it. */
+import { formatLabelSelector, matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
+import type { NetworkPolicyPeer, NetworkPolicyPort } from "../../api/kinds/schema/api/networking.v1.js";
+import { NETWORK_POLICIES, PODS, type Pod } from "../../client/api.js";
+import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import type { Place, PolicyRefusal, Protocol } from "../../containers/container.js";
+import { attemptFrom } from "../../kubelet/policies/index.js";
+import {
+  allows,
+  appliesTo,
+  findBlockingPolicy,
+  type NetworkPolicy,
+  remotePeerOf,
+  rulesOf,
+} from "../../kubelet/policies/plan.js";
+import { formatList } from "../finding.js";
+import { formatLabels, type Inquiry, type NetworkCause, pickLabels } from "./endpoints.js";
+
+const MAX_SHOWN = 3;
+
+const keysOf = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}): string[] => [
+  ...Object.keys(matchLabels),
+  ...matchExpressions.map(({ key }) => key),
+];
+
+function describePeer({ ipBlock, podSelector, namespaceSelector }: NetworkPolicyPeer): Phrase {
+  if (ipBlock)
+    return ipBlock.except ? say`${ipBlock.cidr} except ${formatList(ipBlock.except)}` : verbatim(ipBlock.cidr);
+  const pods = keysOf(podSelector).length > 0 ? verbatim(formatLabelSelector(podSelector)) : say`all pods`;
+  if (!namespaceSelector) return pods;
+  return keysOf(namespaceSelector).length > 0
+    ? say`${pods} in namespaces with ${formatLabelSelector(namespaceSelector)}`
+    : say`${pods} in any namespace`;
+}
+
+const formatPort = ({ port, endPort, protocol = "TCP" }: NetworkPolicyPort): string =>
+  `${port ?? "*"}${endPort ? `-${endPort}` : ""}/${protocol}`;
+
+const joinSome = (phrases: readonly Phrase[]): Phrase =>
+  joinPhrases(phrases.length > MAX_SHOWN ? [...phrases.slice(0, MAX_SHOWN), verbatim("…")] : phrases);
+
+function describePolicy(policy: NetworkPolicy, direction: PolicyRefusal["direction"]): Phrase {
+  const rules = rulesOf(policy, direction).map(({ peers = [], ports = [] }) => {
+    const who = peers.length > 0 ? joinSome(peers.map(describePeer)) : say`any address`;
+    return ports.length > 0 ? say`[${say`${who} on ${formatList(ports.map(formatPort))}`}]` : say`[${who}]`;
+  });
+  const { name } = policy.metadata;
+  return rules.length > 0 ? say`${name} allows only ${joinSome(rules)}` : say`${name} allows nothing`;
+}
+
+/** Explains why the current policies would drop a pod's traffic. Returns undefined if they allow it. */
+export function explainPolicies(
+  informers: Informers,
+  client: Pod,
+  to: Place,
+  protocol: Protocol,
+  as?: string,
+): NetworkCause | undefined {
+  const attempt = attemptFrom(informers, client, to, protocol, as);
+  const policiesIn = (namespace: string) => informers.informer<NetworkPolicy>(NETWORK_POLICIES).list(namespace);
+  const denial = findBlockingPolicy(attempt, policiesIn);
+  if (!denial) return undefined;
+  const { direction, pod } = denial;
+  const policies = policiesIn(pod.namespace).filter(({ spec = {} }) => appliesTo(spec, direction));
+  const selecting = policies.filter(({ metadata }) => denial.policies.includes(metadata.name ?? ""));
+  const labelsFor = ({ spec }: NetworkPolicy): string =>
+    formatLabels(pickLabels(pod.labels, keysOf(spec?.podSelector)));
+
+  const { address, pod: remote } = remotePeerOf(attempt, direction);
+  const peers = selecting.flatMap((policy) => rulesOf(policy, direction)).flatMap((rule) => rule.peers ?? []);
+  const labels = formatLabels(
+    pickLabels(
+      remote?.labels,
+      peers.flatMap(({ podSelector }) => keysOf(podSelector)),
+    ),
+  );
+  const peer =
+    remote && remote.namespace !== pod.namespace
+      ? say`${labels} in namespace ${remote.namespace}`
+      : verbatim(remote ? labels : address);
+  const port = `${to.port}/${protocol}`;
+  const traffic = direction === "Egress" ? say`egress to ${peer} on ${port}` : say`ingress from ${peer} on ${port}`;
+  const because = say`no NetworkPolicy allows ${traffic} (${joinSome(selecting.map((policy) => describePolicy(policy, direction)))})`;
+
+  // A policy that would allow the traffic, and that selects no pod at all, was probably meant for this one.
+  const pods = informers.informer<Pod>(PODS).list(pod.namespace);
+  const unused = policies.find(
+    (policy) =>
+      allows(policy, direction, attempt) &&
+      !pods.some(({ metadata }) => matchesLabelSelector(policy.spec?.podSelector ?? {}, metadata.labels)),
+  );
+  if (!unused)
+    return {
+      because,
+      fix: say`allow ${traffic} in a NetworkPolicy that selects ${labelsFor(selecting[0])} in namespace ${pod.namespace}`,
+    };
+  const { name } = unused.metadata;
+  return {
+    because: say`${because}; ${name} would, but it selects ${formatLabelSelector(unused.spec?.podSelector)}, not ${labelsFor(unused)}`,
+    fix: say`correct the podSelector of networkpolicy ${name}, or the labels of the pod`,
+  };
+}
+
+export function explainDenial(inquiry: Inquiry, refusal: PolicyRefusal, protocol: Protocol): NetworkCause {
+  const { endpoint, as, direction, policies } = refusal;
+  const because = say`at that time, NetworkPolicy ${formatList(policies)} dropped it (${direction})`;
+  return explainPolicies(inquiry.informers, inquiry.pod, endpoint, protocol, as) ?? { because, isOver: true };
+}

@@ -1,0 +1,165 @@
+import { describe, it } from "vitest";
+import { allowing, client, NGINX, policy, server, waitingFor } from "../network-support.js";
+import { deployment, job, script, service, statefulSet } from "../support.js";
+import {
+  advance,
+  apply,
+  canFollowAdvice,
+  type Failure,
+  followAdvice,
+  patch,
+  remove,
+  run,
+  says,
+  shell,
+} from "./follow.js";
+
+const HEADLESS = service({}, { clusterIP: "None" });
+const CLIENT = "deployment/client";
+const SET = "statefulset/shop";
+const VISIT = job("visit", script("wget -qO- -T1 shop"));
+
+function setWith(setSpec: object, podSpec: object = {}) {
+  const set = statefulSet(NGINX, podSpec);
+  return { ...set, spec: { ...Reflect.get(set, "spec"), ...setSpec } };
+}
+const lookingUp = (name: string) => waitingFor(`nslookup ${name}`, "busybox:1.28");
+
+const FAILURES: Failure[] = [
+  ...["shop-0.shop", "$(hostname).shop", "shop"].map((name) => ({
+    name: `a wait for the unready name ${name}`,
+    breakWith: [apply(HEADLESS, setWith({}, lookingUp(name)))],
+    object: SET,
+    cause: /service shop publishes only pods that are Ready, and shop-0 is not$/,
+    follow: [run("kubectl patch service")],
+  })),
+  {
+    name: "a wait for a peer that is created later",
+    breakWith: [apply(HEADLESS, setWith({ replicas: 2 }, lookingUp("shop-1.shop")))],
+    object: SET,
+    cause: /shop-1.shop failed: statefulset shop creates no further pod/,
+    follow: [
+      run("kubectl patch service"),
+      run("kubectl delete"),
+      says("podManagementPolicy: Parallel"),
+      apply(setWith({ replicas: 2, podManagementPolicy: "Parallel" }, lookingUp("shop-1.shop"))),
+    ],
+  },
+  {
+    name: "a serviceName that is not the Service",
+    breakWith: [apply(HEADLESS, setWith({ serviceName: "peers" }), client("nc -z shop-0.shop 80"))],
+    object: CLIENT,
+    cause: /statefulset shop has serviceName peers, not shop$/,
+    follow: [
+      run("kubectl delete"),
+      says("serviceName: shop; then delete its pods"),
+      apply(setWith({})),
+      remove("pod/shop-0"),
+    ],
+  },
+  {
+    name: "a pod that has kept the old serviceName",
+    breakWith: [
+      apply(HEADLESS, setWith({ serviceName: "peers" }), client("nc -z shop-0.shop 80")),
+      shell("kubectl delete statefulset/shop -n store --cascade=orphan"),
+      apply(setWith({})),
+    ],
+    object: CLIENT,
+    cause: /no pod has this hostname and the subdomain shop$/,
+    follow: [run("kubectl delete pod/shop-0")],
+  },
+  {
+    name: "a misspelt host",
+    breakWith: [apply(server(), service(), client("nc -z shoq 80"))],
+    object: CLIENT,
+    cause: /the lookup of shoq failed: there is no such Service$/,
+    follow: [says("use the nearest name that exists: shop"), apply(client("nc -z shop 80"))],
+  },
+  {
+    name: "a selector with a wrong key",
+    breakWith: [apply(server(), service({}, { selector: { name: "shop" } }), client())],
+    object: CLIENT,
+    cause: /service shop selects name=shop, but shop-\S+ has app=shop$/,
+    follow: [run("kubectl patch service")],
+  },
+  {
+    name: "a server without replicas",
+    breakWith: [apply(deployment(NGINX, {}, 0), service(), client())],
+    object: CLIENT,
+    cause: /deployment\/shop has no pod for service shop$/,
+    follow: [run("kubectl scale")],
+  },
+  {
+    name: "a named targetPort that no pod has",
+    breakWith: [
+      apply(server({ ports: [{ name: "http", containerPort: 80 }] }), service({ targetPort: "web" }), client()),
+    ],
+    object: CLIENT,
+    cause: /its targetPort is web, but its pods' named TCP ports are: http$/,
+    follow: [run("kubectl patch service")],
+  },
+  {
+    name: "a closed target port, in a Job",
+    breakWith: [apply(server(), service({ targetPort: 8080 })), apply(VISIT)],
+    object: "job/visit",
+    code: "Failed",
+    cause: /exited with code 1.*does not listen on port 8080, only on 80$/,
+    follow: [
+      run("kubectl patch service"),
+      says("delete job visit and create it again"),
+      shell("kubectl delete job/visit -n store"),
+      apply(VISIT),
+    ],
+  },
+  {
+    name: "a Job that ran before its server",
+    breakWith: [apply(service()), apply(VISIT), advance(10), apply(server())],
+    object: "job/visit",
+    code: "Failed",
+    cause: /it had no ready endpoint at that time$/,
+    follow: [
+      says("the cause has gone; then delete job visit"),
+      shell("kubectl delete job/visit -n store"),
+      apply(VISIT),
+    ],
+  },
+  {
+    name: "blocked DNS queries",
+    breakWith: [apply(server(), service(), policy("out", "client", "Egress", allowing("to", "shop")), client())],
+    object: CLIENT,
+    cause: /a DNS query failed: no NetworkPolicy allows egress to k8s-app=kube-dns/,
+    follow: [
+      says(
+        "allow egress to k8s-app=kube-dns in namespace kube-system on 53/UDP in a NetworkPolicy that selects app=client",
+      ),
+      apply(
+        policy("dns", "client", "Egress", {
+          to: [{ namespaceSelector: {}, podSelector: { matchLabels: { "k8s-app": "kube-dns" } } }],
+          ports: [{ port: 53, protocol: "UDP" }],
+        }),
+      ),
+    ],
+  },
+  {
+    name: "a policy that selects no pod",
+    breakWith: [
+      apply(
+        server(),
+        service(),
+        policy("deny", "shop", "Ingress"),
+        policy("in", "shoq", "Ingress", allowing("from", "client")),
+        client(),
+      ),
+    ],
+    object: CLIENT,
+    cause: /\(deny allows nothing\); in would, but it selects app=shoq, not app=shop$/,
+    follow: [
+      says("correct the podSelector of networkpolicy in"),
+      patch("networkpolicy/in", { spec: { podSelector: { matchLabels: { app: "shop" } } } }),
+    ],
+  },
+];
+
+describe.skipIf(!canFollowAdvice)("following the advice for the network", () => {
+  it.each(FAILURES)("recovers from $name", (failure) => followAdvice({ ...failure, options: { dnsPort: 0 } }));
+});
