@@ -37,7 +37,7 @@ export interface NetworkCause {
   readonly causedBy?: NamedObject;
 }
 
-type Labels = Readonly<Record<string, string>>;
+type LabelValues = Readonly<Record<string, string>>;
 
 export const OVER: NetworkCause = { because: say`it had no ready endpoint at that time`, isOver: true };
 /** How many pods are compared with a selector that matches none. */
@@ -45,19 +45,19 @@ const MAX_COMPARED_PODS = 200;
 const GENERATED_LABEL = /-hash$|controller-uid$|-generation$|^(statefulset|apps|batch|topology)\.kubernetes\.io\//;
 
 const refOf = (service: Service): NamedObject => subjectOf("Service", service).ref;
-export const formatLabels = (labels: Labels): string =>
+export const formatLabels = (labels: LabelValues): string =>
   Object.entries(labels)
     .map((label) => label.join("="))
     .join(",") || "<none>";
 
 /** Picks the labels that have one of these keys, or else the first that a user has set. */
-export function pickLabels(labels: Labels = {}, keys: readonly string[]): Labels {
+export function pickLabels(labels: LabelValues = {}, keys: readonly string[]): LabelValues {
   const all = Object.entries(labels);
   const picked = all.filter(([key]) => keys.includes(key));
   return Object.fromEntries(picked.length > 0 ? picked : all.filter(([key]) => !GENERATED_LABEL.test(key)).slice(0, 3));
 }
 
-export function selectedPods(informers: Informers, { metadata }: Service, selector: Labels): Pod[] {
+export function selectedPods(informers: Informers, { metadata }: Service, selector: LabelValues): Pod[] {
   const isSelected = (pod: Pod): boolean => isPodActive(pod) && matchesLabelSet(selector, pod.metadata.labels);
   return listByLabels(informers.informer<Pod>(PODS), metadata.namespace ?? "", selector, isSelected);
 }
@@ -84,7 +84,7 @@ export function explainUnready(inquiry: Inquiry, service: Service, server: Pod):
   return isDeadlock ? { because, fix: publishUnready(service) } : cause;
 }
 
-function findNearestPod(informers: Informers, service: Service, selector: Labels): Pod | undefined {
+function findNearestPod(informers: Informers, service: Service, selector: LabelValues): Pod | undefined {
   const { namespace, name = "" } = service.metadata;
   const wanted = Object.entries(selector);
   const scoreOf = ({ metadata: { labels = {}, name: podName = "" } }: Pod): number =>
@@ -98,7 +98,7 @@ function findNearestPod(informers: Informers, service: Service, selector: Labels
   return best?.score ? best.pod : undefined;
 }
 
-export function explainSelector(service: Service, selector: Labels, pod: Pod | undefined): NetworkCause {
+export function explainSelector(service: Service, selector: LabelValues, pod: Pod | undefined): NetworkCause {
   const selects = say`service ${service.metadata.name} selects ${formatLabels(selector)}`;
   const labels = pickLabels(pod?.metadata.labels, Object.keys(selector));
   if (!pod || Object.keys(labels).length === 0)
@@ -113,7 +113,7 @@ export function explainSelector(service: Service, selector: Labels, pod: Pod | u
 }
 
 /** Explains a selector that matches no pod. It may be right, if a workload has yet to create the pods. */
-function explainNoPods(inquiry: Inquiry, service: Service, selector: Labels): NetworkCause {
+function explainNoPods(inquiry: Inquiry, service: Service, selector: LabelValues): NetworkCause {
   const { informers } = inquiry;
   const { "statefulset.kubernetes.io/pod-name": podName, ...labels } = selector;
   const owner = podName?.replace(/-\d+$/, "");

@@ -123,6 +123,12 @@ describe("failed lookups and connections", () => {
     expect(finding?.message).toContain("does not listen on port 6380, only on 6379");
   });
 
+  it("explains a hook by its own lookup", async () => {
+    const lifecycle = { postStart: { exec: { command: ["nc", "-z", "shoq", "80"] } } };
+    const finding = await findingFor(await play(...SHOP, pod("client", { ...script("sleep 999"), lifecycle })));
+    expect(finding?.fix).toContain("exists: shop");
+  });
+
   it("explains a container that waits for its restart", async () => {
     const finding = await findingFor(await play(...SHOP, pod("client", script("wget -qO- shoq"))));
     expect(finding?.fix).toContain("exists: shop");
