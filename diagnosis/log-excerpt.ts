@@ -43,7 +43,8 @@ export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContaine
   const { container, isPrevious = false, isOnlyEvidence = false } = failed;
   const { restartCount = 0 } = containerStatusesOf(pod).find(({ name }) => name === container) ?? {};
   const attempt = { uid: pod.metadata.uid ?? "", container, restartCount: restartCount - Number(isPrevious) };
-  const text = maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES));
+  const atStart = context.networkFailures(attempt.uid, attempt.container).at(-1)?.config;
+  const text = maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES), atStart);
   return selectLines(text, isOnlyEvidence).map(shorten);
 }
 

@@ -2,14 +2,15 @@
  * Finds the root causes in chains of reasons, each with its fix. A component states a fix itself if it knows enough.
  * The other files in this folder find those that depend on several objects, such as a pod, its volume and a node.
  */
-import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS } from "../../client/api.js";
+import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS, type Pod } from "../../client/api.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import type { CheckContext } from "../context.js";
 import { type DecisionChain, formatReason, type PhraseTranslator } from "../sentence.js";
 import { podsOf, subjectOf } from "../workloads.js";
 import type { Advice } from "./advice.js";
 import { adviseOnClaim } from "./claims.js";
-import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
+import { withNetworkFailure } from "./network.js";
+import { adviseOnFailedPod, adviseOnPod, findContainer } from "./pods.js";
 import { adviseOnScheduling } from "./scheduling.js";
 import { adviseOnMultiAttach } from "./volumes.js";
 
@@ -20,11 +21,21 @@ export interface RootCause extends Advice {
   readonly path: readonly DecisionChain[];
 }
 
+/** A Job's pod is Ready while its program waits for a connection, so the kubelet gives no reason. */
+const adviseOnRunningJobPod = (context: CheckContext, pod: Pod): Advice[] =>
+  (pod.status?.containerStatuses ?? []).flatMap(({ name, state }) => {
+    const target = state?.running && findContainer(pod, name);
+    return target ? withNetworkFailure(context, target, { field: target.field }) : [];
+  });
+
 /** A Job does not wait for its failed pods, so its chain ends before them. */
 function adviseOnJob(context: CheckContext, { about, rule }: DecisionChain): Advice | undefined {
   const job = context.informers.informer(JOBS).get(about.namespace ?? "", about.name);
-  if (!job || typeof rule !== "string" || rule === "spec.suspend" || rule === "DeadlineExceeded") return undefined;
-  const latest = podsOf(context.informers, subjectOf("Job", job))
+  if (!job) return undefined;
+  const pods = podsOf(context.informers, subjectOf("Job", job));
+  const waiting = pods.flatMap((pod) => adviseOnRunningJobPod(context, pod)).find(({ fix }) => fix);
+  if (waiting || typeof rule !== "string" || rule === "spec.suspend" || rule === "DeadlineExceeded") return waiting;
+  const latest = pods
     .filter(({ metadata, status }) => status?.phase === "Failed" && !metadata.deletionTimestamp)
     .sort((a, b) => Date.parse(b.metadata.creationTimestamp ?? "") - Date.parse(a.metadata.creationTimestamp ?? ""))
     .at(0);

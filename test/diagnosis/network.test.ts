@@ -123,6 +123,11 @@ describe("failed lookups and connections", () => {
     expect(finding?.message).toContain("does not listen on port 6380, only on 6379");
   });
 
+  it("explains a Job whose running pod waits", async () => {
+    const finding = await findingFor(await play(...SHOP, job("client", script("nc -z shop 81"))));
+    expect(finding?.message).toContain("no port 81/TCP, only 80/TCP");
+  });
+
   it("explains a hook by its own lookup", async () => {
     const lifecycle = { postStart: { exec: { command: ["nc", "-z", "shoq", "80"] } } };
     const finding = await findingFor(await play(...SHOP, pod("client", { ...script("sleep 999"), lifecycle })));
@@ -174,7 +179,7 @@ describe("failed lookups and connections", () => {
     expect(output).toContain("the lookup of *** failed");
     expect(output).not.toContain(host);
     await cluster.patch("secret/access", { stringData: { url: "http://shop" } });
-    expect((await cluster.why("job/client")).causes?.[0].message).not.toContain(host);
+    expect((await cluster.why("job/client")).text).not.toContain(host);
   });
 
   it("does not repeat a secret host in the name that it suggests", async () => {

@@ -141,7 +141,7 @@ const CONTAINERS: Failure[] = [
     breakWith: [apply(deployment(script("exit 3")))],
     object: DEPLOYMENT,
     cause: /^container main of shop-\S+ exited with code 3/,
-    follow: [run("kubectl logs"), says("correct the error"), apply(deployment(NGINX))],
+    follow: [says("correct the error"), apply(deployment(NGINX))],
   },
   {
     name: "a command that finishes",
@@ -161,7 +161,7 @@ const CONTAINERS: Failure[] = [
     object: DEPLOYMENT,
     code: "Restarting",
     cause: /keeps restarting/,
-    follow: [run("kubectl logs"), says("correct the error"), apply(deployment(NGINX))],
+    follow: [says("correct the error"), apply(deployment(NGINX))],
   },
   {
     name: "a memory limit that is too low",
@@ -215,9 +215,8 @@ const CONTAINERS: Failure[] = [
     name: "a failing readiness probe",
     breakWith: [apply(statefulSet(probed("readinessProbe", "/missing")))],
     object: SET,
-    cause: /readiness probe/,
+    cause: /fails its readinessProbe .*statuscode: 404/,
     follow: [
-      run("kubectl describe"),
       says("correct the probe"),
       apply(statefulSet(probed("readinessProbe", "/"))),
       run("kubectl delete"),
@@ -228,7 +227,7 @@ const CONTAINERS: Failure[] = [
     breakWith: [apply(deployment(probed("livenessProbe", "/missing", { failureThreshold: 5 })))],
     object: DEPLOYMENT,
     code: "LivenessProbeFails",
-    cause: /Liveness probe failed/,
+    cause: /its livenessProbe .*statuscode: 404/,
     follow: [says("correct the probe"), apply(deployment(probed("livenessProbe", "/")))],
   },
   {
@@ -264,7 +263,6 @@ const CONTAINERS: Failure[] = [
     code: "Failed",
     cause: /exited with code 3/,
     follow: [
-      run("kubectl logs"),
       says("delete job shop and create it again"),
       shell("kubectl delete job shop -n store"),
       apply(job("shop", script("true"))),
@@ -448,7 +446,7 @@ describe("root causes", () => {
     await cluster.time?.advance(5000);
     expect((await cluster.why(DEPLOYMENT)).causes).toMatchObject([
       { fix: expect.stringContaining("a=IMAGE") },
-      { fix: expect.stringContaining("-c b") },
+      { message: expect.stringContaining("container b of") },
     ]);
   });
 });
