@@ -1,8 +1,10 @@
 import { Command, InvalidArgumentError, Option } from "commander";
+import { didYouMean } from "../api/kinds/nearest.js";
 import { parseDuration, TimeError } from "../api/kinds/time.js";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { CheckReport } from "../diagnosis/check.js";
+import { FINDING_CODES } from "../diagnosis/finding.js";
 import { formatReport } from "../diagnosis/report.js";
 import { green, print, printJson, printProgress, red } from "./print.js";
 import { targetSuggestedCommands } from "./suggested-commands.js";
@@ -14,6 +16,7 @@ interface CheckFlags extends ListFlags {
   readonly minUptime: string;
   readonly allNotes?: boolean;
   readonly failOnWarnings?: boolean;
+  readonly failOn?: readonly string[];
 }
 
 function parseDurationFlag(text: string): string {
@@ -23,6 +26,15 @@ function parseDurationFlag(text: string): string {
     if (!(error instanceof TimeError)) throw error;
   }
   throw new InvalidArgumentError("must be a duration, such as 30s or 2m.");
+}
+
+/** A misspelt code would never match, and the check would pass. */
+function parseCodes(text: string, earlier: readonly string[] = []): string[] {
+  const codes = text.split(",").map((code) => code.trim());
+  const unknown = codes.find((code) => !FINDING_CODES.some((known) => known === code));
+  if (unknown === undefined) return [...earlier, ...codes];
+  const hint = didYouMean(unknown, FINDING_CODES) || ` Use one of: ${FINDING_CODES.join(", ")}.`;
+  throw new InvalidArgumentError(`no finding has the code ${JSON.stringify(unknown)}.${hint}`);
 }
 
 export function checkCommand(): Command {
@@ -38,6 +50,7 @@ export function checkCommand(): Command {
       "3s",
     )
     .option("--fail-on-warnings", "exit with code 1 if there are warnings")
+    .option("--fail-on <codes>", "exit with code 1 if a warning has one of these comma-separated codes", parseCodes)
     .option("--all-notes", "list every skipped command, instead of one line per workload")
     .option("--json", "print the report as JSON");
   return addTargetFlags(command)
@@ -51,6 +64,7 @@ while the command waits.
 Examples:
   $ mockube exec --from manifests -- mockube check
   $ helm install shop ./chart && mockube check --timeout 2m
+  $ mockube check --fail-on UnmountedClaim,StaleSecret
   $ mockube check -n shop --fail-on-warnings --json
 `,
     )
@@ -75,7 +89,8 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
   const report = targetSuggestedCommands(response, kubeconfigs);
 
   const passed = !report.findings.some(
-    ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),
+    ({ severity, code }) =>
+      severity === "error" || (severity === "warning" && (flags.failOnWarnings || flags.failOn?.includes(code))),
   );
   if (flags.json) printJson(JSON.stringify({ ...report, passed }, null, 2));
   else print(...formatReport(report, passed ? green("passed") : red("failed"), flags.allNotes));

@@ -233,6 +233,8 @@ export interface ContainerConfig {
   readonly onSkipped?: OnSkipped;
   /** Called with a list of the settings that a server has not applied. */
   readonly onIgnored?: (names: string) => void;
+  /** Called when a placeholder accepts a connection from the container's command. */
+  readonly onPlaceholderReached?: ((port: string) => void) | undefined;
   /**
    * Called when the command's result cannot be simulated, and an idle process replaces it to keep the container
    * running.
@@ -274,10 +276,21 @@ export interface ContainerCommand extends ProcessSession {
   kill(): void;
 }
 
+/** A password variable of a database image that does not match the account in the data directory. */
+export interface StalePassword {
+  readonly variable: string;
+  readonly user: string;
+  /** The data directory. */
+  readonly folder: string;
+  /** Whether the server has refused this password to a client in its own pod. */
+  readonly wasRefused: boolean;
+}
+
 /** How a container's real servers may differ from the simulated ones, by what those have reported. */
 export interface ServerUnknowns {
   mayListenOn(port: number): boolean;
   readonly mayRespondDifferently: boolean;
+  readonly stalePasswords?: readonly StalePassword[] | undefined;
 }
 
 export interface RunningContainer {

@@ -23,6 +23,16 @@ export interface Finding {
   readonly causedBy?: NamedObject;
 }
 
+/** Every code that a rule can report. docs/helm.md explains them. */
+// biome-ignore format: one name on each line would be harder to scan
+export const FINDING_CODES = [
+  "BudgetBlocksDrain", "ClosedTargetPort", "DataNotOnClaim", "Failed", "HelmReleaseFailed", "HelmTestNotRun",
+  "IncompleteData", "InvalidCorefile", "LivenessProbeFails", "MissingScript", "MisspeltSelector", "NoPodDNSNames",
+  "NotReady", "NotRun", "OverriddenFailure", "PlaceholderSecret", "Restarting", "SecretNotCreated", "StaleSecret",
+  "UnboundClaim", "UndeclaredProbePort", "UndeclaredTargetPort", "UnknownIngressBackend", "UnknownServiceAccount",
+  "UnknownServiceName", "UnknownTargetPort", "UnmountedClaim", "UnmountedVolume", "WriteLoop",
+] as const;
+
 /** The code of the notes about skipped commands. */
 export const NOT_RUN = "NotRun";
 
@@ -45,6 +55,7 @@ export const unlessLogged = (message: Phrase, failed: FailedContainer | undefine
 
 /** A finding before it is translated. */
 export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
+  readonly code: (typeof FINDING_CODES)[number];
   readonly message: Phrase;
   readonly fix: Phrase;
   /** Whether `mockube why` already prints this problem as a reason. The finding then adds only the field's name. */

@@ -7,13 +7,15 @@ import {
   SECRETS,
   SERVICES,
 } from "../client/api.js";
+import { say } from "../client/component/phrase.js";
 import type { Informers, ResourceRef } from "../client/index.js";
 import type { CheckRule } from "./context.js";
-import type { RawFinding } from "./finding.js";
+import { formatObject, type RawFinding } from "./finding.js";
 import { ignoredCodesOf, isIgnored } from "./ignored.js";
 import { checkCorefile } from "./rules/corefile.js";
 import { checkDataDirectories } from "./rules/data-directories.js";
 import { checkDisruptionBudget } from "./rules/disruption-budgets.js";
+import { checkHelmRelease } from "./rules/helm-releases.js";
 import { checkIngressBackends } from "./rules/ingresses.js";
 import { checkLiveness } from "./rules/liveness.js";
 import { checkPlaceholder, checkUsedPlaceholders } from "./rules/placeholders.js";
@@ -24,22 +26,38 @@ import { checkRoleBinding } from "./rules/role-bindings.js";
 import { checkServiceNames } from "./rules/service-names.js";
 import { checkGoverningService, checkServiceSelector } from "./rules/services.js";
 import { checkSkipped } from "./rules/skipped.js";
-import { checkStaleSecrets } from "./rules/stale-secrets.js";
+import { checkStalePasswords, checkStaleSecrets } from "./rules/stale-secrets.js";
 import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
-import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
+import { type CheckSubject, helmHooksOf, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
+
+/** Completes the advice of a rule that asks for a change to the pod spec, which a pod or Job does not allow. */
+const changingPodSpec =
+  (rule: CheckRule): CheckRule =>
+  (context, subject, translate) =>
+    rule(context, subject, translate).map((finding) => {
+      const { object, code, fix } = finding;
+      if (!["Pod", "Job"].includes(object.kind) || code === "NotRun" || code === "HelmTestNotRun") return finding;
+      // Helm creates a hook again for each run.
+      if (helmHooksOf(subject.object).length > 0) return finding;
+      return {
+        ...finding,
+        fix: say`${fix}. To change the spec of ${formatObject(object)}, delete it and create it again`,
+      };
+    });
 
 const WORKLOAD_RULES: readonly CheckRule[] = [
   checkReadiness,
   checkRestarts,
   checkLiveness,
-  checkProbePorts,
+  changingPodSpec(checkProbePorts),
   checkGoverningService,
-  checkDataDirectories,
-  checkUnmountedVolumes,
-  checkServiceNames,
+  changingPodSpec(checkDataDirectories),
+  changingPodSpec(checkUnmountedVolumes),
+  changingPodSpec(checkServiceNames),
   checkStaleSecrets,
+  checkStalePasswords,
   checkUsedPlaceholders,
-  checkSkipped,
+  changingPodSpec(checkSkipped),
 ];
 
 const rbac = (resource: string): ResourceRef => ({ group: "rbac.authorization.k8s.io", version: "v1", resource });
@@ -50,8 +68,8 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ["Service", { resource: SERVICES, rules: [checkTargetPorts, checkServiceSelector] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressBackends] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
-  ["ConfigMap", { resource: CONFIG_MAPS, rules: [checkCorefile] }],
-  ["Secret", { resource: SECRETS, rules: [checkPlaceholder] }],
+  ["ConfigMap", { resource: CONFIG_MAPS, rules: [checkCorefile, checkHelmRelease] }],
+  ["Secret", { resource: SECRETS, rules: [checkPlaceholder, checkHelmRelease] }],
   ["RoleBinding", { resource: rbac("rolebindings"), rules: [checkRoleBinding] }],
   ["ClusterRoleBinding", { resource: rbac("clusterrolebindings"), rules: [checkRoleBinding] }],
 ]);

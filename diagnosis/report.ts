@@ -17,9 +17,13 @@ function groupBy<K>(findings: readonly Finding[], keyOf: (finding: Finding) => K
   return groups;
 }
 
-/** Replaces the "not run" notes of each workload with one. */
+/** Ignored settings have the same code, but their server has run. See `describeSkip` in rules/skipped.ts. */
+const isSkippedCommand = ({ code, message }: Finding): boolean =>
+  code === NOT_RUN && !message.startsWith("the server in container ");
+
+/** Replaces the notes about each workload's skipped commands with one. */
 function summarizeSkips(findings: readonly Finding[]): Finding[] {
-  const groups = groupBy(findings, (finding) => (finding.code === NOT_RUN ? formatTarget(finding.object) : finding));
+  const groups = groupBy(findings, (finding) => (isSkippedCommand(finding) ? formatTarget(finding.object) : finding));
   return [...groups.values()].map((group) => {
     if (group.length === 1) return group[0];
     const containers = formatList(group.map(({ field }) => /\[(.*?)\]/.exec(field)?.[1] ?? field));

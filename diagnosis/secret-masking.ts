@@ -24,6 +24,10 @@ function secretLinesOf(informers: Informers, { metadata, spec }: Pod, atStart?: 
   const secrets = configReferences(spec)
     .filter(({ kind }) => kind === "Secret")
     .flatMap((secret) => [findConfig(informers, metadata.namespace, secret), atStart?.get(`Secret/${secret.name}`)]);
+  return linesOf(secrets);
+}
+
+function linesOf(secrets: readonly (ConfigObject | undefined)[]): string[] {
   return [...new Set(secrets)]
     .flatMap((secret) => Object.values(secret?.data ?? {}))
     .flatMap((value) => Buffer.from(value, "base64").toString().split("\n"))
@@ -56,6 +60,12 @@ export function maskHost(informers: Informers, pod: Pod, host: string, atStart?:
   );
   return isSecret ? MASK : maskSecrets(informers, pod, host, atStart);
 }
+
+/** Also masks the values in base64, because a message about a Secret may quote its `data`. */
+export const maskValuesOf = (secrets: readonly ConfigObject[], text: string): string =>
+  [...secrets.flatMap(({ data }) => Object.values(data ?? {})), ...linesOf(secrets)]
+    .filter(({ length }) => length >= MIN_VALUE_LENGTH)
+    .reduce(maskValue, text);
 
 export function maskSecretsInSkip(informers: Informers, pod: Pod, skip: SkippedCommand): SkippedCommand {
   // mockube writes this kind of record itself, and recognizes it by its text.

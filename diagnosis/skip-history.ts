@@ -114,8 +114,12 @@ export class SkipHistory implements SecretCreators, Controller {
    * Helm deletes a hook's Role together with its Job.
    */
   record(pod: Pod, container: string, skip: SkippedCommand): void {
-    if (!isMainProcess(skip)) return;
+    if (!isMainProcess(skip) && skip.source !== "placeholder") return;
     const topWorkload = topWorkloadOf(this.deps.informers, pod);
+    if (skip.source === "placeholder") {
+      if (isHelmTest(topWorkload.object)) this.recordHook(pod, container, skip, topWorkload);
+      return;
+    }
     if (helmHooksOf(topWorkload.object).length > 0) this.recordHook(pod, container, skip, topWorkload);
     this.recordIfSecretCreator(pod, topWorkload.ref);
   }
@@ -129,14 +133,16 @@ export class SkipHistory implements SecretCreators, Controller {
       ({ path }) => !earlier?.missingScripts?.some((known) => known.path === path),
     );
     // A container's first skip stands for all. Later ones only add the failures that they have hidden.
-    if (earlier && !skip.failure && newScripts.length === 0) return;
+    // That a placeholder has answered says less than any other skip.
+    const first = earlier?.skip.source === "placeholder" && isMainProcess(skip) ? undefined : earlier?.skip;
+    if (first && !skip.failure && newScripts.length === 0) return;
     const masked = maskSecretsInSkip(this.deps.informers, pod, skip);
     const hook = {
       workload,
       pod: name,
       container,
       field: containerFieldPath(pod.spec, container),
-      skip: { ...(earlier?.skip ?? masked), ...(masked.failure ? { failure: toRecordField(masked.failure) } : {}) },
+      skip: { ...(first ?? masked), ...(masked.failure ? { failure: toRecordField(masked.failure) } : {}) },
       missingScripts: [...(earlier?.missingScripts ?? []), ...newScripts],
       isTest: isHelmTest(object),
       ignoredCodes: ignoredCodesOf(object),

@@ -20,6 +20,7 @@ const POLL_INTERVAL_MS = 50;
 const SUSTAINED_MS = 1000;
 const MAX_OBJECTS = 1000;
 const MAX_SERIES_PER_OBJECT = 64;
+const MAX_RELATIONS = 5000;
 
 const EXEMPT_KINDS = new Set(["coordination.k8s.io/Lease", "/Event", "events.k8s.io/Event"]);
 
@@ -55,6 +56,8 @@ export interface WriteLoop {
 const isBuiltInComponent = ({ isInProcess, user }: StoredUpdate): boolean =>
   isInProcess && user.startsWith("system:") && user !== "system:apiserver";
 
+const nameKey = (namespace: string | undefined, name: string): string => `${namespace ?? ""}/${name}`;
+
 const lastChangeOf = ({ times }: ChangeSeries): number => times[times.length - 1];
 
 const exceedsThreshold = (series: ChangeSeries): boolean =>
@@ -87,6 +90,11 @@ type ObjectFilter = (object: WriteLoop["object"]) => boolean;
 export class WriteLoopDetector {
   private readonly objects = new Map<string, TrackedObject>();
   private podUpdates = 0;
+  /** The count of pod updates when one of an object's own pods last changed, by the object's UID or `nameKey`. */
+  private readonly ownPodUpdates = new Map<string, number>();
+  /** The owners of the objects between a pod and an operator's object. A rollout updates them all. */
+  private readonly owners = new Map<string, StoredUpdate["ownerReferences"]>();
+  private lastTrackedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly now = (): number => performance.now(),
@@ -94,8 +102,25 @@ export class WriteLoopDetector {
   ) {}
 
   readonly observe: UpdateObserver = (update, changedFields) => {
-    const podUpdatesBefore = this.podUpdates;
-    if (update.kind === "Pod") this.podUpdates++;
+    if (update.kind !== "Pod" && update.ownerReferences)
+      touch(this.owners, update.uid, update.ownerReferences, MAX_RELATIONS);
+    this.trackUpdate(update, changedFields);
+    if (update.kind === "Pod" && this.now() - this.lastTrackedAt <= MAX_PAUSE_MS) this.notePodUpdate(update);
+  };
+
+  /** A pod belongs to its direct and indirect owners, and to an object that one of its labels names. */
+  private notePodUpdate({ uid: podUid, namespace, labels = {}, ownerReferences = [] }: StoredUpdate): void {
+    const keys = new Set(ownerReferences.map(({ uid }) => uid));
+    for (const key of keys) for (const { uid } of this.owners.get(key) ?? []) keys.add(uid);
+    for (const name of Object.values(labels)) keys.add(nameKey(namespace, name)).add(nameKey(undefined, name));
+    this.podUpdates++;
+    for (const key of keys) touch(this.ownPodUpdates, key, this.podUpdates, MAX_RELATIONS);
+    // A pod does not follow itself.
+    const tracked = this.objects.get(podUid);
+    if (tracked) tracked.podUpdates = this.podUpdates;
+  }
+
+  private readonly trackUpdate: UpdateObserver = (update, changedFields) => {
     const known = this.objects.get(update.uid);
     // Built-in components matter only as the opponent of a client.
     if (!known && (isBuiltInComponent(update) || EXEMPT_KINDS.has(`${update.group}/${update.kind}`))) return;
@@ -104,14 +129,17 @@ export class WriteLoopDetector {
     const isContinued = known !== undefined && now - known.updatedAt <= MAX_PAUSE_MS;
     const tracked = isContinued ? known : { object: update, series: new Map(), updatedAt: now, podUpdates: 0 };
     if (isContinued) {
-      // A status that follows changing pods reports the progress of a rollout.
-      const havePodsChanged = tracked.podUpdates !== podUpdatesBefore;
+      // A status that follows the object's own pods reports the progress of a rollout.
+      const havePodsChanged = [update.uid, nameKey(update.namespace, update.name)].some(
+        (key) => (this.ownPodUpdates.get(key) ?? 0) > tracked.podUpdates,
+      );
       for (const field of changedFields()) {
         if (!(havePodsChanged && field.startsWith("status"))) this.countChange(tracked, update, field, now);
       }
     }
     if (isBuiltInComponent(update)) return;
     tracked.updatedAt = now;
+    this.lastTrackedAt = now;
     tracked.podUpdates = this.podUpdates;
     touch(this.objects, update.uid, tracked, MAX_OBJECTS);
   };

@@ -57,10 +57,14 @@ export class ContainerKnowledge {
     private readonly image: Image,
     private readonly config: Pick<
       ContainerConfig,
-      "uid" | "isRootReadOnly" | "mounts" | "isForeign" | "hasUnknownSecret" | "onIgnored"
+      "uid" | "isRootReadOnly" | "mounts" | "isForeign" | "hasUnknownSecret" | "onIgnored" | "onPlaceholderReached"
     >,
   ) {
     this.servers = new ServerReports((path) => this.overlapsForeignVolume(path), config.onIgnored);
+  }
+
+  notePlaceholder(port: number): void {
+    this.config.onPlaceholderReached?.(`${port}`);
   }
 
   get isUnknownImage(): boolean {

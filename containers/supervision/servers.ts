@@ -3,7 +3,7 @@
  * error response is unknown. No other file knows which settings or paths matter to a server.
  */
 import { posix } from "node:path";
-import type { ServerUnknowns } from "../container.js";
+import type { ServerUnknowns, StalePassword } from "../container.js";
 import { runUnobserved } from "../files/observer.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process } from "../program.js";
@@ -28,6 +28,7 @@ const matchesIgnored = ({ ignored = [] }: ServerReport, pattern: RegExp | undefi
 export class ServerReports implements ServerUnknowns {
   /** Set when the container's command has failed to read a file that a skipped step could have written. */
   lacksInput = false;
+  stalePasswords: readonly StalePassword[] | undefined;
   /** The latest report of each program, so that a reload replaces the one before. */
   private byProgram: Map<string, ServerReport> | undefined;
 

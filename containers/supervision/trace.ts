@@ -196,6 +196,7 @@ export class ProcessTrace implements FileObserver {
     if (!connection.isPlaceholder) return;
     this.uncertainInput = { kind: "result", name: `the request to port ${port}` };
     this.hasReachedPlaceholder = true;
+    if (!this.supervisor.options.main) this.knowledge.notePlaceholder(port);
   }
 
   onUnreachable(address: string, port: number): void {

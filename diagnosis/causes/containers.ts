@@ -7,6 +7,7 @@ import type { CheckContext } from "../context.js";
 import { type FailedContainer, formatList } from "../finding.js";
 import { quoteOutput } from "../log-excerpt.js";
 import type { Advice, InspectedContainer } from "./advice.js";
+import { adviseOnPassword, findRefusedPassword } from "./passwords.js";
 import { changePodSpec } from "./spec-change.js";
 
 type ContainerAdvice = Advice & Required<Pick<Advice, "cause" | "fix" | "field">>;
@@ -68,6 +69,11 @@ export function adviseOnProbe(
   const fails = hasKilled
     ? say`${subject} was killed, because it failed its ${probe}`
     : say`${subject} fails its ${probe}`;
+  const password = findRefusedPassword(context, target, failure);
+  if (password) {
+    const { cause, fix, field: variableField } = adviseOnPassword(context, target, password);
+    return { field: variableField, cause: say`${fails}: ${cause}`, fix };
+  }
   const output = quoteOutput(context, pod, failure.output);
   return {
     field: `${field}.${failure.probe}`,

@@ -106,6 +106,27 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "mockube가 컨테이너 {0}의 오류를 무시했지만 실제 클러스터에서도 발생할 수 있습니다: {1}",
   "run {0}, which is mounted from ConfigMap {1}, or mount it at {2}":
     "ConfigMap {1}에서 마운트한 {0} 파일을 실행하거나 그 파일을 {2}에 마운트하세요",
+  "{0}. To change the spec of {1}, delete it and create it again": "{0}. {1}의 스펙을 바꾸려면 삭제한 뒤 다시 만드세요",
+  "create a headless Service named {0} that selects the pods": "파드를 선택하는 헤드리스 서비스 {0}을(를) 만드세요",
+  "serviceName is immutable, so run {0}, create the StatefulSet again, and delete its pods":
+    "serviceName은 변경할 수 없으므로 {0} 명령을 실행하고 스테이트풀셋을 다시 만든 뒤 파드를 삭제하세요",
+  "revision {0} of Helm release {1} has failed": "Helm 릴리스 {1}의 리비전 {0}이(가) 실패했습니다",
+  "{0}. The cause is unknown, because its record cannot be read": "{0}. 기록을 읽을 수 없어 원인을 알 수 없습니다",
+  "correct the cause, and upgrade with your values: {0}": "원인을 고친 뒤 사용하던 값으로 업그레이드하세요: {0}",
+  "this Helm test passed, but a placeholder answered it on port {0}, because mockube did not run the server":
+    "이 Helm 테스트는 통과했지만, mockube가 서버를 실행하지 않아 포트 {0}에서 플레이스홀더가 응답했습니다",
+  "{0} in container {1} of {2} is not the password of {3}: the database on {4} keeps the password from its first start":
+    "{2}의 컨테이너 {1}에 있는 {0}은(는) {3}의 비밀번호가 아닙니다: {4}의 데이터베이스는 처음 시작할 때의 비밀번호를 유지합니다",
+  "claim {0}": "클레임 {0}",
+  "{0}; then {1}": "{0}. 그런 다음 {1}",
+  "delete the pod, so that it reads the current value: {0}": "현재 값을 읽도록 파드를 삭제하세요: {0}",
+  "delete the immutable Secret {0}, and create it again with the earlier password":
+    "변경할 수 없는 시크릿 {0}을(를) 삭제하고 이전 비밀번호로 다시 만드세요",
+  "restore the earlier password, and keep it across upgrades: {0}":
+    "이전 비밀번호를 복원하고 업그레이드할 때도 유지하세요: {0}",
+  "restore the earlier password in {0}": "{0}에 이전 비밀번호를 복원하세요",
+  "{0}. Or log in with it, and set the new one with ALTER USER":
+    "{0}. 또는 이전 비밀번호로 로그인해 ALTER USER로 새 비밀번호를 설정하세요",
   "the cluster domain is {0}": "클러스터 도메인은 {0}입니다",
   "install what provides this name": "이 이름을 제공하는 구성 요소를 설치하세요",
   "use the nearest name that exists: {0}": "가장 비슷한 기존 이름을 사용하세요: {0}",

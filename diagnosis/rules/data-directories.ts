@@ -94,7 +94,10 @@ function findIntendedClaim(
   );
 }
 
-function findInnermostMount(container: Container, directory: string): { name: string; path: string } | undefined {
+export function findInnermostMount(
+  container: Container,
+  directory: string,
+): { name: string; path: string } | undefined {
   return container.volumeMounts
     ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
     .filter(({ path }) => contains(path, directory))

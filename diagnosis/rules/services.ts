@@ -7,6 +7,7 @@ import { correctTypo } from "../../api/kinds/nearest.js";
 import type { DaemonSet, Deployment, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
 import type { ContainerPort, PodSpec, PodTemplateSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } from "../../client/api.js";
+import { kubectl } from "../../client/component/commands.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
@@ -148,28 +149,10 @@ export const checkGoverningService: CheckRule = ({ informers }, subject) => {
     const labels = selectorOf(service);
     return labels !== undefined && pods.some((pod) => selectorFromSet(labels).matches(pod?.metadata?.labels));
   };
-  const warning = (cause: Phrase, fix: Phrase): RawFinding[] => [
-    {
-      severity: "warning",
-      code: "NoPodDNSNames",
-      object: ref,
-      field: "spec.serviceName",
-      message: say`its pods get no DNS names: ${cause}`,
-      fix,
-    },
-  ];
-
   const services = informers.informer(SERVICES);
   const service = services.get(ref.namespace ?? "", name);
-  if (service) {
-    // A Service without a selector is deliberate: a program manages its endpoints.
-    const hasManualEndpoints = service.spec.type !== "ExternalName" && !selectorOf(service);
-    if (hasManualEndpoints || selectsPods(service)) return [];
-    return warning(
-      say`Service ${name} does not select them`,
-      say`set the selector of that Service to the labels of the pods`,
-    );
-  }
+  // A Service without a selector is deliberate: a program manages its endpoints.
+  if (service && ((service.spec.type !== "ExternalName" && !selectorOf(service)) || selectsPods(service))) return [];
 
   const servicesNear = indexBySelector(services, (candidate) => candidate.spec?.selector);
   const { namespace } = ref;
@@ -178,10 +161,32 @@ export const checkGoverningService: CheckRule = ({ informers }, subject) => {
     .sort(byName)
     .filter((candidate) => candidate.spec.clusterIP === "None" && selectsPods(candidate))
     .map(({ metadata }) => metadata.name ?? "");
-  return warning(
-    name ? say`Service ${name} does not exist` : say`it names no Service`,
+  // A single pod has no peers to find. But another headless Service shows that it was meant to have a name.
+  const severity = (object.spec.replicas ?? 1) === 1 && candidates.length === 0 ? "note" : "warning";
+  const finding = (cause: Phrase, fix: Phrase): RawFinding[] => [
+    {
+      severity,
+      code: "NoPodDNSNames",
+      object: ref,
+      field: "spec.serviceName",
+      message: say`its pods get no DNS names: ${cause}`,
+      fix,
+    },
+  ];
+  if (service)
+    return finding(
+      say`Service ${name} does not select them`,
+      say`set the selector of that Service to the labels of the pods`,
+    );
+
+  // Orphaning keeps the claims, whatever their retention policy. A pod gets its subdomain only when it is created.
+  const recreate = say`serviceName is immutable, so run ${kubectl("delete", ref, "--cascade=orphan")}, create the StatefulSet again, and delete its pods`;
+  const choose =
     candidates.length > 0
       ? say`use one of: ${formatList(candidates)}`
-      : say`create a headless Service that selects the pods, and name it here`,
-  );
+      : say`create a headless Service that selects the pods, and name it here`;
+  const rename = say`${choose}; ${recreate}`;
+  if (!name) return finding(say`it names no Service`, rename);
+  const create = say`create a headless Service named ${name} that selects the pods`;
+  return finding(say`Service ${name} does not exist`, candidates.length > 0 ? say`${create}. Or ${rename}` : create);
 };

@@ -47,12 +47,18 @@ function toFinding(skipped: SkippedContainer): RawFinding {
   };
 }
 
+/** This matters only for a test. Many other commands just wait until a server accepts connections. */
+const isPlaceholderAnswer = ({ skip }: SkippedContainer): boolean => skip.source === "placeholder";
+
 const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
   ...toNote(skipped),
   severity: "warning",
   code: "HelmTestNotRun",
   field: podSpecField(skipped.workload),
-  message: say`this Helm test passed without really running`,
+  message:
+    skipped.skip.source === "placeholder"
+      ? say`this Helm test passed, but a placeholder answered it on port ${skipped.skip.missing}, because mockube did not run the server`
+      : say`this Helm test passed without really running`,
 });
 
 const allContainerNames = (spec: Pod["spec"]): string[] =>
@@ -95,8 +101,10 @@ function isPassedHelmTest({ ref, object }: CheckSubject): boolean {
 
 /** Reports a workload's skipped commands, and warns if a Helm test passed although its main process was skipped. */
 export const checkSkipped: CheckRule = (context, subject) => {
-  const skipped = findSkippedCommands(context, subject);
-  const skippedTest = isPassedHelmTest(subject) ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
+  const all = findSkippedCommands(context, subject);
+  const skipped = all.filter((entry) => !isPlaceholderAnswer(entry));
+  const skippedTest =
+    isPassedHelmTest(subject) && (all.find(({ skip }) => isMainProcess(skip)) ?? all.find(isPlaceholderAnswer));
   return [
     ...(skippedTest ? [toTestWarning(skippedTest)] : []),
     ...reportOverriddenFailures(skipped),
@@ -110,6 +118,7 @@ export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, name
     const resource = WORKLOADS.get(hook.workload.kind);
     const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
     if (workload && !workload.metadata.deletionTimestamp) return [];
-    const findings = [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), toNote(hook)];
+    const notes = isPlaceholderAnswer(hook) ? [] : [toNote(hook)];
+    const findings = [...(hook.isTest ? [toTestWarning(hook)] : []), ...reportOverriddenFailures([hook]), ...notes];
     return findings.filter((finding) => !isIgnored(finding, hook.ignoredCodes ?? []));
   });

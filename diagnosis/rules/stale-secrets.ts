@@ -7,6 +7,9 @@ import { kubectl } from "../../client/component/commands.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
+import { evidenceOf } from "../causes/containers.js";
+import { adviseOnPassword, findRefusedPassword, stalePasswordsOf } from "../causes/passwords.js";
+import { findContainer } from "../causes/pods.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { currentConfig, environmentOf } from "../settings.js";
@@ -55,3 +58,25 @@ export const checkStaleSecrets: CheckRule = (context, subject) => {
     };
   });
 };
+
+function findStalePasswords(context: CheckContext, { ref }: CheckSubject, pod: Pod): RawFinding[] {
+  return pod.spec.containers.flatMap(({ name }) => {
+    const target = findContainer(pod, name);
+    if (!target) return [];
+    // The cause of an unready container, and a Secret that has changed since, have findings of their own.
+    const failures = target.status.ready ? [] : evidenceOf(context, target).probeFailures;
+    const explained = failures.map((failure) => findRefusedPassword(context, target, failure));
+    return stalePasswordsOf(context, target).flatMap((password): RawFinding[] => {
+      const { cause: message, fix, field, hasChanged } = adviseOnPassword(context, target, password);
+      if (hasChanged || explained.includes(password)) return [];
+      return [{ severity: "warning", code: "StaleSecret", object: ref, field: podSpecField(ref, field), message, fix }];
+    });
+  });
+}
+
+/** Once the pod has been replaced, only the database knows of the change. Replicas are alike, so one pod is reported. */
+export const checkStalePasswords: CheckRule = (context, subject) =>
+  podsOf(context.informers, subject)
+    .filter(isPodActive)
+    .map((pod) => findStalePasswords(context, subject, pod))
+    .find(({ length }) => length > 0) ?? [];

@@ -11,6 +11,7 @@ const SOURCES = [
   "opaque",
   "command",
   "settings",
+  "placeholder",
   "startupProbe",
   "readinessProbe",
   "livenessProbe",
@@ -23,6 +24,7 @@ const SOURCES = [
  * - `image`: the entrypoint of an unknown image.
  * - `opaque`: everything, because the container is in opaque mode, in which no programs run.
  * - `settings`: those that a server has ignored, which `missing` lists. The server itself runs.
+ * - `placeholder`: the server that the command connected to, on the port in `missing`. The command itself runs.
  * - Any other value: the field of that name in the container's spec.
  */
 export type SkipSource = (typeof SOURCES)[number];

@@ -3,7 +3,7 @@
  * "placeholder" runs instead of a command that is not simulated, and a "skip" is the record of such a command. A
  * "stand-in" is a program that the cluster supplies in place of the image's own.
  */
-import type { IdleProgram, OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
+import type { IdleProgram, OnSkipped, RunningContainer, StalePassword, StandIn } from "../../containers/container.js";
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import {
   type ContainerRuntime,
@@ -151,6 +151,10 @@ export class ContainerProgram {
     return !this.runsCommand || this.container?.hasSkippedProgram === true;
   }
 
+  get stalePasswords(): readonly StalePassword[] | undefined {
+    return this.container?.servers?.stalePasswords;
+  }
+
   /** Whether the real container's server might listen on a port that the simulated one has left closed. */
   mayListenOn(port: number): boolean {
     return !this.hasExited && this.container?.servers?.mayListenOn(port) === true;
@@ -259,6 +263,7 @@ export class ContainerProgram {
       onSkipped: this.createSkipRecorder("command"),
       onIgnored: this.createSkipRecorder("settings"),
       onNetworkAttempt: (attempt) => recordAttempt(containerRuntime, "command", attempt, host.now()),
+      onPlaceholderReached: mustEnd ? this.createSkipRecorder("placeholder") : undefined,
       onAbandoned: () => this.onCommandAbandoned(canRelease),
       onListen: () => {
         this.hasListened = true;

@@ -2,6 +2,7 @@
  * What the kubelet saw of a container and the API does not show. It is only for the diagnosis, and is lost in a fork and
  * after a restart. A healthy container has none.
  */
+import type { StalePassword } from "../../containers/container.js";
 
 export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
 
@@ -27,4 +28,6 @@ export interface ContainerEvidence {
   readonly endCause: ContainerEndCause | undefined;
   /** Of the current run. */
   readonly probeFailures: readonly ProbeFailure[];
+  /** As the database server of the latest run has reported them. */
+  readonly stalePasswords?: readonly StalePassword[] | undefined;
 }

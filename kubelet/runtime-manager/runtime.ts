@@ -277,8 +277,9 @@ export const allContainers = ({ containers, ephemeralContainers }: PodRuntime): 
 
 export const isRunning = ({ state }: ContainerRuntime): boolean => state.kind === "running";
 
-export const evidenceOf = ({ endCause, probes = {} }: ContainerRuntime): ContainerEvidence => ({
+export const evidenceOf = ({ endCause, probes = {}, program }: ContainerRuntime): ContainerEvidence => ({
   endCause,
+  stalePasswords: program?.stalePasswords,
   probeFailures: Object.values(probes).flatMap(({ lastFailure }) => lastFailure ?? []),
 });
 

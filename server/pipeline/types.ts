@@ -47,6 +47,8 @@ export interface StoredUpdate extends Pick<Kind, "group" | "version" | "kind"> {
   readonly user: string;
   readonly manager: string;
   readonly isInProcess: boolean;
+  readonly labels?: ApiObject["metadata"]["labels"];
+  readonly ownerReferences?: ApiObject["metadata"]["ownerReferences"];
 }
 
 /** Called after an update is committed. `changedFields` compares the two versions, so call it only if needed. */

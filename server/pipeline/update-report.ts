@@ -1,4 +1,4 @@
-/** Describes a stored update to an observer: who made it, and which fields it changed. Values are never included. */
+/** Describes a stored update to an observer: who made it, and which fields it changed. Their values are never included. */
 import { isObject } from "../../api/kinds/go-fmt.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -59,6 +59,8 @@ export const describeUpdate = (
   namespace: metadata.namespace,
   name: metadata.name ?? "",
   uid: metadata.uid ?? "",
+  labels: metadata.labels,
+  ownerReferences: metadata.ownerReferences,
   user: ctx.user.name,
   manager: getFieldManager(ctx),
   isInProcess: ctx.trusted === true,

@@ -22,15 +22,26 @@ function from(...objects: object[]): string[] {
 const checkCommand = (...flags: string[]): string[] => ["--", join(buildOnce(), "mockube"), "check", ...flags];
 
 describe("mockube check", () => {
-  it("fails for warnings only with --fail-on-warnings", async () => {
+  it("fails for warnings only with --fail-on-warnings, or --fail-on and their code", async () => {
     const kubeconfig = join(folder, "kubeconfig");
-    await (await start({ kubeconfig })).apply(statefulSet());
+    await (await start({ kubeconfig })).apply(statefulSet({ volumeMounts: [] }));
     expect(await run(["check", "--kubeconfig", kubeconfig])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/\npassed: 1 workload, 0 errors, 1 warning, 1 note\n$/),
+      stdout: expect.stringMatching(/\npassed: 1 workload, 0 errors, 1 warning, 2 notes\n$/),
     });
     const { code, stdout } = await run(["check", "--kubeconfig", kubeconfig, "--fail-on-warnings", "--json"]);
-    expect([code, JSON.parse(stdout)]).toMatchObject([1, { passed: false, findings: [{ code: "NoPodDNSNames" }, {}] }]);
+    expect([code, JSON.parse(stdout)]).toMatchObject([
+      1,
+      { passed: false, findings: [{ code: "UnmountedClaim" }, { code: "NoPodDNSNames" }, {}] },
+    ]);
+    const failOn = async (...codes: string[]) =>
+      (await run(["check", "--kubeconfig", kubeconfig, ...codes.flatMap((list) => ["--fail-on", list])])).code;
+    expect(await failOn("StaleSecret,UnmountedClaim", "WriteLoop")).toBe(1);
+    expect(await failOn("NoPodDNSNames,NotRun")).toBe(0);
+  });
+
+  it("rejects an unknown code, and suggests one", async () => {
+    expect((await run(["check", "--fail-on", "StaleSecrets"])).stderr).toContain('Did you mean "StaleSecret"?');
   });
 
   it("passes under exec with opaque containers and placeholder Secrets", async () => {

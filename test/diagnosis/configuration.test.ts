@@ -245,7 +245,8 @@ describe("deliberate configuration", () => {
     await cluster.apply(statefulSet({ volumeMounts: [], ...secretVariable("missing", "key") }));
     const annotations = { "mockube.dev/ignore-warnings": "NotReady, UnmountedClaim" };
     await cluster.patch("statefulset/shop", { metadata: { annotations } });
-    expect((await problems(cluster)).map(({ code }) => code)).toEqual(["NotReady", "NoPodDNSNames"]);
+    const found = (await check(cluster)).findings.map(({ severity, code }) => `${severity} ${code}`);
+    expect(found).toEqual(["error NotReady", "note NoPodDNSNames"]);
     expect((await cluster.why("pod/shop-0")).findings).toMatchObject([{ code: "NotReady" }]);
   });
 });

@@ -148,7 +148,10 @@ describe("the rules of `mockube check`", () => {
     ],
     [
       "a governing Service for other pods",
-      [statefulSet(), service({}, { selector: { tier: "db" } })],
+      [
+        manifest("apps/v1", "StatefulSet", "shop", { spec: { ...Reflect.get(statefulSet(), "spec"), replicas: 2 } }),
+        service({}, { selector: { tier: "db" } }),
+      ],
       "warning NoPodDNSNames spec.serviceName",
       "selector",
     ],

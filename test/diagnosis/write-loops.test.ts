@@ -18,6 +18,8 @@ describe("WriteLoopDetector", () => {
     isInProcess: false,
   };
   const BUILT_IN = { isInProcess: true, user: "system:kube-controller-manager" };
+  const POD = { ...BUILT_IN, kind: "Pod", uid: "2", name: "p" };
+  const ownedBy = (uid: string) => ({ ownerReferences: [{ apiVersion: "v1", kind: "Owner", name: "owner", uid }] });
 
   /** Repeats the updates every `periodMs` until `untilMs`, except during the stall, and looks for loops at 10 seconds. */
   async function simulate(
@@ -53,11 +55,33 @@ describe("WriteLoopDetector", () => {
     ["a Lease", [[{ group: "coordination.k8s.io", kind: "Lease" }], 5]],
     ["an Event", [[{ group: "", kind: "Event" }], 5]],
     ["a built-in controller", [[BUILT_IN], 5]],
-    ["a status that follows a rollout", [[{ ...BUILT_IN, kind: "Pod", uid: "2" }, {}], 5]],
+    ["a status that follows its pod", [[{ ...POD, ...ownedBy("1") }, {}], 5]],
+    [
+      "a status that follows the rollout of its Deployment",
+      [
+        [
+          { ...BUILT_IN, uid: "d", ...ownedBy("1") },
+          { ...BUILT_IN, uid: "r", ...ownedBy("d") },
+          { ...POD, ...ownedBy("r") },
+          {},
+        ],
+        5,
+      ],
+    ],
+    ["a status that follows a pod that is labelled with its name", [[{ ...POD, labels: { shop: "a" } }, {}], 5]],
     ["a loop that ended long before a failure", [[{}], 5, 5000, true]],
     ["objects that were evicted by others", [Array.from({ length: 1001 }, (_, i) => ({ uid: `${i}` })), 200]],
   ])("ignores %s", async (_title, args) => {
     expect(await simulate(...args)).toEqual([]);
+  });
+
+  it.each<[string, Partial<StoredUpdate>[]]>([
+    ["a pod without an owner", [POD, {}]],
+    ["a pod whose owners form a cycle", [{ ...BUILT_IN, uid: "r", ...ownedBy("r") }, { ...POD, ...ownedBy("r") }, {}]],
+    ["a pod of a namesake in another namespace", [{ ...POD, namespace: "other", labels: { shop: "a" } }, {}]],
+    ["the looping pod itself", [{ kind: "Pod", labels: { run: "a" } }]],
+  ])("reports a loop despite the changes of %s", async (_title, updates) => {
+    expect(await simulate(updates, 5)).toHaveLength(1);
   });
 
   it("reports a loop that a failed test's cleanup has stopped", async () => {

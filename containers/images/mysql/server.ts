@@ -6,9 +6,10 @@ import { tryLockFile } from "../lock.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
-import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
+import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
+import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
@@ -24,9 +25,21 @@ import { defaultSqlMode, parseSetting, readPersistedVariables } from "./variable
 /** MySQL's system accounts, each with the first version that has it. */
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
+const variablesFor = ({ product }: SqlDialect, name: string): string[] =>
+  product === "MariaDB" ? [`MARIADB_${name}`, `MYSQL_${name}`] : [`MYSQL_${name}`];
+
 /** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
-export const readImageEnv = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
-  readEnvSetting(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
+export const readImageEnv = (process: Process, dialect: SqlDialect, name: string): string | undefined =>
+  readEnvSetting(process, ...variablesFor(dialect, name));
+
+function listPasswordSources(process: Process, dialect: SqlDialect): PasswordSource[] {
+  const setting = (name: string) => readImageEnv(process, dialect, name);
+  const isRootOverridden = ["RANDOM_ROOT_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting);
+  return [
+    { user: isRootOverridden ? undefined : "root", variables: variablesFor(dialect, "ROOT_PASSWORD") },
+    { user: setting("USER") === "root" ? undefined : setting("USER"), variables: variablesFor(dialect, "PASSWORD") },
+  ];
+}
 
 /** The built-in system accounts. No password matches their hash. */
 function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
@@ -248,7 +261,8 @@ export async function runServer(
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
     await reportServer(process, createReport(process, dialect, args, settings));
-    await reportIncompleteData(process, seed);
+    await reportInitScripts(process, seed);
+    watchPasswords(server, seed, () => listPasswordSources(process, dialect));
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );

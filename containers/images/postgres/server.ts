@@ -15,10 +15,11 @@ import {
   userKey,
 } from "../sql/accounts.js";
 import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
-import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
+import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import type { SqlContext } from "../sql/expressions.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
+import { watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
@@ -133,6 +134,12 @@ function runBackslashCommand(context: SqlContext): SqlReply {
     : { notice: "Did not find any relations." };
 }
 
+/** Only the last `host` rule in pg_hba.conf is read, and only to see whether its method is `trust`. */
+function trustsRemoteClients(process: Process, folder: string): boolean {
+  const rules = readText(process, `${folder}/pg_hba.conf`).match(/^host.*$/gm);
+  return /\btrust\b/.test(rules?.at(-1) ?? "");
+}
+
 const FLAVOR: SqlFlavor = {
   async greet({ connection: { input, stream } }) {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
@@ -159,12 +166,7 @@ const FLAVOR: SqlFlavor = {
   authenticate({ store, process, folder }, { user: name, password, database }, host) {
     const catalog = store.catalog();
     const user = catalog.get<SqlUser>(userKey({ name, host: "%" }));
-    // For remote clients, only the last `host` rule in pg_hba.conf is read, and only to see whether its method is
-    // `trust`.
-    const rule = readText(process, `${folder}/pg_hba.conf`)
-      .match(/^host.*$/gm)
-      ?.at(-1);
-    if (!isLoopback(host) && !/\btrust\b/.test(rule ?? "")) {
+    if (!isLoopback(host) && !trustsRemoteClients(process, folder)) {
       if (!password) fail("other", "fe_sendauth: no password supplied");
       if (user?.password !== hashPassword(password)) fail("login", name);
     }
@@ -234,7 +236,11 @@ export async function runServer(
     if (runInitScripts) return runInitScripts(server);
     const nextStopSignal = trapStopSignals(process);
     await reportServer(process, createReport(process, settings, folder));
-    await reportIncompleteData(process, seed);
+    await reportInitScripts(process, seed);
+    watchPasswords(server, seed, () => {
+      const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
+      return trustsRemoteClients(process, folder) ? [] : [{ user, variables: ["POSTGRES_PASSWORD"] }];
+    });
     const addresses = listSocketAddresses(process, hosts).map(
       (ip) => `IPv${ip.includes(":") ? 6 : 4} address "${ip}", port ${port}`,
     );

@@ -38,10 +38,14 @@ export function listIgnoredVariables({ env }: Process, pattern: RegExp): string[
 const MAX_REPORTED_TABLES = 5;
 
 /**
- * Reports, in the log and to `mockube check`, the data that is missing because parts of the init scripts were skipped.
- * Call it at every start of the server.
+ * Reports, in the log and to `mockube check`, the init scripts that were not run completely, and the data that is
+ * missing as a result. Call it at every start of the server, because the volume outlives the pod that ran them.
  */
-export async function reportIncompleteData(process: Process, { incompleteData = [] }: SqlSeed): Promise<void> {
+export async function reportInitScripts(
+  process: Process,
+  { skippedScripts = [], incompleteData = [] }: SqlSeed,
+): Promise<void> {
+  for (const path of skippedScripts) process.skip(path);
   if (incompleteData.length === 0) return;
   await process.stderr.write(`mockube skipped ${INCOMPLETE_DATA_PREFIX}${incompleteData.join(", ")}\n`);
   const ellipsis = incompleteData.length > MAX_REPORTED_TABLES ? ", …" : "";
@@ -93,6 +97,7 @@ async function runOrSkipScript(
   };
   const hadSkipped = state.hasSkipped;
   const code = start ? await runScript(process, start, onGap) : undefined;
+  if (state.hasSkipped && !hadSkipped) state.skippedScripts.add(path);
   // process.skip() records the skip, and returns false if skipping is not allowed.
   if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
   if (code === 0) return 0;
@@ -101,6 +106,7 @@ async function runOrSkipScript(
 
   if (!process.skip(path)) return UNSIMULATED_CODE;
   state.hasSkipped = true;
+  state.skippedScripts.add(path);
   state.incompleteData.add(path);
   await process.stderr.write(
     `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,
@@ -132,7 +138,9 @@ export async function runInitScriptFiles(
   }
 
   const seed = readSeed(process, server.folder);
-  if (seed && state.incompleteData.size > 0)
-    writeSeed(process, server.folder, { ...seed, incompleteData: [...state.incompleteData] });
+  if (seed && state.hasSkipped) {
+    const [skippedScripts, incompleteData] = [[...state.skippedScripts], [...state.incompleteData]];
+    writeSeed(process, server.folder, { ...seed, skippedScripts, incompleteData });
+  }
   return 0;
 }

@@ -93,6 +93,7 @@ function sessionValuesAssignedBy(statementOutline: string): string[] {
 /** Runs the statements of a server's init scripts, and remembers what the skipped ones would have changed. */
 export class SqlInitialization {
   hasSkipped = false;
+  readonly skippedScripts = new Set<string>();
   /** The tables with skipped changes to their rows, and the scripts that did not run to their end. */
   readonly incompleteData = new Set<string>();
   /** The tables for which a statement that matches `REPLACES_TABLE` was skipped. */

@@ -53,6 +53,7 @@ export class SqlServer {
   readonly variables = new Map<string, SqlScalar>();
   /** Set while the entry point runs its init scripts. */
   initialization: SqlInitialization | undefined;
+  onLoginRefused: ((login: SqlLogin, host: string) => void) | undefined;
   private readonly startedAt: number;
   private readonly workers = new Set<Child>();
 
@@ -130,7 +131,9 @@ export class SqlServer {
       const user = this.flavor.authenticate(this, login, host);
       session = new SqlSession(this, process, user, host, login.database);
     } catch (error) {
-      return channel.send(this.errorReply(error));
+      const reply = this.errorReply(error);
+      this.onLoginRefused?.(login, host);
+      return channel.send(reply);
     }
 
     const uptime = Math.floor((process.now() - this.startedAt) / 1000);

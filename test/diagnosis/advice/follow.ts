@@ -62,7 +62,7 @@ export const run =
   (cluster, fix) => {
     const command = fix.split("`").find((part, i) => i % 2 === 1 && part.startsWith(prefix));
     if (!command) throw new Error(`no "${prefix}" in: ${fix}`);
-    return shell(command.replace(/\b(IMAGE|VALUE|SIZE|NODE)\b/g, value))(cluster, fix);
+    return shell(command.replace(/\b(IMAGE|VALUE|SIZE|NODE|PASSWORD)\b/g, value))(cluster, fix);
   };
 
 /** Quotes the words of the fix that the next steps carry out. */

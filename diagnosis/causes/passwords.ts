@@ -1,0 +1,56 @@
+/** Explains a password that a database server found to differ from the one in its data directory. */
+import { kubectl, kubectlPatch } from "../../client/component/commands.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import type { StalePassword } from "../../containers/container.js";
+import { podRef } from "../../controllers/runtime/explanations.js";
+import type { ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
+import type { CheckContext } from "../context.js";
+import { findInnermostMount } from "../rules/data-directories.js";
+import { currentConfig, environmentOf } from "../settings.js";
+import { type InspectedContainer, objectRef } from "./advice.js";
+import { changePodSpec } from "./spec-change.js";
+
+export const stalePasswordsOf = (context: CheckContext, { pod, container }: InspectedContainer) =>
+  context.containerEvidence(pod.metadata.uid ?? "", container.name)?.stalePasswords ?? [];
+
+/** Finds the password that fails a probe. The probe has printed the server's refusal, or has discarded its output. */
+export function findRefusedPassword(
+  context: CheckContext,
+  target: InspectedContainer,
+  { probe, output }: ProbeFailure,
+): StalePassword | undefined {
+  if (!target.container[probe]?.exec) return undefined;
+  const [, refusedUser] = /(?:Access denied|authentication failed) for user ['"]([^'"]*)/.exec(output) ?? [];
+  return stalePasswordsOf(context, target).find(
+    ({ user, wasRefused }) => user === refusedUser || (wasRefused && output.trim() === ""),
+  );
+}
+
+/** `hasChanged` is set if the Secret has changed again since the container read it. */
+export function adviseOnPassword(
+  { informers, configAtStart }: CheckContext,
+  { pod, container, field }: InspectedContainer,
+  { variable, user, folder }: StalePassword,
+): { readonly field: string; readonly cause: Phrase; readonly fix: Phrase; readonly hasChanged: boolean } {
+  const { namespace = "", uid = "", name } = pod.metadata;
+  const mount = findInnermostMount(container, folder);
+  const claim = pod.spec.volumes?.find((volume) => volume.name === mount?.name)?.persistentVolumeClaim?.claimName;
+  const place = claim ? say`claim ${claim}` : folder;
+  const cause = say`${variable} in container ${container.name} of ${name} is not the password of ${user}: the database on ${place} keeps the password from its first start`;
+
+  const current = currentConfig(informers, namespace);
+  const { source, field: variableField = "env" } = environmentOf(container, namespace, current).get(variable) ?? {};
+  const secret = source?.kind === "Secret" && !variable.endsWith("_FILE") ? source : undefined;
+  const valueIn = (find = current) => secret && find("Secret", secret.name)?.data?.[secret.key];
+  const hasChanged = valueIn() !== valueIn(configAtStart(uid, container.name));
+  const restart = say`delete the pod, so that it reads the current value: ${kubectl("delete", podRef(pod))}`;
+  const restoreSecret = (secretName: string, key: string): Phrase =>
+    current("Secret", secretName)?.immutable
+      ? say`delete the immutable Secret ${secretName}, and create it again with the earlier password`
+      : say`restore the earlier password, and keep it across upgrades: ${kubectlPatch(objectRef("Secret", secretName, namespace), { stringData: { [key]: "PASSWORD" } })}`;
+  const restore = secret
+    ? say`${restoreSecret(secret.name, secret.key)}; then ${restart}`
+    : changePodSpec(informers, pod, say`restore the earlier password in ${variable}`).fix;
+  const fix = hasChanged ? restart : say`${restore}. Or log in with it, and set the new one with ALTER USER`;
+  return { field: `${field}.${variableField}`, cause, fix, hasChanged };
+}
