@@ -58,6 +58,7 @@ export const SYSTEM_TESTS = [
   "test/cli/snapshot.test.ts",
   "test/cli/user.test.ts",
   "test/cli/why.test.ts",
+  "test/diagnosis/advice/placement.test.ts",
   "test/diagnosis/advice/volumes.test.ts",
   "test/diagnosis/advice/workloads.test.ts",
   "test/cluster/state/cleanup.test.ts",

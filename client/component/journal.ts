@@ -7,6 +7,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { Informer } from "../client.js";
 import { CollectedObjects } from "./collected-objects.js";
 import { type Phrase, phraseValuesEqual } from "./phrase.js";
+import type { RefusalSources } from "./refusals.js";
 import type { Clock } from "./types.js";
 
 /** A reference to an object, which may not exist. */
@@ -79,6 +80,7 @@ export interface DecisionJournal {
   /** Forgets all recorded statements. Call it when the components that made them have stopped. */
   clearNotes(): void;
   readonly garbageCollected: CollectedObjects;
+  readonly refusals: RefusalSources;
 }
 
 /**
@@ -217,6 +219,7 @@ export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal
   const allNotes: ComponentNotes[] = [];
   return {
     garbageCollected: new CollectedObjects(),
+    refusals: {},
     createNotes(by, kind) {
       const notes = new ComponentNotes(clock, by, kind, maxKeys);
       sources.push((object) => notes.about(object));

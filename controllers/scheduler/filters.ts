@@ -176,7 +176,7 @@ export const isPortTaken = (wanted: HostPort, used: readonly HostPort[]): boolea
  * NodeResourcesFit: names every resource that is insufficient. Preemption cannot help a request that is larger than the
  * whole node.
  */
-function fitResources({ info, extendedResources }: CycleState, node: NodeInfo): Rejection | undefined {
+export function fitResources({ info, extendedResources }: CycleState, node: NodeInfo): Rejection | undefined {
   const reasons: string[] = [];
   let unresolvable = false;
   if (node.pods.size + 1 > node.maxPods) reasons.push("Too many pods");

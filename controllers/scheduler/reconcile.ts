@@ -38,6 +38,7 @@ import { type ClusterChangeListener, isEqual, shouldRequeuePod } from "./hints.j
 import { type PodInfo, podInfo } from "./node-info.js";
 import { type NoFit, planPod } from "./plan.js";
 import { SchedulingQueue } from "./queue.js";
+import { findNodeRefusals } from "./refusals.js";
 import { resizeState } from "./resources.js";
 import { SchedulerCache } from "./view.js";
 
@@ -143,7 +144,8 @@ export class Scheduler implements RunningController {
    * existing pods arrive.
    */
   private registerHandlers(): void {
-    const { pods, devices } = this.cache;
+    const { pods, devices, context } = this.cache;
+    this.ctx.journal.refusals.nodes = (pod, newNodes) => findNodeRefusals(pod, context, newNodes);
     this.cleanups.push(
       this.ctx.journal.registerSource(NAME, (object) => this.explain(object)),
       ...this.cache.watch(

@@ -50,6 +50,12 @@ export function amountOf(resources: SchedulerResources, name: string): number {
   return name === "ephemeral-storage" ? resources.ephemeralStorage : (resources.scalars.get(name) ?? 0);
 }
 
+export function formatAmount(resource: string, amount: number): string {
+  if (resource === "cpu") return amount % 1000 === 0 ? String(amount / 1000) : `${amount}m`;
+  const exponent = [4, 3, 2, 1].find((power) => amount > 0 && amount % 1024 ** power === 0);
+  return exponent ? `${amount / 1024 ** exponent}${" KMGT"[exponent]}i` : String(amount);
+}
+
 /** Adds `b` to `a` in place, or subtracts it if `sign` is -1. */
 export function addResources(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1 = 1): void {
   a.cpu += sign * b.cpu;

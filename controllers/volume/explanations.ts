@@ -141,6 +141,7 @@ function explainPendingClaim(
     state: NOT_BOUND,
     because: verbatim(event.message),
     rule: "WaitForFirstConsumer",
+    isFallback: true,
     waitsFor,
     unblocks,
   };

@@ -50,6 +50,7 @@ import { Protection } from "./protection/reconcile.js";
 import { createDirectories, type VolumeDirectories } from "./provisioner/directory.js";
 import { ExternalProvisioner } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./provisioner/source.js";
+import { findNearVolumes } from "./refusals.js";
 import { runSnapshotsWhileServed } from "./snapshots/index.js";
 
 export { type ClusterEnvironment as Environment, storageClassesFor } from "./classes.js";
@@ -271,6 +272,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
 
   const events = createVolumeEvents(informers, queues, drivers, ctx.release.features);
   const stopExplaining = ctx.journal.registerSource("volume_expand", (object) => explainExpansion(informers, object));
+  ctx.journal.refusals.volumes = (claim) => findNearVolumes(claim, ctx.informers);
   const handlerCleanups = addQueueHandlers(informers, reconcilers, queues, events, createDiskAdopter(ctx, directories));
   const snapshots =
     options.served &&

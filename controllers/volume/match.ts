@@ -3,10 +3,11 @@
  * pkg/controller/volume/persistentvolume/index.go.
  */
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
+import type { Shortfall } from "../../client/component/refusals.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { quantityToNumber } from "./amount.js";
-import { claimClass, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
+import { claimClass, keyOf, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
 
 /** Whether the volume's claimRef refers to this claim. The UIDs are compared only if the claimRef has one. */
 export function isVolumeBoundToClaim(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
@@ -49,10 +50,16 @@ interface MatchOptions {
   readonly delayBinding?: boolean;
 }
 
+const isReservedForOther = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
+  !!volume.spec.claimRef && !isVolumeBoundToClaim(volume, claim);
+const isTooSmall = (volume: PersistentVolume, requestedBytes: number): boolean =>
+  quantityToNumber(volumeCapacity(volume)) < requestedBytes;
+const hasSameClass = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
+  volumeClass(volume) === claimClass(claim);
+
 /** Checks the requirements that every volume must meet, even one that is pre-bound to the claim. */
 function isCandidate(volume: PersistentVolume, claim: PersistentVolumeClaim, requestedBytes: number): boolean {
-  if (volume.spec.claimRef && !isVolumeBoundToClaim(volume, claim)) return false;
-  if (quantityToNumber(volumeCapacity(volume)) < requestedBytes) return false;
+  if (isReservedForOther(claim, volume) || isTooSmall(volume, requestedBytes)) return false;
   if (volumeModeMismatch(claim, volume) || !hasSameAttributesClass(claim, volume)) return false;
   return !volume.metadata.deletionTimestamp;
 }
@@ -67,7 +74,7 @@ function isAvailableFor(
   if (!node && delayBinding) return false;
   if (volume.status?.phase !== "Available") return false;
   if (selector && !selector.matches(volume.metadata.labels ?? {})) return false;
-  if (volumeClass(volume) !== claimClass(claim)) return false;
+  if (!hasSameClass(claim, volume)) return false;
   return !node || hasAccessModes(claim, volume);
 }
 
@@ -133,11 +140,34 @@ export function findBestMatch(
  */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
-  if (quantityToNumber(volumeCapacity(volume)) < quantityToNumber(requestedStorage(claim)))
-    return "requested PV is too small";
-  if (volumeClass(volume) !== claimClass(claim)) return "storageClassName does not match";
+  if (isTooSmall(volume, quantityToNumber(requestedStorage(claim)))) return "requested PV is too small";
+  if (!hasSameClass(claim, volume)) return "storageClassName does not match";
   if (!hasSameAttributesClass(claim, volume)) return "volumeAttributesClassName does not match";
   if (volumeModeMismatch(claim, volume)) return "incompatible volumeMode";
   if (!hasAccessModes(claim, volume)) return "incompatible accessMode";
   return undefined;
+}
+
+/** Lists all that keeps a volume from matching a claim, apart from its node affinity. Values are written as in YAML. */
+export function findMismatches(claim: PersistentVolumeClaim, volume: PersistentVolume): Shortfall[] {
+  const mismatches: Shortfall[] = [];
+  const add = (rule: string, needed?: string, found?: string) =>
+    mismatches.push({ rule, needed: needed || '""', found: found || '""' });
+  const { spec } = claim;
+  const { claimRef, accessModes, volumeMode, volumeAttributesClassName } = volume.spec;
+  const { labels = {} } = volume.metadata;
+  const isPreBound = isVolumeBoundToClaim(volume, claim);
+  const selector = isPreBound || spec.volumeName || !spec.selector ? undefined : labelSelectorAsSelector(spec.selector);
+
+  if (!isPreBound && !hasSameClass(claim, volume)) add("storageClassName", claimClass(claim), volumeClass(volume));
+  if (!hasAccessModes(claim, volume)) add("accessModes", `[${spec.accessModes}]`, `[${accessModes}]`);
+  if (isTooSmall(volume, quantityToNumber(requestedStorage(claim))))
+    add("resources.requests.storage", requestedStorage(claim), volumeCapacity(volume));
+  if (volumeModeMismatch(claim, volume)) add("volumeMode", spec.volumeMode, volumeMode);
+  if (!hasSameAttributesClass(claim, volume))
+    add("volumeAttributesClassName", spec.volumeAttributesClassName, volumeAttributesClassName);
+  if (selector && !selector.matches(labels)) add("selector", `${selector}`, JSON.stringify(labels));
+  if (isReservedForOther(claim, volume))
+    add("claimRef", keyOf(claim), `${claimRef?.namespace}/${claimRef?.name} (${volume.status?.phase})`);
+  return mismatches;
 }

@@ -1,7 +1,7 @@
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import type { Phrase } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
 import type { RawFinding } from "../finding.js";
 
 /** What the cluster's objects add to a component's reason for waiting. */
@@ -12,6 +12,8 @@ export interface Advice extends Partial<Pick<RawFinding, "code" | "failedContain
   readonly fix?: Phrase;
   /** The field to look at, relative to the pod spec. */
   readonly field?: string;
+  /** The field to look at in a claim or its template, such as `spec.accessModes`. */
+  readonly claimField?: string;
 }
 
 export interface InspectedContainer {
@@ -23,3 +25,7 @@ export interface InspectedContainer {
 }
 
 export const objectRef = (kind: string, name = "", namespace?: string): NamedObject => ({ kind, namespace, name });
+
+/** Joins alternative fixes. */
+export const anyOf = (first: Phrase, ...others: readonly (Phrase | false | undefined)[]): Phrase =>
+  others.reduce<Phrase>((all, other) => (other ? say`${all}. Or ${other}` : all), first);

@@ -1,5 +1,7 @@
 /** Finds the fixes for claims that depend on their volume, or on the workload that uses them. */
 import { isKind } from "../../api/kinds/conventions.js";
+import { defaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import {
   keyOf,
   PERSISTENT_VOLUME_CLAIMS,
@@ -8,6 +10,7 @@ import {
   PODS,
   type Pod,
   STORAGE_CLASSES,
+  type StatefulSet,
 } from "../../client/api.js";
 import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
@@ -16,9 +19,11 @@ import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { claimClass, claimKeysOf, PODS_BY_CLAIM } from "../../controllers/volume/api.js";
+import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";
 import { topWorkloadOf } from "../workloads.js";
-import { type Advice, objectRef } from "./advice.js";
+import { type Advice, anyOf, objectRef } from "./advice.js";
+import { adviseOnNearVolumes } from "./near-volumes.js";
 
 export function podsUsingClaim(informers: Informers, key: string): readonly Pod[] {
   const pods = informers.informer(PODS);
@@ -26,11 +31,11 @@ export function podsUsingClaim(informers: Informers, key: string): readonly Pod[
   return pods.byIndex(PODS_BY_CLAIM, key);
 }
 
-/** Returns the name of the pod's StatefulSet, if that creates all of these claims from its templates. */
-function findCreatingSet(informers: Informers, claims: readonly string[], pod: Pod): string | undefined {
+/** Returns the pod's StatefulSet, if that creates all of these claims from its templates. */
+function findCreatingSet(informers: Informers, claims: readonly string[], pod: Pod): StatefulSet | undefined {
   const { ref, object } = topWorkloadOf(informers, pod);
-  const created = isKind(object, "StatefulSet", ref.kind) ? claimNames(object, ordinalOf(pod)) : [];
-  return claims.every((name) => created.includes(name)) ? ref.name : undefined;
+  if (!isKind(object, "StatefulSet", ref.kind)) return undefined;
+  return claims.every((name) => claimNames(object, ordinalOf(pod)).includes(name)) ? object : undefined;
 }
 
 /** Says how to give up the volumes of these claims. `pod` is one that uses them. */
@@ -71,33 +76,64 @@ function adviseOnLostClaim(informers: Informers, claim: PersistentVolumeClaim, p
   };
 }
 
-function adviseOnMissingClass(informers: Informers, claim: PersistentVolumeClaim, pod?: Pod): Advice | undefined {
+/** Recognizes a pending claim that differs from its StatefulSet's template, which has been corrected since. */
+function adviseOnOldClaim(informers: Informers, claim: PersistentVolumeClaim, pod: Pod): Advice | undefined {
+  const { name = "", namespace = "" } = claim.metadata;
+  const set = findCreatingSet(informers, [name], pod);
+  const template = set?.spec.volumeClaimTemplates?.[claimNames(set, ordinalOf(pod)).indexOf(name)];
+  if (!template || claim.spec.volumeName || claim.spec.dataSourceRef) return undefined;
+  const defaultName = defaultClass(informers.informer(STORAGE_CLASSES).list())?.metadata.name;
+  const wanted = { ...template.spec, storageClassName: template.spec.storageClassName ?? defaultName };
+  const fields = ["storageClassName", "accessModes", "resources", "volumeMode", "selector"] as const;
+  const field = fields.find((key) => !semanticEqual(wanted[key], claim.spec[key]));
+  if (!field) return undefined;
+  const remove = command("kubectl", "delete", `pvc/${name}`, `pod/${pod.metadata.name}`, "-n", namespace);
+  return {
+    claimField: `spec.${field}`,
+    fix: say`delete the claim, which has no data yet, so that it gets the ${field} that its template has now: ${remove}`,
+  };
+}
+
+function adviseOnPendingClaim(
+  context: CheckContext,
+  claim: PersistentVolumeClaim,
+  reason: ControllerDecision,
+  pod: Pod | undefined,
+): Advice {
+  const { informers } = context;
+  const { name = "" } = claim.metadata;
+  const set = pod && findCreatingSet(informers, [name], pod)?.metadata.name;
+  // A claim's spec cannot be changed, and neither can the templates from which a StatefulSet would create it again.
+  const recreate = (change: Phrase): Phrase =>
+    set
+      ? say`delete statefulset ${set} and its pending claims, and create it again with ${change}`
+      : say`delete claim ${name}, and create it again with ${change}`;
+
   const className = claimClass(claim);
   const classes = informers.informer(STORAGE_CLASSES);
-  if (!className || classes.get("", className)) return undefined;
-  const create = say`create StorageClass ${className}`;
   const names = formatList(classes.list().map(({ metadata }) => metadata.name ?? ""));
-  if (!names) return { fix: create };
-
-  const { name = "" } = claim.metadata;
-  const set = pod && findCreatingSet(informers, [name], pod);
-  // A StatefulSet would create the same claim again, and its claim templates cannot be changed.
-  const recreate = set
-    ? say`delete statefulset ${set} and its pending claims, and create it again with one of: ${names}`
-    : say`delete claim ${name}, and create it again with one of: ${names}`;
-  return { fix: say`${create}. Or ${recreate}` };
+  const lacksClass = reason.rule === "storageClassName" && className !== "" && !classes.get("", className);
+  const fix = lacksClass ? say`create StorageClass ${className}` : reason.fix;
+  if (!fix) return {};
+  return {
+    fix: anyOf(fix, lacksClass && names !== "" && recreate(say`one of: ${names}`)),
+    ...adviseOnNearVolumes(context, claim, { ...reason, fix }, recreate),
+    ...(pod && adviseOnOldClaim(informers, claim, pod)),
+  };
 }
 
 export function adviseOnClaim(
-  informers: Informers,
+  context: CheckContext,
   claim: PersistentVolumeClaim,
-  { rule }: ControllerDecision,
+  reason: ControllerDecision,
 ): Advice | undefined {
+  const { informers } = context;
   if (claim.metadata.deletionTimestamp) return undefined;
-  const pod = podsUsingClaim(informers, keyOf(claim)).find(isPodActive);
+  const pods = podsUsingClaim(informers, keyOf(claim)).filter(isPodActive);
+  const pod = pods.find((user) => findCreatingSet(informers, [claim.metadata.name ?? ""], user)) ?? pods.at(0);
   if (claim.status?.phase === "Lost") return adviseOnLostClaim(informers, claim, pod);
-  if (rule === "storageClassName") return adviseOnMissingClass(informers, claim, pod);
+  if (claim.status?.phase !== "Bound") return adviseOnPendingClaim(context, claim, reason, pod);
   // If a pod already uses the claim, the resize follows once that pod has mounted it.
-  if (rule !== "FileSystemResizePending" || pod) return undefined;
+  if (reason.rule !== "FileSystemResizePending" || pod) return undefined;
   return { fix: say`start a pod that mounts claim ${claim.metadata.name}, for example by scaling its workload up` };
 }

@@ -12,7 +12,7 @@ import { adviseOnClaim } from "./claims.js";
 import { withNetworkFailure } from "./network.js";
 import { adviseOnFailedPod, adviseOnPod, findContainer } from "./pods.js";
 import { adviseOnScheduling } from "./scheduling.js";
-import { adviseOnMultiAttach } from "./volumes.js";
+import { adviseOnMount, adviseOnMultiAttach } from "./volumes.js";
 
 export interface RootCause extends Advice {
   /** The reason that the cause belongs to. */
@@ -48,13 +48,17 @@ function advise(context: CheckContext, reason: DecisionChain): Advice | undefine
   if (kind === "Job") return adviseOnJob(context, reason);
   if (kind === "PersistentVolumeClaim") {
     const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, name);
-    return claim && adviseOnClaim(informers, claim, reason);
+    return claim && adviseOnClaim(context, claim, reason);
   }
   const pod = kind === "Pod" ? informers.informer(PODS).get(namespace, name) : undefined;
   if (!pod || pod.metadata.deletionTimestamp) return undefined;
-  if (reason.by === "default-scheduler") return adviseOnScheduling(informers, pod, reason);
+  if (reason.by === "default-scheduler") return adviseOnScheduling(context, pod, reason);
   if (reason.by !== "kubelet") return undefined;
-  return adviseOnMultiAttach(informers, pod, reason) ?? adviseOnPod(context, pod, reason);
+  return (
+    adviseOnMultiAttach(informers, pod, reason) ??
+    adviseOnMount(informers, pod, reason) ??
+    adviseOnPod(context, pod, reason)
+  );
 }
 
 /** Returns the deepest reasons that have a fix. If none has one, returns the ends of the chain. */

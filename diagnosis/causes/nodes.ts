@@ -1,10 +1,11 @@
-import type { Node } from "../../client/api.js";
+import type { Node, Pod } from "../../client/api.js";
 import { command } from "../../client/component/commands.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
-import { isNodeReady } from "../../client/helpers/nodes.js";
-import { isStopped } from "../../kubelet/node/status.js";
-
-export const acceptsPods = (node: Node): boolean => isNodeReady(node) && !node.spec?.unschedulable;
+import type { Shortfall } from "../../client/component/refusals.js";
+import { amountOf, formatAmount, podRequests } from "../../controllers/scheduler/resources.js";
+import { buildNode, ZONES } from "../../kubelet/node/pools.js";
+import { allocatableOf, isStopped } from "../../kubelet/node/status.js";
+import type { CheckContext } from "../context.js";
 
 /** Says how to make a node accept pods again. */
 export function restoreNode(node: Node): Phrase {
@@ -12,4 +13,23 @@ export function restoreNode(node: Node): Phrase {
   if (isStopped(node)) return say`start node ${name}: ${command("mockube", "node", "start", name)}`;
   if (node.spec?.unschedulable) return say`uncordon node ${name}: ${command("kubectl", "uncordon", name)}`;
   return say`make node ${name} Ready again`;
+}
+
+/** Returns a command that adds a node, if the scheduler's filters accept the node that it would create. */
+export function addUsableNode(context: CheckContext, pod: Pod, mismatches: readonly Shortfall[]): Phrase | undefined {
+  const zones = [...ZONES, ...mismatches.flatMap(({ needed }) => /zone=([\w.-]+)/.exec(needed)?.[1] ?? [])];
+  const tryZones = (capacity?: Record<string, string>) => {
+    const nodes = zones.map((zone) => buildNode("new-node", zone, { capacity }));
+    const started = nodes.map((node) => ({ ...node, status: { allocatable: allocatableOf(node) } }));
+    return context.journal.refusals.nodes?.(pod, started) ?? [];
+  };
+  // Twice the request leaves room for what the node reserves, and for DaemonSets.
+  const capacity = (tryZones().at(0)?.mismatches ?? [])
+    .flatMap(({ rule, needed }) => (rule === "request" ? needed.split("=")[0] : []))
+    .map((resource) => [resource, formatAmount(resource, 2 * amountOf(podRequests(pod), resource))]);
+  const usable = tryZones(Object.fromEntries(capacity)).flatMap((node, i) => (node.mismatches.length ? [] : zones[i]));
+  if (usable.length === 0) return undefined;
+  const zoneFlag = ZONES.every((zone) => usable.includes(zone)) ? [] : ["--zone", usable[0]];
+  const capacityFlag = capacity.length > 0 ? ["--capacity", capacity.map((pair) => pair.join("=")).join(",")] : [];
+  return say`add a node: ${command("mockube", "node", "add", ...zoneFlag, ...capacityFlag)}`;
 }

@@ -1,80 +1,26 @@
-/** Finds the volumes that keep a pod from starting because they belong to another node. */
+/** Explains the volumes that a node cannot attach or mount, where the fix is not in the pod. */
 import { isKind } from "../../api/kinds/conventions.js";
 import {
   NODES,
-  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
   type Pod,
-  splitKey,
   VOLUME_ATTACHMENTS,
 } from "../../client/api.js";
-import { command, kubectlPatch } from "../../client/component/commands.js";
+import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { inEnglish, type Phrase, say } from "../../client/component/phrase.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import { claimKeysOf } from "../../controllers/volume/api.js";
+import { claimNameOf } from "../../controllers/volume/api.js";
 import { BY_VOLUME, volumeKeys } from "../../controllers/volume/attachdetach/api.js";
 import { allowsMultiAttach } from "../../controllers/volume/attachdetach/plan.js";
-import { volumeFitsNode } from "../../controllers/volume/match.js";
-import { formatList } from "../finding.js";
 import { topWorkloadOf } from "../workloads.js";
-import type { Advice } from "./advice.js";
-import { podsUsingClaim, startWithEmptyVolumes } from "./claims.js";
-import { acceptsPods, restoreNode } from "./nodes.js";
-
-const claimNameOf = ({ spec }: PersistentVolume): string => spec.claimRef?.name ?? "";
-
-const boundVolumesOf = (informers: Informers, pod: Pod): PersistentVolume[] =>
-  claimKeysOf(pod)
-    .map(splitKey)
-    .flatMap(({ namespace, name }) => informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, name) ?? [])
-    .flatMap(({ spec }) => informers.informer(PERSISTENT_VOLUMES).get("", spec.volumeName ?? "") ?? []);
-
-/** Formats a volume's node affinity, such as `kubernetes.io/hostname=node-1`. */
-const formatTopology = ({ spec }: PersistentVolume): string =>
-  formatList(
-    (spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
-      .flatMap(({ matchExpressions = [] }) => matchExpressions)
-      .map(({ key, operator, values = [] }) => `${key}${operator === "In" ? "=" : ` ${operator} `}${values.join("|")}`),
-  );
-
-/** Says how to replace the lost nodes of a volume. A new node can attach a zonal disk, but not a local one. */
-function replaceNodes(volume: PersistentVolume): Phrase {
-  const required = volume.spec.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions ?? [];
-  // CSI drivers have their own labels, such as topology.gke.io/zone.
-  const isZonal = required.every(({ key, operator }) => /\/(?:zone|region)$/.test(key) && operator === "In");
-  const zone = isZonal ? required.find(({ key }) => key.endsWith("/zone"))?.values?.[0] : undefined;
-  if (zone) return say`add a node: ${command("mockube", "node", "add", "--zone", zone)}`;
-  return say`bring back a node with ${formatTopology(volume)}`;
-}
-
-/** Finds the pod's volumes that are tied to a node or zone in which no node accepts pods. */
-export function adviseOnPinnedVolumes(informers: Informers, pod: Pod, nodes: readonly Node[]): Advice | undefined {
-  const fits = (volume: PersistentVolume, node: Node): boolean => volumeFitsNode(volume, node.metadata.labels ?? {});
-  const pinned = boundVolumesOf(informers, pod).filter(
-    (volume) => volume.spec.nodeAffinity && !nodes.some((node) => acceptsPods(node) && fits(volume, node)),
-  );
-  const [volume] = pinned;
-  if (!volume) return undefined;
-
-  const topology = formatTopology(volume);
-  const tie = say`claim ${claimNameOf(volume)} ties ${pod.metadata.name} to ${topology} through volume ${volume.metadata.name}`;
-  const node = nodes.find((candidate) => fits(volume, candidate));
-  const restore = node ? restoreNode(node) : replaceNodes(volume);
-  const startEmpty = startWithEmptyVolumes(informers, pinned.map(claimNameOf), pod);
-  return {
-    field: "volumes",
-    cause: node
-      ? say`${tie}, and node ${node.metadata.name} ${isNodeReady(node) ? say`is cordoned` : say`is not Ready`}`
-      : say`${tie}, and there is no such node`,
-    // A cordon is no reason to give up data.
-    fix: node && isNodeReady(node) ? restore : say`${restore}. Or ${startEmpty}`,
-  };
-}
+import { type Advice, anyOf, objectRef } from "./advice.js";
+import { podsUsingClaim } from "./claims.js";
+import { restoreNode } from "./nodes.js";
 
 /** Says how two pods on different nodes can stop competing for a volume. */
 function separatePods(informers: Informers, pod: Pod, holder: Pod): Phrase {
@@ -87,7 +33,7 @@ function separatePods(informers: Informers, pod: Pod, holder: Pod): Phrase {
 }
 
 function adviseOnAttachment(informers: Informers, pod: Pod, volume: PersistentVolume, nodeName: string): Advice {
-  const claim = claimNameOf(volume);
+  const claim = volume.spec.claimRef?.name;
   const attached = say`volume ${volume.metadata.name} of claim ${claim} is still attached to node ${nodeName} (Multi-Attach)`;
   const node = informers.informer(NODES).get("", nodeName);
   if (node && !isNodeReady(node)) {
@@ -117,4 +63,32 @@ export function adviseOnMultiAttach(informers: Informers, pod: Pod, reason: Cont
     if (other) return { field: "volumes", ...adviseOnAttachment(informers, pod, volume, other.spec.nodeName) };
   }
   return undefined;
+}
+
+/** Says how to correct a PersistentVolume, or its node, after the kubelet has reported `error`. */
+function repairVolume({ metadata: { name }, spec }: PersistentVolume, pod: Pod, error: string): Phrase | undefined {
+  const { nodeName } = pod.spec;
+  if (error.includes("MountOptionSupport"))
+    return say`remove the mountOptions of volume ${name}: ${kubectlPatch(objectRef("PersistentVolume", name), { spec: { mountOptions: null } })}`;
+  if (error.includes("NodeAffinity check"))
+    return say`create the pod again without nodeName, so that it gets a node that can reach volume ${name}`;
+  const [, secret] = /SecretRef (\S+) failed/.exec(error) ?? [];
+  if (secret) return say`create Secret ${secret}, which volume ${name} refers to`;
+
+  const path = (spec.local ?? spec.hostPath)?.path;
+  if (!path || !/NewMounter|hostPath type check|no such file/.test(error)) return undefined;
+  const recreate = say`delete volume ${name}, its claim and the pod, and create them again with a path that suits node ${nodeName}`;
+  if (!/(does not exist|is not a directory)$/.test(error)) return recreate;
+  const mkdir = ["--image=busybox", "--profile=general", "--", "mkdir", "-p", `/host${path}`];
+  const create = kubectl("debug", objectRef("Node", nodeName, pod.metadata.namespace), ...mkdir);
+  return anyOf(say`create the folder ${path} on node ${nodeName}: ${create}`, recreate);
+}
+
+export function adviseOnMount(informers: Informers, pod: Pod, reason: ControllerDecision): Advice | undefined {
+  const podVolume = pod.spec.volumes?.find(({ name }) => name === reason.volume);
+  const claimName = podVolume && claimNameOf(pod, podVolume);
+  const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(pod.metadata.namespace ?? "", claimName ?? "");
+  const volume = informers.informer(PERSISTENT_VOLUMES).get("", claim?.spec.volumeName ?? "");
+  const fix = volume && repairVolume(volume, pod, inEnglish(reason.because));
+  return fix && { field: `volumes[${reason.volume}]`, fix };
 }

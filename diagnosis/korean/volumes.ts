@@ -49,6 +49,14 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
   "the driver of its class has expanded the volume": "클래스의 드라이버가 볼륨을 확장하면",
 
   // causes
+  "no volume matches claim {0}: {1}": "클레임 {0}에 맞는 볼륨이 없습니다: {1}",
+  "volume {0} {1}": "볼륨 {0}은(는) {1}",
+  "{0}, and {1}": "{0}. 그리고 {1}",
+  "has {0} {1}, not {2}": "{0}이(가) {2}이(가) 아니라 {1}입니다",
+  "has a claimRef to {0}": "claimRef가 {0}을(를) 가리킵니다",
+  "needs {0}, which no node has ({1})": "{0}이(가) 필요한데 그런 노드가 없습니다 ({1})",
+  "a claim without storageClassName gets the default class, {0}":
+    "storageClassName이 없는 클레임은 기본 클래스 {0}을(를) 받습니다",
   "volume {0} of claim {1} is still attached to node {2} (Multi-Attach)":
     "클레임 {1}의 볼륨 {0}이(가) 아직 노드 {2}에 연결되어 있습니다 (Multi-Attach)",
   "{0}, where {1} uses it": "{0}. 그 노드에서 {1}이(가) 사용 중입니다",
@@ -59,6 +67,22 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
     "볼륨 {0}의 claimRef에 클레임 {1}이(가) 아니라 삭제된 클레임의 UID가 있습니다",
 
   // fixes
+  "delete statefulset {0} and its pending claims, and create it again with {1}":
+    "스테이트풀셋 {0}과(와) 대기 중인 클레임을 삭제하고 다시 만드세요 ({1})",
+  "delete claim {0}, and create it again with {1}": "클레임 {0}을(를) 삭제하고 다시 만드세요 ({1})",
+  "one of: {0}": "다음 중 하나: {0}",
+  "delete the claim, which has no data yet, so that it gets the {0} that its template has now: {1}":
+    "아직 데이터가 없는 이 클레임을 삭제해 현재 템플릿의 {0}을(를) 받게 하세요: {1}",
+  "delete volume {0}, and create it again with a matching {1}": "볼륨 {0}을(를) 삭제하고 {1}을(를) 맞춰 다시 만드세요",
+  "give volume {0}, with its data, to this claim: {1}": "볼륨 {0}과(와) 그 데이터를 이 클레임에 넘기세요: {1}",
+  "change volume {0}, if its storage allows that: {1}": "스토리지가 지원한다면 볼륨 {0}을(를) 바꾸세요: {1}",
+  "remove the mountOptions of volume {0}: {1}": "볼륨 {0}의 mountOptions를 제거하세요: {1}",
+  "create the pod again without nodeName, so that it gets a node that can reach volume {0}":
+    "볼륨 {0}을(를) 쓸 수 있는 노드에 배치되도록 nodeName 없이 파드를 다시 만드세요",
+  "create Secret {0}, which volume {1} refers to": "볼륨 {1}이(가) 참조하는 시크릿 {0}을(를) 만드세요",
+  "delete volume {0}, its claim and the pod, and create them again with a path that suits node {1}":
+    "볼륨 {0}과(와) 클레임, 파드를 삭제하고 노드 {1}에 맞는 경로로 다시 만드세요",
+  "create the folder {0} on node {1}: {2}": "노드 {1}에 폴더 {0}을(를) 만드세요: {2}",
   "let the scheduler choose again: {0}": "스케줄러가 노드를 다시 고르게 하세요: {0}",
   "create a PersistentVolume of class {0} with {1} or more, on a node that the pod can use":
     "파드가 사용할 수 있는 노드에 클래스가 {0}이고 용량이 {1} 이상인 퍼시스턴트볼륨을 만드세요",
@@ -95,10 +119,6 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
   "point the claimRef at this claim, which keeps the data: {0}":
     "claimRef가 이 클레임을 가리키게 하세요 (데이터는 유지됩니다): {0}",
   "create StorageClass {0}": "스토리지클래스 {0}을(를) 만드세요",
-  "delete statefulset {0} and its pending claims, and create it again with one of: {1}":
-    "스테이트풀셋 {0}과(와) 대기 중인 클레임을 삭제하고, 다음 중 하나로 다시 만드세요: {1}",
-  "delete claim {0}, and create it again with one of: {1}":
-    "클레임 {0}을(를) 삭제하고, 다음 중 하나로 다시 만드세요: {1}",
   "start a pod that mounts claim {0}, for example by scaling its workload up":
     "워크로드의 레플리카를 늘리는 등의 방법으로 클레임 {0}을(를) 마운트하는 파드를 시작하세요",
   "give each pod its own claim, run the pods on one node, or use a ReadWriteMany volume":

@@ -78,7 +78,8 @@ function workloadField({ ref, object }: CheckSubject, cause: RootCause | undefin
   if (!claimName) return podSpecField(ref, cause?.field);
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const template = templates.find(({ metadata }) => claimName.startsWith(`${metadata.name}-${ref.name}-`));
-  return template ? `spec.volumeClaimTemplates[${template.metadata.name}]` : podSpecField(ref, "volumes");
+  if (!template) return podSpecField(ref, "volumes");
+  return `spec.volumeClaimTemplates[${template.metadata.name}]${cause?.claimField ? `.${cause.claimField}` : ""}`;
 }
 
 export const checkReadiness: CheckRule = (context, subject, translate) => {
@@ -107,7 +108,7 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
 export const checkClaim: CheckRule = (context, subject, translate) => {
   const cause = findRootCauses(context, claimBlockers(context, subject)).at(0);
   if (!cause) return [];
-  const rule = subject.object.status?.phase === "Lost" ? "spec.volumeName" : cause.path[0].rule;
+  const rule = subject.object.status?.phase === "Lost" ? "spec.volumeName" : (cause.claimField ?? cause.path[0].rule);
   return [
     {
       severity: "error",

@@ -71,7 +71,7 @@ const FAILURES: Failure[] = [
     options: { nodes: 2 },
     breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
     object: SET,
-    cause: /^claim data-shop-0 ties shop-0 to kubernetes.io\/hostname=node-\d .*no such node/,
+    cause: /^shop-0 fits no node: claim data-shop-0, whose volume needs \S+hostname=node-\d, excludes node-/,
     follow: [says("loses the data"), run("kubectl delete")],
   },
   {
@@ -79,7 +79,7 @@ const FAILURES: Failure[] = [
     options: { ...GKE, nodes: 3 },
     breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
     object: SET,
-    cause: /^claim data-shop-0 ties shop-0 to \S+zone=/,
+    cause: /claim data-shop-0, whose volume needs \S+zone=\S+ excludes all nodes/,
     follow: [says("loses the data"), run("kubectl delete")],
   },
   ...(["gke", "eks", "aks"] as const).map((environment) => ({
@@ -87,7 +87,7 @@ const FAILURES: Failure[] = [
     options: { environment, nodes: 3 },
     breakWith: [apply(environment === "eks" ? setOfClass("gp2") : statefulSet(MOUNT)), removeNode, advance(90)],
     object: SET,
-    cause: /zone=.*no such node/,
+    cause: /zone=\S+ excludes all nodes/,
     follow: [run("mockube node add --zone"), advance(400)],
   })),
   {

@@ -1,0 +1,149 @@
+/**
+ * Says what each node lacks for a pod, for `mockube why`. The filters stop at a node's first failure and report no
+ * values, so their predicates are asked again here, about one taint, term or claim at a time. Pure.
+ */
+import { formatLabelSelector } from "../../api/kinds/labels.js";
+import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
+import { say } from "../../client/component/phrase.js";
+import type { Refusal, Shortfall } from "../../client/component/refusals.js";
+import { fitsNodeAffinity, nodeSelectorMatches, untoleratedTaint } from "../../client/helpers/nodes.js";
+import { withDriverZones } from "../../client/helpers/topology-labels.js";
+import { claimClass, type Node, type PersistentVolume, type Pod } from "../volume/api.js";
+import { findMismatches } from "../volume/match.js";
+import { describeFailedTerms, formatLabel } from "../volume/refusals.js";
+import { AllocationError } from "./allocator/requests.js";
+import type { CycleState, SchedulingContext } from "./filters.js";
+import { filterNode, fitResources, isPortTaken, preFilter, UNSCHEDULABLE_TAINT } from "./filters.js";
+import { NodeInfo, podInfo } from "./node-info.js";
+import { type AffinityState, affinityTerm, checkAffinity } from "./pod-affinity.js";
+import { amountOf, formatAmount } from "./resources.js";
+import { checkSpread } from "./spread.js";
+import { chooseVolumes, type PodClaims } from "./volumes.js";
+
+type Describer = (state: CycleState, node: NodeInfo, context: SchedulingContext) => Iterable<Shortfall>;
+
+/** The taints that say that a node is cordoned or not Ready. */
+const isStateTaint = ({ key = "" }) => /^node\.kubernetes\.io\/(unschedulable|not-ready|unreachable)$/.test(key);
+const formatTaint = ({ key = "", value = "", effect = "" }) => key + (value && `=${value}`) + (effect && `:${effect}`);
+
+const describeNodeRules: Describer = function* ({ info: { pod } }, node) {
+  const { tolerations = [], nodeSelector = {}, affinity } = pod.spec;
+  const taints = [...(node.taints ?? []), ...(node.isUnschedulable ? [UNSCHEDULABLE_TAINT] : [])];
+  const blocking = taints.filter((taint) => untoleratedTaint(tolerations, [taint], ["NoSchedule", "NoExecute"]));
+  if (blocking.some(isStateTaint))
+    yield { rule: "nodeState", needed: "", found: node.isUnschedulable ? say`is cordoned` : say`is not Ready` };
+  const found = `tolerations: [${tolerations
+    .filter((own) => !isStateTaint(own))
+    .slice(0, 3)
+    .map(formatTaint)}]`;
+  for (const taint of blocking) if (!isStateTaint(taint)) yield { rule: "taint", needed: formatTaint(taint), found };
+
+  for (const [key, value] of Object.entries(nodeSelector))
+    if (!fitsNodeAffinity({ containers: [], nodeSelector: { [key]: value } }, node))
+      yield { rule: "nodeSelector", needed: `${key}=${value}`, found: formatLabel(node, key) };
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  if (terms && !nodeSelectorMatches(terms, node)) yield { rule: "nodeAffinity", ...describeFailedTerms(terms, node) };
+};
+
+const describeResources: Describer = function* (state, node) {
+  for (const port of state.info.ports) {
+    const holder = [...node.pods.values()].find((other) => isPortTaken(port, other.ports));
+    if (holder) yield { rule: "hostPort", needed: `${port.port}/${port.protocol}`, found: say`used by ${holder.key}` };
+  }
+  for (const name of fitResources(state, node)?.reasons.flatMap((text) => text.split("Insufficient ").slice(1)) ?? []) {
+    const total = amountOf(node.allocatable, name);
+    const found = say`${formatAmount(name, total - amountOf(node.requested, name))} of ${formatAmount(name, total)} free`;
+    yield { rule: "request", needed: `${name}=${formatAmount(name, amountOf(state.info.requests, name))}`, found };
+  }
+};
+
+const NO_CLAIMS: PodClaims = { bound: [], named: [], delayed: [], hasReadWriteOncePodConflict: false };
+
+const describeVolumes: Describer = function* ({ claims = NO_CLAIMS, volumes }, node) {
+  const describeTerms = ({ spec }: PersistentVolume) =>
+    describeFailedTerms(spec.nodeAffinity?.required, { name: node.name, labels: withDriverZones(node.labels) });
+  for (const claim of claims.bound) {
+    const volume = volumes.volume(claim.spec.volumeName ?? "");
+    if (volume && "reasons" in chooseVolumes({ ...NO_CLAIMS, bound: [claim] }, node, volumes))
+      yield { rule: "volume", claim: claim.metadata.name, ...describeTerms(volume) };
+  }
+  for (const claim of claims.delayed) {
+    const choice = chooseVolumes({ ...NO_CLAIMS, delayed: [claim] }, node, volumes);
+    if (!("reasons" in choice)) continue;
+    const elsewhere = volumes.volumesFor(claim).find((volume) => findMismatches(claim, volume).length === 0);
+    const allowed = volumes.storageClass(claimClass(claim))?.allowedTopologies?.[0]?.matchLabelExpressions;
+    const otherwise = allowed
+      ? `allowedTopologies: ${allowed.map(({ key, values }) => `${key}=${values?.join("|")}`)}`
+      : choice.reasons[0];
+    const found = elsewhere
+      ? say`volume ${elsewhere.metadata.name} needs ${describeTerms(elsewhere).needed}`
+      : otherwise;
+    yield { rule: "claim", needed: claim.metadata.name ?? "", found };
+  }
+};
+
+const describeSpread: Describer = function* ({ info, spread = { constraints: [], domains: [] } }, node) {
+  for (const [i, constraint] of spread.constraints.entries()) {
+    const { topologyKey: key, maxSkew, minDomains } = constraint;
+    const counts = spread.domains[i];
+    const verdict = checkSpread({ constraints: [constraint], domains: [counts] }, info.pod, node);
+    if (verdict === "fits") continue;
+    const fewest = counts.size < minDomains ? 0 : Math.min(...counts.values());
+    const skew = say`${counts.get(node.labels[key]) ?? 0} in ${node.labels[key]} against ${fewest} elsewhere`;
+    const needed = `${key} (maxSkew: ${maxSkew}${minDomains > 1 ? `, minDomains: ${minDomains}` : ""})`;
+    yield { rule: "topologySpreadConstraint", needed, found: verdict === "skew" ? skew : formatLabel(node, key) };
+  }
+};
+
+const describePodAffinity: Describer = function* ({ info, affinity }, node, { cluster, namespaceLabels }) {
+  if (!affinity) return;
+  const verdictOf = (terms: Partial<AffinityState>) =>
+    checkAffinity({ ...affinity, affinity: [], antiAffinity: [], ...terms }, node);
+  const format = (term: PodAffinityTerm): string => `${formatLabelSelector(term.labelSelector)} (${term.topologyKey})`;
+  for (const [i, term] of info.requiredAffinity.entries()) {
+    const found = term.topologyKey in node.labels ? say`no matching pod there` : formatLabel(node, term.topologyKey);
+    if (verdictOf({ affinity: [affinity.affinity[i]] }) === "affinity")
+      yield { rule: "podAffinity", needed: format(term), found };
+  }
+  const own = affinity.antiAffinity.findIndex((term) => verdictOf({ antiAffinity: [term] }) === "anti-affinity");
+  if (own >= 0)
+    yield {
+      rule: "podAntiAffinity",
+      needed: format(info.requiredAntiAffinity[own]),
+      found: say`a matching pod is there`,
+    };
+  if (own >= 0 || verdictOf({}) !== "existing") return;
+  for (const { node: otherNode, info: other } of cluster.podsWithAntiAffinity.values()) {
+    const term = other.requiredAntiAffinity
+      .filter(({ topologyKey: key }) => key in node.labels && node.labels[key] === otherNode.labels[key])
+      .find((candidate) => affinityTerm(candidate, other.pod, namespaceLabels).matches(info.pod));
+    if (term) return yield { rule: "podAntiAffinity", needed: format(term), found: say`required by ${other.key}` };
+  }
+};
+
+const DESCRIBERS = [describeNodeRules, describeResources, describeVolumes, describeSpread, describePodAffinity];
+
+function findMismatchesOf(state: CycleState, node: NodeInfo, context: SchedulingContext): Shortfall[] {
+  const mismatches = DESCRIBERS.flatMap((describe) => [...describe(state, node, context)]);
+  if (mismatches.length > 0) return mismatches;
+  // The filters have the last word on whether a node fits.
+  try {
+    const verdict = filterNode(state, node, context);
+    return "choice" in verdict ? [] : [{ rule: verdict.plugin, needed: "", found: verdict.reasons.join(", ") }];
+  } catch (error) {
+    if (!(error instanceof AllocationError)) throw error;
+    return [{ rule: "DynamicResources", needed: "", found: error.message }];
+  }
+}
+
+export function findNodeRefusals(pod: Pod, context: SchedulingContext, newNodes?: readonly Node[]): Refusal[] {
+  const state = preFilter(podInfo(pod), context);
+  if ("reason" in state) return [];
+  const emptyNodes = newNodes?.map((node) => {
+    const info = new NodeInfo(node.metadata.name ?? "");
+    info.setNode(node);
+    return info;
+  });
+  const nodes = emptyNodes ?? context.cluster.nodes;
+  return nodes.map((node) => ({ name: node.name, mismatches: findMismatchesOf(state, node, context) }));
+}

@@ -1,0 +1,296 @@
+import { describe, expect, it } from "vitest";
+import { claim, deployment, manifest, pod, problems, start, statefulSet } from "../support.js";
+import {
+  advance,
+  apply,
+  canFollowAdvice,
+  type Failure,
+  followAdvice,
+  patch,
+  remove,
+  run,
+  type Step,
+  says,
+} from "./follow.js";
+
+const HOSTNAME = "kubernetes.io/hostname";
+const ZONE = "topology.kubernetes.io/zone";
+const DEPLOYMENT = "deployment/shop";
+const MOUNT = { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] };
+const HOST_PORT = { ports: [{ containerPort: 80, hostPort: 80 }] };
+const mounting = (name: string, claimName = name) => ({ name, persistentVolumeClaim: { claimName } });
+const USES_CLAIM = { volumes: [mounting("data")] };
+
+const terms = (key: string, ...values: string[]) => ({
+  nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values }] }],
+});
+const on = (node: string) => ({ nodeAffinity: { required: terms(HOSTNAME, node) } });
+const required = (kind: string, value: object) => ({
+  affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: value } },
+});
+const near = (app: string) => [{ topologyKey: HOSTNAME, labelSelector: { matchLabels: { app } } }];
+const spread = (topologyKey: string, rest: object = {}) => ({
+  topologySpreadConstraints: [
+    {
+      topologyKey,
+      maxSkew: 1,
+      whenUnsatisfiable: "DoNotSchedule",
+      labelSelector: { matchLabels: { app: "shop" } },
+      ...rest,
+    },
+  ],
+});
+const volume = (spec: object = {}, name = "disk") =>
+  manifest("v1", "PersistentVolume", name, {
+    spec: {
+      storageClassName: "manual",
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+      hostPath: { path: "/disk" },
+      ...spec,
+    },
+  });
+const manual = (spec: object = {}) => claim({ storageClassName: "manual", ...spec });
+const DELAYED = manifest("storage.k8s.io/v1", "StorageClass", "manual", {
+  provisioner: "kubernetes.io/no-provisioner",
+  volumeBindingMode: "WaitForFirstConsumer",
+});
+const USER = deployment(MOUNT, USES_CLAIM);
+function setWith(spec: object) {
+  const set = statefulSet(MOUNT);
+  return { ...set, spec: { ...Reflect.get(set, "spec"), volumeClaimTemplates: [claim(spec)] } };
+}
+const omits =
+  (words: string): Step =>
+  async (_, fix) =>
+    expect(fix).not.toContain(words);
+
+const CLAIM = { object: "pvc/data", code: "UnboundClaim" };
+const CLAIMS: Failure[] = [
+  ...(
+    [
+      [
+        { accessModes: ["ReadWriteMany"] },
+        {},
+        /: volume disk has accessModes \[ReadWriteMany\], not \[ReadWriteOnce\]$/,
+      ],
+      [{ capacity: { storage: "5Mi" } }, {}, /: volume disk has capacity 5Mi, not 1Gi$/],
+      [{ storageClassName: "manuel" }, {}, /volume disk has storageClassName manuel, not manual$/],
+      [{}, { selector: { matchLabels: { tier: "gold" } } }, /: volume disk has labels {}, not tier=gold$/],
+      [{ claimRef: { namespace: "store", name: "dta" } }, {}, /has a claimRef to store\/dta \(Available\)$/],
+      [{ storageClassName: "" }, { volumeName: "disk" }, /: volume disk has storageClassName "", not manual$/],
+    ] as const
+  ).map(([volumeSpec, claimSpec, cause]) => ({
+    ...CLAIM,
+    name: `a volume with ${JSON.stringify(volumeSpec)} for a claim with ${JSON.stringify(claimSpec)}`,
+    breakWith: [apply(volume(volumeSpec), manual(claimSpec))],
+    cause,
+    follow: [run("kubectl patch")],
+  })),
+  {
+    ...CLAIM,
+    name: "a Released volume that the claim does not name",
+    breakWith: [apply(volume(), manual()), remove("pvc/data"), apply(manual())],
+    cause: /volume disk has a claimRef to store\/data \(Released\)$/,
+    follow: [omits("create StorageClass"), says("with its data"), run("kubectl patch")],
+  },
+  {
+    ...CLAIM,
+    name: "a volumeMode, which cannot be patched",
+    breakWith: [apply(volume(), manual({ volumeMode: "Block" }))],
+    cause: /has volumeMode Filesystem, not Block$/,
+    follow: [
+      omits("kubectl patch"),
+      says("create it again with volumeMode: Filesystem"),
+      remove("pvc/data"),
+      apply(manual()),
+    ],
+  },
+  {
+    name: "a default class that hides a volume",
+    breakWith: [
+      apply(
+        volume({ storageClassName: "", accessModes: ["ReadWriteMany"] }),
+        claim({ accessModes: ["ReadWriteMany"] }),
+        USER,
+      ),
+    ],
+    object: DEPLOYMENT,
+    cause: /volume disk has storageClassName "", not standard; .* gets the default class/,
+    follow: [
+      says('with storageClassName: ""'),
+      remove("pvc/data"),
+      apply(claim({ storageClassName: "", accessModes: ["ReadWriteMany"] })),
+      advance(600),
+    ],
+  },
+  {
+    name: "a volume on a node that does not exist",
+    breakWith: [apply(DELAYED, volume(on("laptop")), manual(), USER)],
+    object: DEPLOYMENT,
+    cause: /volume disk needs kubernetes.io\/hostname=laptop, which no node has \(node-0: /,
+    follow: [says("delete volume disk, and create it again"), remove("pv/disk"), apply(volume(on("node-0")))],
+  },
+  {
+    name: "a claim of an earlier template",
+    breakWith: [apply(setWith({ storageClassName: "fast" })), remove("statefulset/shop"), apply(setWith({}))],
+    object: "statefulset/shop",
+    cause: /"fast" not found/,
+    follow: [omits("delete statefulset"), run("kubectl delete")],
+  },
+  ...[
+    { hostPath: null, local: { path: "/srv/db" }, ...on("node-0") },
+    { hostPath: { path: "/srv/db", type: "Directory" } },
+  ].map((spec) => ({
+    name: `a missing folder of ${spec.hostPath ? "a hostPath" : "a local"} volume`,
+    breakWith: [apply(volume(spec), manual(), USER)],
+    object: DEPLOYMENT,
+    cause: /cannot be mounted: .*\/srv\/db/,
+    follow: [run("kubectl debug")],
+  })),
+  {
+    name: "mount options that the volume does not support",
+    breakWith: [apply(volume({ mountOptions: ["noatime"] }), manual(), USER)],
+    object: DEPLOYMENT,
+    cause: /mount options are not supported/,
+    follow: [run("kubectl patch")],
+  },
+];
+
+const PODS: Omit<Failure, "object">[] = [
+  {
+    name: "a taint and a selector on the same node",
+    breakWith: [
+      patch("node/node-0", { spec: { taints: [{ key: "team", value: "db", effect: "NoSchedule" }] } }),
+      apply(deployment({}, { nodeSelector: { [HOSTNAME]: "node-9" } })),
+    ],
+    cause:
+      /taint team=db:NoSchedule excludes node-0 \(tolerations: \[\]\); nodeSelector \S+=node-9 excludes node-0 \(\S+=node-0\)$/,
+    follow: [
+      omits("mockube node add"),
+      omits("kubectl label"),
+      says("add a toleration for team=db:NoSchedule; then correct"),
+      apply(deployment({}, { tolerations: [{ key: "team", value: "db" }] })),
+    ],
+  },
+  {
+    name: "a zone without nodes",
+    breakWith: [apply(deployment({}, required("nodeAffinity", terms(ZONE, "far-1a"))))],
+    cause: /nodeAffinity \S+zone=far-1a excludes node-0 \(\S+zone=local-a\)$/,
+    follow: [run("mockube node add --zone far-1a")],
+  },
+  {
+    name: "a full node",
+    breakWith: [apply(deployment({ resources: { requests: { cpu: "20" } } }, {}, 2))],
+    cause: /request cpu=20 excludes node-0 \(12 of 32 free\)$/,
+    follow: [omits("--capacity"), run("mockube node add")],
+  },
+  {
+    name: "pod anti-affinity",
+    breakWith: [apply(deployment({}, required("podAntiAffinity", near("shop")), 2))],
+    cause: /podAntiAffinity app=shop \(kubernetes.io\/hostname\) excludes node-0 \(a matching pod is there\)$/,
+    follow: [run("mockube node add")],
+  },
+  {
+    name: "the anti-affinity of another pod",
+    breakWith: [apply(pod("loner", {}, required("podAntiAffinity", near("shop")))), apply(deployment())],
+    cause: /podAntiAffinity app=shop .*\(required by store\/loner\)$/,
+    follow: [run("mockube node add")],
+  },
+  {
+    name: "pod affinity, which a new node does not satisfy",
+    options: { nodes: 2 },
+    breakWith: [apply(deployment({}, required("podAffinity", near("cache"))))],
+    cause: /podAffinity app=cache \S+ excludes all nodes \(no matching pod there\)$/,
+    follow: [
+      omits("mockube node add"),
+      says("correct that podAffinity"),
+      apply(deployment({}, required("podAffinity", near("shop")))),
+    ],
+  },
+  {
+    name: "a topologyKey that no node has",
+    breakWith: [apply(deployment({}, spread("rack")))],
+    cause: /topologySpreadConstraint rack \(maxSkew: 1\) excludes node-0 \(no label rack\)$/,
+    follow: [omits("mockube node add"), apply(deployment({}, spread(ZONE)))],
+  },
+  {
+    name: "too few zones",
+    breakWith: [apply(deployment({}, spread(ZONE, { minDomains: 2 }), 2))],
+    cause: /minDomains: 2\) excludes node-0 \(1 in local-a against 0 elsewhere\)$/,
+    follow: [run("mockube node add --zone local-b")],
+  },
+  {
+    name: "a hostPort in use on the node of the volume",
+    options: { nodes: 2 },
+    breakWith: [
+      apply(volume(on("node-1")), manual(), pod("first", HOST_PORT, { nodeName: "node-1" })),
+      apply(deployment({ ...MOUNT, ...HOST_PORT }, USES_CLAIM)),
+    ],
+    cause:
+      /hostPort 80\/TCP excludes node-1 \(used by store\/first\); claim data, whose volume needs \S+=node-1, excludes node-0/,
+    follow: [omits("mockube node add"), says("change the hostPort"), apply(USER)],
+  },
+  {
+    name: "a free volume on a node that the pod avoids",
+    options: { nodes: 2 },
+    breakWith: [
+      apply(
+        DELAYED,
+        volume(on("node-1")),
+        manual(),
+        deployment(MOUNT, { ...USES_CLAIM, nodeSelector: { [HOSTNAME]: "node-0" } }),
+      ),
+    ],
+    cause: /claim data excludes node-0 \(volume disk needs \S+=node-1\); nodeSelector \S+ excludes node-1/,
+    follow: [says("provide a volume for claim data that node-0 can reach"), apply(volume(on("node-0"), "other"))],
+  },
+  {
+    name: "claims on two nodes",
+    options: { nodes: 2 },
+    breakWith: [
+      apply(volume(on("node-0")), volume(on("node-1"), "far"), manual({ volumeName: "disk" }), {
+        ...manual({ volumeName: "far" }),
+        metadata: { name: "old" },
+      }),
+      apply(deployment(MOUNT, { volumes: [mounting("data"), mounting("old")] })),
+    ],
+    cause:
+      /claim old, whose volume needs \S+=node-1, excludes node-0 .*; claim data, whose volume needs \S+=node-0, excludes node-1/,
+    follow: [omits("mockube node add"), says("replace claim old"), apply(USER)],
+  },
+];
+
+describe.skipIf(!canFollowAdvice)("following the advice for pending claims and pods", () => {
+  it.each([...CLAIMS, ...PODS.map((failure) => ({ ...failure, object: DEPLOYMENT }))])(
+    "recovers from $name",
+    followAdvice,
+  );
+});
+
+describe("the evidence for pending claims and pods", () => {
+  it("names the field of the claim and of its template", async () => {
+    const cluster = await start();
+    await cluster.apply([volume({ accessModes: ["ReadOnlyMany"] }), setWith({ storageClassName: "manual" })]);
+    await cluster.time?.advance(5000);
+    expect((await problems(cluster, "within=0")).map(({ field }) => field)).toEqual(
+      expect.arrayContaining(["spec.accessModes", "spec.volumeClaimTemplates[data].spec.accessModes"]),
+    );
+  });
+
+  it("stays short with many volumes and nodes", async () => {
+    const cluster = await start({ nodes: 40 });
+    const volumes = Array.from({ length: 40 }, (_, i) => volume({ capacity: { storage: "1Mi" } }, `disk-${i}`));
+    await cluster.apply([...volumes, manual(), pod("shop", {}, { nodeSelector: { [HOSTNAME]: "gone" } })]);
+    await cluster.time?.advance(5000);
+    expect((await cluster.why("pvc/data")).causes?.[0].message.match(/disk-/g)).toHaveLength(3);
+    expect((await cluster.why("pod/shop")).causes?.[0].message.match(/=node-/g)).toHaveLength(3);
+  });
+
+  it("ignores unrelated volumes while a claim waits for its first pod", async () => {
+    const cluster = await start();
+    await cluster.apply([volume(), claim()]);
+    await cluster.time?.advance(5000);
+    expect((await cluster.why("pvc/data")).text).not.toContain("disk");
+  });
+});
