@@ -7,10 +7,10 @@ import {
   SECRETS,
   SERVICES,
 } from "../client/api.js";
-import { say } from "../client/component/phrase.js";
+import { type Phrase, say } from "../client/component/phrase.js";
 import type { Informers, ResourceRef } from "../client/index.js";
 import type { CheckRule } from "./context.js";
-import { formatObject, type RawFinding } from "./finding.js";
+import { formatObject, NOT_RUN, type RawFinding } from "./finding.js";
 import { ignoredCodesOf, isIgnored } from "./ignored.js";
 import { checkCorefile } from "./rules/corefile.js";
 import { checkDataDirectories } from "./rules/data-directories.js";
@@ -33,17 +33,14 @@ import { type CheckSubject, helmHooksOf, ownerOf, subjectOf, WORKLOADS } from ".
 /** Completes the advice of a rule that asks for a change to the pod spec, which a pod or Job does not allow. */
 const changingPodSpec =
   (rule: CheckRule): CheckRule =>
-  (context, subject, translate) =>
-    rule(context, subject, translate).map((finding) => {
-      const { object, code, fix } = finding;
-      if (!["Pod", "Job"].includes(object.kind) || code === "NotRun" || code === "HelmTestNotRun") return finding;
-      // Helm creates a hook again for each run.
-      if (helmHooksOf(subject.object).length > 0) return finding;
-      return {
-        ...finding,
-        fix: say`${fix}. To change the spec of ${formatObject(object)}, delete it and create it again`,
-      };
-    });
+  (context, subject, translate) => {
+    const findings = rule(context, subject, translate);
+    // Helm creates a hook again for each run.
+    if (!["Pod", "Job"].includes(subject.ref.kind) || helmHooksOf(subject.object).length > 0) return findings;
+    const recreate = (fix: Phrase): Phrase =>
+      say`${fix}. To change the spec of ${formatObject(subject.ref)}, delete it and create it again`;
+    return findings.map((finding) => (finding.code === NOT_RUN ? finding : { ...finding, fix: recreate(finding.fix) }));
+  };
 
 const WORKLOAD_RULES: readonly CheckRule[] = [
   checkReadiness,

@@ -28,7 +28,7 @@ export const currentConfig =
   (kind, name) =>
     findConfig(informers, namespace, { kind, name });
 
-function readEntries(find: ConfigLookup, kind: ConfigKind, name = "", onlyKey?: string): ConfigEntry[] {
+export function readEntries(find: ConfigLookup, kind: ConfigKind, name = "", onlyKey?: string): ConfigEntry[] {
   const data = find(kind, name)?.data ?? {};
   return (onlyKey === undefined ? Object.keys(data) : [onlyKey])
     .filter((key) => Object.hasOwn(data, key))

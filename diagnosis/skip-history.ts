@@ -13,7 +13,7 @@ import { CHANGES_ONLY, type Informers } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
 import type { SecretCreators } from "../controllers/placeholder-secrets/index.js";
 import { lacksRealData } from "../controllers/placeholder-secrets/plan.js";
-import { type SkippedCommand, toRecordField } from "../kubelet/logs/skipped.js";
+import { affectsCommand, type SkippedCommand, toRecordField } from "../kubelet/logs/skipped.js";
 import { isPodFolder } from "../kubelet/programs/folders.js";
 import type { Authorizer } from "../server/auth/authorizer.js";
 import { serviceAccountUser } from "../server/auth/serviceaccounts/claims.js";
@@ -114,12 +114,10 @@ export class SkipHistory implements SecretCreators, Controller {
    * Helm deletes a hook's Role together with its Job.
    */
   record(pod: Pod, container: string, skip: SkippedCommand): void {
-    if (!isMainProcess(skip) && skip.source !== "placeholder") return;
     const topWorkload = topWorkloadOf(this.deps.informers, pod);
-    if (skip.source === "placeholder") {
-      if (isHelmTest(topWorkload.object)) this.recordHook(pod, container, skip, topWorkload);
-      return;
-    }
+    if (skip.source === "placeholder" && isHelmTest(topWorkload.object))
+      this.recordHook(pod, container, skip, topWorkload);
+    if (!affectsCommand(skip)) return;
     if (helmHooksOf(topWorkload.object).length > 0) this.recordHook(pod, container, skip, topWorkload);
     this.recordIfSecretCreator(pod, topWorkload.ref);
   }
@@ -134,7 +132,7 @@ export class SkipHistory implements SecretCreators, Controller {
     );
     // A container's first skip stands for all. Later ones only add the failures that they have hidden.
     // That a placeholder has answered says less than any other skip.
-    const first = earlier?.skip.source === "placeholder" && isMainProcess(skip) ? undefined : earlier?.skip;
+    const first = earlier?.skip.source === "placeholder" && affectsCommand(skip) ? undefined : earlier?.skip;
     if (first && !skip.failure && newScripts.length === 0) return;
     const masked = maskSecretsInSkip(this.deps.informers, pod, skip);
     const hook = {
@@ -222,7 +220,3 @@ export class SkipHistory implements SecretCreators, Controller {
     }
   }
 }
-
-/** Whether the skipped command is the container's main process, rather than a probe or lifecycle hook. */
-export const isMainProcess = ({ source }: SkippedCommand): boolean =>
-  source === "image" || source === "opaque" || source === "command";

@@ -101,26 +101,19 @@ export class WriteLoopDetector {
     private readonly pause: (ms: number) => Promise<unknown> = sleep,
   ) {}
 
-  readonly observe: UpdateObserver = (update, changedFields) => {
-    if (update.kind !== "Pod" && update.ownerReferences)
-      touch(this.owners, update.uid, update.ownerReferences, MAX_RELATIONS);
-    this.trackUpdate(update, changedFields);
-    if (update.kind === "Pod" && this.now() - this.lastTrackedAt <= MAX_PAUSE_MS) this.notePodUpdate(update);
-  };
-
   /** A pod belongs to its direct and indirect owners, and to an object that one of its labels names. */
-  private notePodUpdate({ uid: podUid, namespace, labels = {}, ownerReferences = [] }: StoredUpdate): void {
+  private notePodUpdate({ namespace, labels = {}, ownerReferences = [] }: StoredUpdate): void {
     const keys = new Set(ownerReferences.map(({ uid }) => uid));
     for (const key of keys) for (const { uid } of this.owners.get(key) ?? []) keys.add(uid);
-    for (const name of Object.values(labels)) keys.add(nameKey(namespace, name)).add(nameKey(undefined, name));
+    for (const value of Object.values(labels)) keys.add(nameKey(namespace, value)).add(nameKey(undefined, value));
     this.podUpdates++;
     for (const key of keys) touch(this.ownPodUpdates, key, this.podUpdates, MAX_RELATIONS);
-    // A pod does not follow itself.
-    const tracked = this.objects.get(podUid);
-    if (tracked) tracked.podUpdates = this.podUpdates;
   }
 
-  private readonly trackUpdate: UpdateObserver = (update, changedFields) => {
+  readonly observe: UpdateObserver = (update, changedFields) => {
+    const { kind, uid, ownerReferences } = update;
+    if (kind !== "Pod" && ownerReferences) touch(this.owners, uid, ownerReferences, MAX_RELATIONS);
+    if (kind === "Pod" && this.now() - this.lastTrackedAt <= MAX_PAUSE_MS) this.notePodUpdate(update);
     const known = this.objects.get(update.uid);
     // Built-in components matter only as the opponent of a client.
     if (!known && (isBuiltInComponent(update) || EXEMPT_KINDS.has(`${update.group}/${update.kind}`))) return;
@@ -130,9 +123,8 @@ export class WriteLoopDetector {
     const tracked = isContinued ? known : { object: update, series: new Map(), updatedAt: now, podUpdates: 0 };
     if (isContinued) {
       // A status that follows the object's own pods reports the progress of a rollout.
-      const havePodsChanged = [update.uid, nameKey(update.namespace, update.name)].some(
-        (key) => (this.ownPodUpdates.get(key) ?? 0) > tracked.podUpdates,
-      );
+      const keys = kind === "Pod" ? [] : [uid, nameKey(update.namespace, update.name)];
+      const havePodsChanged = keys.some((key) => (this.ownPodUpdates.get(key) ?? 0) > tracked.podUpdates);
       for (const field of changedFields()) {
         if (!(havePodsChanged && field.startsWith("status"))) this.countChange(tracked, update, field, now);
       }

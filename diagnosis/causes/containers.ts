@@ -69,7 +69,7 @@ export function adviseOnProbe(
   const fails = hasKilled
     ? say`${subject} was killed, because it failed its ${probe}`
     : say`${subject} fails its ${probe}`;
-  const password = findRefusedPassword(context, target, failure);
+  const password = findRefusedPassword(evidenceOf(context, target), failure);
   if (password) {
     const { cause, fix, field: variableField } = adviseOnPassword(context, target, password);
     return { field: variableField, cause: say`${fails}: ${cause}`, fix };

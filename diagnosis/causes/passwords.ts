@@ -3,27 +3,20 @@ import { kubectl, kubectlPatch } from "../../client/component/commands.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { StalePassword } from "../../containers/container.js";
 import { podRef } from "../../controllers/runtime/explanations.js";
-import type { ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
+import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../rules/data-directories.js";
 import { currentConfig, environmentOf } from "../settings.js";
 import { type InspectedContainer, objectRef } from "./advice.js";
 import { changePodSpec } from "./spec-change.js";
 
-export const stalePasswordsOf = (context: CheckContext, { pod, container }: InspectedContainer) =>
-  context.containerEvidence(pod.metadata.uid ?? "", container.name)?.stalePasswords ?? [];
-
 /** Finds the password that fails a probe. The probe has printed the server's refusal, or has discarded its output. */
 export function findRefusedPassword(
-  context: CheckContext,
-  target: InspectedContainer,
-  { probe, output }: ProbeFailure,
+  { stalePasswords }: ContainerEvidence,
+  { output }: ProbeFailure,
 ): StalePassword | undefined {
-  if (!target.container[probe]?.exec) return undefined;
   const [, refusedUser] = /(?:Access denied|authentication failed) for user ['"]([^'"]*)/.exec(output) ?? [];
-  return stalePasswordsOf(context, target).find(
-    ({ user, wasRefused }) => user === refusedUser || (wasRefused && output.trim() === ""),
-  );
+  return stalePasswords?.find(({ user, wasRefused }) => user === refusedUser || (wasRefused && !output.trim()));
 }
 
 /** `hasChanged` is set if the Secret has changed again since the container read it. */

@@ -111,7 +111,7 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
   "serviceName is immutable, so run {0}, create the StatefulSet again, and delete its pods":
     "serviceName은 변경할 수 없으므로 {0} 명령을 실행하고 스테이트풀셋을 다시 만든 뒤 파드를 삭제하세요",
   "revision {0} of Helm release {1} has failed": "Helm 릴리스 {1}의 리비전 {0}이(가) 실패했습니다",
-  "{0}. The cause is unknown, because its record cannot be read": "{0}. 기록을 읽을 수 없어 원인을 알 수 없습니다",
+  "{0}. Its record is unreadable, so the cause is unknown": "{0}. 기록을 읽을 수 없어 원인을 알 수 없습니다",
   "correct the cause, and upgrade with your values: {0}": "원인을 고친 뒤 사용하던 값으로 업그레이드하세요: {0}",
   "this Helm test passed, but a placeholder answered it on port {0}, because mockube did not run the server":
     "이 Helm 테스트는 통과했지만, mockube가 서버를 실행하지 않아 포트 {0}에서 플레이스홀더가 응답했습니다",

@@ -3,15 +3,13 @@ import { posix } from "node:path";
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../client/component/phrase.js";
-import { type ConfigReference, configReferences } from "../../client/helpers/config-references.js";
+import { configReferences } from "../../client/helpers/config-references.js";
+import type { ConfigLookup } from "../../kubelet/config.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
-import { findConfig } from "../settings.js";
+import { currentConfig, environmentOf, readEntries } from "../settings.js";
 import { podSpecField, templateOf } from "../workloads.js";
 import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
-
-/** The decoded data of a ConfigMap or Secret in the pod's namespace. */
-type ReadConfig = (kind: ConfigReference["kind"], name?: string) => Readonly<Partial<Record<string, string>>>;
 
 const normalize = (path: string): string => posix.resolve("/", path);
 const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
@@ -32,20 +30,8 @@ function runsServer({ command = [], args = [] }: Container, { executablePattern 
 }
 
 /** Returns the value of a container's environment variable, or "" if it is set to an unknown value. */
-function readVariable({ env = [], envFrom = [] }: Container, name: string, readConfig: ReadConfig): string | undefined {
-  const variable = env.findLast((candidate) => candidate.name === name);
-  const { configMapKeyRef: configMap, secretKeyRef: secret } = variable?.valueFrom ?? {};
-  if (configMap) return readConfig("ConfigMap", configMap.name)[configMap.key] ?? "";
-  if (secret) return readConfig("Secret", secret.name)[secret.key] ?? "";
-  if (variable) return variable.value ?? "";
-  return envFrom
-    .filter(({ prefix = "" }) => name.startsWith(prefix))
-    .map(({ prefix = "", configMapRef, secretRef }) => {
-      const data = secretRef ? readConfig("Secret", secretRef.name) : readConfig("ConfigMap", configMapRef?.name);
-      return data[name.slice(prefix.length)];
-    })
-    .findLast((value) => value !== undefined);
-}
+const readVariable = (container: Container, name: string, find: ConfigLookup): string | undefined =>
+  environmentOf(container, "", find).get(name)?.text ?? (container.env?.some((v) => v.name === name) ? "" : undefined);
 
 /** Finds the data directory in a command line or a configuration file. Comment lines are ignored. */
 function findDirectorySetting(image: DatabaseImage, text = ""): string | undefined {
@@ -60,12 +46,12 @@ function findDataDirectory(
   spec: PodSpec,
   container: Container,
   image: DatabaseImage,
-  readConfig: ReadConfig,
+  find: ConfigLookup,
 ): string | undefined {
   // Search all ConfigMap and Secret volumes of the pod, even those that this container does not mount, because an init
   // container often copies the configuration.
   const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
-    volume ? Object.values(readConfig(kind, name)) : [],
+    volume ? readEntries(find, kind, name).map(({ text }) => text) : [],
   );
   const commandLine = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
   const configured = [commandLine, ...files].map((text) => findDirectorySetting(image, text)).find(Boolean);
@@ -73,7 +59,7 @@ function findDataDirectory(
   // In order of precedence: the command line, files, the environment, the working directory, the default.
   const directory =
     configured ??
-    (image.dataDirEnvVar && readVariable(container, image.dataDirEnvVar, readConfig)) ??
+    (image.dataDirEnvVar && readVariable(container, image.dataDirEnvVar, find)) ??
     (image.usesWorkingDir && container.workingDir) ??
     image.dataDirectory;
   return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
@@ -109,13 +95,13 @@ function findMisplacedData(
   spec: PodSpec,
   container: Container,
   claimVolumeNames: readonly string[],
-  readConfig: ReadConfig,
+  find: ConfigLookup,
 ): Pick<RawFinding, "message" | "fix"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
   if (!image || !runsServer(container, image)) return undefined;
   const claim = findIntendedClaim(spec, container, claimVolumeNames);
   if (!claim) return undefined;
-  const directory = findDataDirectory(spec, container, image, readConfig);
+  const directory = findDataDirectory(spec, container, image, find);
   if (!directory) return undefined;
 
   const mount = findInnermostMount(container, directory);
@@ -147,15 +133,8 @@ export const checkDataDirectories: CheckRule = ({ informers }, subject) => {
   ];
   if (claimVolumeNames.length === 0) return [];
 
-  const readConfig: ReadConfig = (kind, name = "") => {
-    const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
-    if (kind === "ConfigMap") return data;
-    return Object.fromEntries(
-      Object.entries(data).map(([key, value]) => [key, Buffer.from(value ?? "", "base64").toString()]),
-    );
-  };
   return spec.containers.flatMap((container) => {
-    const problem = findMisplacedData(spec, container, claimVolumeNames, readConfig);
+    const problem = findMisplacedData(spec, container, claimVolumeNames, currentConfig(informers, ref.namespace));
     const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
     return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem } : [];
   });

@@ -29,7 +29,7 @@ function readDescription(kind: string, { data }: ConfigObject): string {
 }
 
 export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, object }) => {
-  const { name = "", status } = object.metadata.labels ?? {};
+  const { namespace = "", labels: { name = "", status } = {} } = object.metadata;
   const [key] = releaseKeys(object);
   if (!key || status !== "failed") return [];
   const informer = informers.informer(ref.kind === "Secret" ? SECRETS : CONFIG_MAPS);
@@ -37,7 +37,6 @@ export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, 
   const revisions = informer.byIndex("helm-release", key);
   if (revisions.some((other) => revisionOf(other) > revisionOf(object))) return [];
 
-  const { namespace = "" } = ref;
   const ownSecrets = informers
     .informer<ConfigObject>(SECRETS)
     .list(namespace)
@@ -54,9 +53,7 @@ export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, 
       code: "HelmReleaseFailed",
       object: ref,
       field: "metadata.labels.status",
-      message: quote
-        ? say`${failed}: ${quote}`
-        : say`${failed}. The cause is unknown, because its record cannot be read`,
+      message: quote ? say`${failed}: ${quote}` : say`${failed}. Its record is unreadable, so the cause is unknown`,
       fix: rollBack ? say`${upgrade}; or roll back: ${rollBack}` : upgrade,
     },
   ];

@@ -3,13 +3,13 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
-import { incompleteDataOf } from "../../kubelet/logs/skipped.js";
+import { affectsCommand, incompleteDataOf } from "../../kubelet/logs/skipped.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
 import { isIgnored } from "../ignored.js";
 import { findMissingScripts } from "../missing-scripts.js";
 import { maskSecretsInSkip } from "../secret-masking.js";
-import { isMainProcess, type SkippedContainer } from "../skip-history.js";
+import type { SkippedContainer } from "../skip-history.js";
 import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
 import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
@@ -19,7 +19,7 @@ function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
     return say`the server in container ${container} of pod ${pod} ignored what mockube does not simulate: ${skip.missing ?? ""}`;
   if (skip.missing?.startsWith("$"))
     return say`container ${container} of pod ${pod} uses ${skip.missing}, which is unset unless the real image defines it`;
-  const what = skip.missing ?? (isMainProcess(skip) ? say`the command` : skip.source);
+  const what = skip.missing ?? (affectsCommand(skip) ? say`the command` : skip.source);
   return say`${what} in container ${container} of pod ${pod} was not really run: it is not simulated by mockube`;
 }
 
@@ -104,7 +104,7 @@ export const checkSkipped: CheckRule = (context, subject) => {
   const all = findSkippedCommands(context, subject);
   const skipped = all.filter((entry) => !isPlaceholderAnswer(entry));
   const skippedTest =
-    isPassedHelmTest(subject) && (all.find(({ skip }) => isMainProcess(skip)) ?? all.find(isPlaceholderAnswer));
+    isPassedHelmTest(subject) && (all.find(({ skip }) => affectsCommand(skip)) ?? all.find(isPlaceholderAnswer));
   return [
     ...(skippedTest ? [toTestWarning(skippedTest)] : []),
     ...reportOverriddenFailures(skipped),

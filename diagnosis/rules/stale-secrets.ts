@@ -8,7 +8,7 @@ import { type Phrase, say } from "../../client/component/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { evidenceOf } from "../causes/containers.js";
-import { adviseOnPassword, findRefusedPassword, stalePasswordsOf } from "../causes/passwords.js";
+import { adviseOnPassword, findRefusedPassword } from "../causes/passwords.js";
 import { findContainer } from "../causes/pods.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
@@ -64,9 +64,9 @@ function findStalePasswords(context: CheckContext, { ref }: CheckSubject, pod: P
     const target = findContainer(pod, name);
     if (!target) return [];
     // The cause of an unready container, and a Secret that has changed since, have findings of their own.
-    const failures = target.status.ready ? [] : evidenceOf(context, target).probeFailures;
-    const explained = failures.map((failure) => findRefusedPassword(context, target, failure));
-    return stalePasswordsOf(context, target).flatMap((password): RawFinding[] => {
+    const evidence = evidenceOf(context, target);
+    const explained = target.status.ready ? [] : evidence.probeFailures.map((f) => findRefusedPassword(evidence, f));
+    return (evidence.stalePasswords ?? []).flatMap((password): RawFinding[] => {
       const { cause: message, fix, field, hasChanged } = adviseOnPassword(context, target, password);
       if (hasChanged || explained.includes(password)) return [];
       return [{ severity: "warning", code: "StaleSecret", object: ref, field: podSpecField(ref, field), message, fix }];

@@ -40,7 +40,7 @@ describe("a Helm release", () => {
   ])("has an unknown cause if its record is %s", async (_title, record) => {
     const cluster = await start();
     await cluster.apply(revision(1, "failed", record()));
-    expect(await problems(cluster)).toMatchObject([{ message: expect.stringContaining("The cause is unknown") }]);
+    expect(await problems(cluster)).toMatchObject([{ message: expect.stringContaining("the cause is unknown") }]);
   });
 
   it("warns about a test that only a placeholder answered, also after the test was deleted", async () => {

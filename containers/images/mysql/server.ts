@@ -34,10 +34,11 @@ export const readImageEnv = (process: Process, dialect: SqlDialect, name: string
 
 function listPasswordSources(process: Process, dialect: SqlDialect): PasswordSource[] {
   const setting = (name: string) => readImageEnv(process, dialect, name);
-  const isRootOverridden = ["RANDOM_ROOT_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting);
+  const root = ["RANDOM_ROOT_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting) ? "" : "root";
+  const user = setting("USER")?.replace(/^root$/, "") ?? "";
   return [
-    { user: isRootOverridden ? undefined : "root", variables: variablesFor(dialect, "ROOT_PASSWORD") },
-    { user: setting("USER") === "root" ? undefined : setting("USER"), variables: variablesFor(dialect, "PASSWORD") },
+    [root, variablesFor(dialect, "ROOT_PASSWORD")],
+    [user, variablesFor(dialect, "PASSWORD")],
   ];
 }
 

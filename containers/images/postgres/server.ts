@@ -239,7 +239,7 @@ export async function runServer(
     await reportInitScripts(process, seed);
     watchPasswords(server, seed, () => {
       const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
-      return trustsRemoteClients(process, folder) ? [] : [{ user, variables: ["POSTGRES_PASSWORD"] }];
+      return trustsRemoteClients(process, folder) ? [] : [[user, ["POSTGRES_PASSWORD"]]];
     });
     const addresses = listSocketAddresses(process, hosts).map(
       (ip) => `IPv${ip.includes(":") ? 6 : 4} address "${ip}", port ${port}`,
