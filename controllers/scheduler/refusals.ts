@@ -32,10 +32,8 @@ const describeNodeRules: Describer = function* ({ info: { pod } }, node) {
   const blocking = taints.filter((taint) => untoleratedTaint(tolerations, [taint], ["NoSchedule", "NoExecute"]));
   if (blocking.some(isStateTaint))
     yield { rule: "nodeState", needed: "", found: node.isUnschedulable ? say`is cordoned` : say`is not Ready` };
-  const found = `tolerations: [${tolerations
-    .filter((own) => !isStateTaint(own))
-    .slice(0, 3)
-    .map(formatTaint)}]`;
+  const own = tolerations.filter((toleration) => !isStateTaint(toleration));
+  const found = `tolerations: [${own.slice(0, 3).map(formatTaint)}]`;
   for (const taint of blocking) if (!isStateTaint(taint)) yield { rule: "taint", needed: formatTaint(taint), found };
 
   for (const [key, value] of Object.entries(nodeSelector))
@@ -72,13 +70,9 @@ const describeVolumes: Describer = function* ({ claims = NO_CLAIMS, volumes }, n
     if (!("reasons" in choice)) continue;
     const elsewhere = volumes.volumesFor(claim).find((volume) => findMismatches(claim, volume).length === 0);
     const allowed = volumes.storageClass(claimClass(claim))?.allowedTopologies?.[0]?.matchLabelExpressions;
-    const otherwise = allowed
-      ? `allowedTopologies: ${allowed.map(({ key, values }) => `${key}=${values?.join("|")}`)}`
-      : choice.reasons[0];
-    const found = elsewhere
-      ? say`volume ${elsewhere.metadata.name} needs ${describeTerms(elsewhere).needed}`
-      : otherwise;
-    yield { rule: "claim", needed: claim.metadata.name ?? "", found };
+    const ofClass = allowed && `allowedTopologies: ${allowed.map(({ key, values }) => `${key}=${values?.join("|")}`)}`;
+    const ofVolume = elsewhere && say`volume ${elsewhere.metadata.name} needs ${describeTerms(elsewhere).needed}`;
+    yield { rule: "claim", needed: claim.metadata.name ?? "", found: ofVolume ?? ofClass ?? choice.reasons[0] };
   }
 };
 

@@ -113,7 +113,11 @@ function adviseOnPendingClaim(
   const classes = informers.informer(STORAGE_CLASSES);
   const names = formatList(classes.list().map(({ metadata }) => metadata.name ?? ""));
   const lacksClass = reason.rule === "storageClassName" && className !== "" && !classes.get("", className);
-  const fix = lacksClass ? say`create StorageClass ${className}` : reason.fix;
+  // A class name without an object also serves to pair claims with volumes that are made by hand.
+  const create = say`create StorageClass ${className}, or a PersistentVolume with that storageClassName`;
+  // A provisioner's error has no rule.
+  const retry = set && !reason.rule && reason.fix && say`${reason.fix}; for the claim, ${recreate(say`that change`)}`;
+  const fix = lacksClass ? create : retry || reason.fix;
   if (!fix) return {};
   return {
     fix: anyOf(fix, lacksClass && names !== "" && recreate(say`one of: ${names}`)),

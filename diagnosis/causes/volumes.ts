@@ -77,7 +77,7 @@ function repairVolume({ metadata: { name }, spec }: PersistentVolume, pod: Pod, 
 
   const path = (spec.local ?? spec.hostPath)?.path;
   if (!path || !/NewMounter|hostPath type check|no such file/.test(error)) return undefined;
-  const recreate = say`delete volume ${name}, its claim and the pod, and create them again with a path that suits node ${nodeName}`;
+  const recreate = say`delete volume ${name}, its claim and the pod, and create them again with a path and type that suit node ${nodeName}`;
   if (!/(does not exist|is not a directory)$/.test(error)) return recreate;
   const mkdir = ["--image=busybox", "--profile=general", "--", "mkdir", "-p", `/host${path}`];
   const create = kubectl("debug", objectRef("Node", nodeName, pod.metadata.namespace), ...mkdir);

@@ -80,8 +80,8 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
   "create the pod again without nodeName, so that it gets a node that can reach volume {0}":
     "볼륨 {0}을(를) 쓸 수 있는 노드에 배치되도록 nodeName 없이 파드를 다시 만드세요",
   "create Secret {0}, which volume {1} refers to": "볼륨 {1}이(가) 참조하는 시크릿 {0}을(를) 만드세요",
-  "delete volume {0}, its claim and the pod, and create them again with a path that suits node {1}":
-    "볼륨 {0}과(와) 클레임, 파드를 삭제하고 노드 {1}에 맞는 경로로 다시 만드세요",
+  "delete volume {0}, its claim and the pod, and create them again with a path and type that suit node {1}":
+    "볼륨 {0}과(와) 클레임, 파드를 삭제하고 노드 {1}에 맞는 경로와 타입으로 다시 만드세요",
   "create the folder {0} on node {1}: {2}": "노드 {1}에 폴더 {0}을(를) 만드세요: {2}",
   "let the scheduler choose again: {0}": "스케줄러가 노드를 다시 고르게 하세요: {0}",
   "create a PersistentVolume of class {0} with {1} or more, on a node that the pod can use":
@@ -118,7 +118,10 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
     "같은 스토리지를 가리키는 퍼시스턴트볼륨 {0}을(를) 다시 만드세요",
   "point the claimRef at this claim, which keeps the data: {0}":
     "claimRef가 이 클레임을 가리키게 하세요 (데이터는 유지됩니다): {0}",
-  "create StorageClass {0}": "스토리지클래스 {0}을(를) 만드세요",
+  "create StorageClass {0}, or a PersistentVolume with that storageClassName":
+    "스토리지클래스 {0} 또는 그 storageClassName의 퍼시스턴트볼륨을 만드세요",
+  "{0}; for the claim, {1}": "{0}. 클레임을 고치려면 {1}",
+  "that change": "그 변경 포함",
   "start a pod that mounts claim {0}, for example by scaling its workload up":
     "워크로드의 레플리카를 늘리는 등의 방법으로 클레임 {0}을(를) 마운트하는 파드를 시작하세요",
   "give each pod its own claim, run the pods on one node, or use a ReadWriteMany volume":

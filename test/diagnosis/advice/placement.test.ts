@@ -132,6 +132,25 @@ const CLAIMS: Failure[] = [
     follow: [says("delete volume disk, and create it again"), remove("pv/disk"), apply(volume(on("node-0")))],
   },
   {
+    ...CLAIM,
+    name: "a class name that has neither an object nor a volume",
+    breakWith: [apply(manual())],
+    cause: /"manual" not found/,
+    follow: [says("a PersistentVolume with that storageClassName"), apply(volume())],
+  },
+  {
+    name: "a template that the provisioner refuses",
+    breakWith: [apply(setWith({ accessModes: ["ReadOnlyMany"] }))],
+    object: "statefulset/shop",
+    cause: /NodePath only supports/,
+    follow: [
+      says("delete statefulset shop and its pending claims"),
+      remove("statefulset/shop"),
+      remove("pvc/data-shop-0"),
+      apply(setWith({})),
+    ],
+  },
+  {
     name: "a claim of an earlier template",
     breakWith: [apply(setWith({ storageClassName: "fast" })), remove("statefulset/shop"), apply(setWith({}))],
     object: "statefulset/shop",
