@@ -63,9 +63,11 @@ function findStalePasswords(context: CheckContext, { ref }: CheckSubject, pod: P
   return pod.spec.containers.flatMap(({ name }) => {
     const target = findContainer(pod, name);
     if (!target) return [];
-    // The cause of an unready container, and a Secret that has changed since, have findings of their own.
+    // The cause of an unready or killed container, and a Secret that has changed since, have findings of their own.
     const evidence = evidenceOf(context, target);
-    const explained = target.status.ready ? [] : evidence.probeFailures.map((f) => findRefusedPassword(evidence, f));
+    const failures = target.status.ready ? [] : [...evidence.probeFailures];
+    if (evidence.endCause?.by === "probe") failures.push(evidence.endCause.failure);
+    const explained = failures.map((failure) => findRefusedPassword(evidence, failure));
     return (evidence.stalePasswords ?? []).flatMap((password): RawFinding[] => {
       const { cause: message, fix, field, hasChanged } = adviseOnPassword(context, target, password);
       if (hasChanged || explained.includes(password)) return [];

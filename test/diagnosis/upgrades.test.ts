@@ -124,6 +124,21 @@ describe("a database whose pod was replaced", () => {
     }),
   );
 
+  it("blames the password for a kill by a liveness probe, without repeating it in a warning", async () => {
+    const cluster = await start();
+    const livenessProbe = { exec: { command: ["sh", "-c", "mysqladmin status -p$MYSQL_ROOT_PASSWORD"] } };
+    await cluster.apply([
+      secret("first-one"),
+      HEADLESS,
+      database("mysql:8.4", "MYSQL_ROOT_PASSWORD", { livenessProbe }),
+    ]);
+    await replacePod(cluster, secret("second-one"));
+    await cluster.time?.advance(60_000);
+    const found = await problems(cluster, "within=0");
+    expect(found[0].message).toMatch(/livenessProbe .* keeps the password from its first start/);
+    expect(found.map(({ code }) => code)).not.toContain("StaleSecret");
+  });
+
   it("does not blame the password for a probe that fails for another reason", async () => {
     const cluster = await start();
     await cluster.apply([secret("first-one"), HEADLESS, probedWith("test -f /ready")]);
