@@ -41,8 +41,10 @@ export interface FailedContainer {
   readonly container: string;
   /** Whether the run that failed is the one before the current one. */
   readonly isPrevious?: boolean;
-  /** Whether nothing but the log can explain the failure. Its end is then quoted even if no line looks like an error. */
+  /** Whether nothing but the log can explain the failure. */
   readonly isOnlyEvidence?: boolean;
+  /** Set if the program itself has not failed. Only the last error that it logged is quoted then. */
+  readonly isOfServer?: boolean;
   /** The lines to quote, if the pod is gone. */
   readonly log?: readonly string[];
 }

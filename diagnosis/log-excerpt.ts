@@ -14,15 +14,18 @@ const MAX_LINE_LENGTH = 300;
 const ERROR_LINE =
   /\b(?:error|fatal|panic|emerg|crit|exception)\b|\b(?:cannot|can't|could not|unable to|failed|denied|refused|not found|no such|timed out|bad address|not permitted|not supported|read-only)\b/i;
 
+/** The severities of servers' logs. A healthy server's log has lines that only `ERROR_LINE` matches. */
+const SERVER_ERROR_LINE = /\[(?:\w+:)?(?:error|crit|emerg)\]|\b(?:ERROR|FATAL|PANIC)\b|"s":"[EF]"/;
+
 /**
- * Returns the last run of lines that report an error, and the lines that continue it. Without one, returns the last
- * lines if `orEnd` is set. A line that is repeated is quoted once.
+ * Returns the last run of lines that report an error, and the lines that continue it, or else the last lines. A line
+ * that is repeated is quoted once.
  */
-export function selectLines(text: string, orEnd: boolean): string[] {
+export function selectLines(text: string): string[] {
   const all = text.split("\n").map((line) => line.trimEnd());
   const lines = all.filter((line, i) => line !== "" && all.lastIndexOf(line) === i);
   const last = lines.findLastIndex((line) => ERROR_LINE.test(line));
-  if (last < 0) return orEnd ? lines.slice(-QUOTED_LINES) : [];
+  if (last < 0) return lines.slice(-QUOTED_LINES);
   let first = last;
   while (first > 0 && last - first < QUOTED_LINES - 1 && ERROR_LINE.test(lines[first - 1])) first--;
   return lines.slice(first, first + QUOTED_LINES);
@@ -33,19 +36,24 @@ const shorten = (text: string): string => (text.length > MAX_LINE_LENGTH ? `${te
 /** Reduces the output of a probe or hook to one line. */
 export const quoteOutput = ({ informers }: CheckContext, pod: Pod, output: string): string =>
   shorten(
-    selectLines(maskSecrets(informers, pod, output), true)
+    selectLines(maskSecrets(informers, pod, output))
       .join(" ")
       .replace(/\s+/g, " ")
       .trim(),
   );
 
 export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContainer): string[] {
-  const { container, isPrevious = false, isOnlyEvidence = false } = failed;
+  const { container, isPrevious = false } = failed;
   const { restartCount = 0 } = containerStatusesOf(pod).find(({ name }) => name === container) ?? {};
   const attempt = { uid: pod.metadata.uid ?? "", container, restartCount: restartCount - Number(isPrevious) };
   const atStart = context.networkFailures(attempt.uid, attempt.container).at(-1)?.config;
   const text = maskSecrets(context.informers, pod, context.logTail(attempt, SEARCHED_LINES), atStart);
-  return selectLines(text, isOnlyEvidence).map(shorten);
+  if (!failed.isOfServer) return selectLines(text).map(shorten);
+  return text
+    .split("\n")
+    .filter((line) => SERVER_ERROR_LINE.test(line))
+    .slice(-1)
+    .map(shorten);
 }
 
 /** Returns the lines to quote for a container of a pod in the namespace. */

@@ -77,7 +77,7 @@ export function adviseOnProbe(
   const output = quoteOutput(context, pod, failure.output);
   return {
     field: `${field}.${failure.probe}`,
-    failedContainer: logOf(target),
+    failedContainer: logOf(target, { isOfServer: true }),
     cause: output ? say`${fails}: ${output}` : say`${fails}, which prints nothing`,
     ...changePodSpec(context.informers, pod, changeForProbe(target, failure)),
   };
@@ -92,7 +92,7 @@ export function adviseOnKill(
   const { pod, container, status, field } = target;
   const { endCause } = evidenceOf(context, target);
   if (!endCause || endCause.containerID !== containerID) return undefined;
-  const failedContainer = logOf(target, { isPrevious: containerID !== status.containerID });
+  const failedContainer = logOf(target, { isOfServer: true, isPrevious: containerID !== status.containerID });
   if (endCause.by === "probe") return { ...adviseOnProbe(context, target, endCause.failure, true), failedContainer };
   if (endCause.by !== "postStart") return undefined;
   return {

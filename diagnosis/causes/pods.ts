@@ -21,6 +21,7 @@ import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
 import { type Advice, type InspectedContainer, objectRef } from "./advice.js";
 import { adviseOnExit, adviseOnKill, adviseOnProbe, evidenceOf, logOf } from "./containers.js";
+import { findMismatch } from "./near-misses.js";
 import { withNetworkFailure } from "./network.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 
@@ -154,6 +155,14 @@ function adviseOnRunningContainer(context: CheckContext, target: InspectedContai
   return { field, failedContainer, fix, ...adviseOnStuckRevision(context.informers, pod) };
 }
 
+/** Adds the container's failed connections and, unless another workload is to blame, a mismatch in its spec. */
+function withClues(context: CheckContext, target: InspectedContainer, symptom: Advice): Advice {
+  const advice = withNetworkFailure(context, target, symptom);
+  const mismatch = advice.fix && !advice.causedBy && findMismatch(context, target);
+  const { cause = say`container ${target.container.name} of ${target.pod.metadata.name} is still running` } = advice;
+  return mismatch ? { ...advice, cause: say`${cause}; note that ${mismatch}` } : advice;
+}
+
 function adviseOnContainer(
   context: CheckContext,
   target: InspectedContainer,
@@ -174,14 +183,14 @@ function adviseOnContainer(
       field: `${field}.lifecycle.postStart`,
       ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
     };
-  if (running) return withNetworkFailure(context, target, adviseOnRunningContainer(context, target));
+  if (running) return withClues(context, target, adviseOnRunningContainer(context, target));
 
   const exit = terminated ?? status.lastState?.terminated;
   if (!exit) return adviseOnKill(context, target, status.containerID) ?? {};
   if (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")
     return adviseOnKill(context, target, exit.containerID) ?? {};
   if (exit.reason === "StartError" && exit.message) return adviseOnStartError(informers, target, exit.message);
-  return withNetworkFailure(context, target, adviseOnExit(context, target, exit));
+  return withClues(context, target, adviseOnExit(context, target, exit));
 }
 
 /** Explains the first container whose latest exit was a failure, if there is one. */

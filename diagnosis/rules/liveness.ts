@@ -15,7 +15,8 @@ function checkPod(context: CheckContext, { ref }: CheckSubject, pod: Pod): RawFi
     const lastKill = endCause?.by === "probe" && endCause.failure.probe === "livenessProbe" ? endCause : undefined;
     const isKilled = lastKill !== undefined && lastKill.containerID === containerID;
     const failure = isKilled ? lastKill.failure : probeFailures.find(({ probe }) => probe === "livenessProbe");
-    if (!failure) return [];
+    // The finding of an unready container already names the kill.
+    if (!failure || (isKilled && !ready)) return [];
     const { cause, fix, field, failedContainer } = adviseOnProbe(context, target, failure, isKilled);
     return [
       {
@@ -27,7 +28,6 @@ function checkPod(context: CheckContext, { ref }: CheckSubject, pod: Pod): RawFi
         message: cause,
         fix,
         failedContainer,
-        repeatsReasons: isKilled && !ready,
       },
     ];
   });

@@ -120,6 +120,46 @@ describe("the kubelet's evidence", () => {
   });
 });
 
+describe("a mismatch in a failing container's spec", () => {
+  const settings = manifest("v1", "ConfigMap", "settings", { data: { "app.conf": "a=1" } });
+  const volumes = [{ name: "conf", configMap: { name: "settings" } }];
+  const reads = (mount: object) => ({
+    ...script("cat /etc/shop/app.conf"),
+    volumeMounts: [{ name: "conf", ...mount }],
+  });
+
+  it.each([
+    [
+      "a variable",
+      { ...script('test -n "$DB_HOST"'), env: [{ name: "DB_HOTS", value: "db" }] },
+      "the variable DB_HOST, but its spec defines DB_HOTS",
+    ],
+    [
+      "a mount path",
+      reads({ mountPath: "/etc/shop/app.cnf", subPath: "app.conf" }),
+      "its volume is mounted at /etc/shop/app.cnf",
+    ],
+    [
+      "a subPath",
+      reads({ mountPath: "/etc/shop/app.conf", subPath: "shop.conf" }),
+      "subPath shop.conf is an empty directory",
+    ],
+    [
+      "a flag",
+      { image: "redis:7", args: ["--prot", "6380"], readinessProbe: { tcpSocket: { port: 6380 } } },
+      "server ignored prot",
+    ],
+  ])("names %s", async (_, container, expected) => {
+    const cluster = await brokenCluster([settings, pod("app", container, { volumes })]);
+    expect((await errorOf(cluster, "pod/app")).message).toContain(expected);
+  });
+
+  it("is not reported for similar variables that are both in use", async () => {
+    const container = { ...script('echo "$NODE1 $NODE2"; exit 1'), env: [{ name: "NODE1", value: "a" }] };
+    expect((await errorOf(await brokenCluster([pod("app", container)]), "pod/app")).message).not.toContain("note that");
+  });
+});
+
 describe("the log in a finding", () => {
   it("is that of a Job's latest attempt", async () => {
     const attempts = { ...jobSpec(script("echo error in $HOSTNAME; exit 1")), backoffLimit: 3 };
@@ -138,6 +178,13 @@ describe("the log in a finding", () => {
     const cluster = await brokenCluster([manifest("batch/v1", "Job", "migrate", { spec: migrate })], 600);
     expect(await cluster.list("pods")).toEqual([]);
     expect(await errorOf(cluster, "job/migrate")).toMatchObject({ code: "Failed", log: ["ERROR: no table"] });
+  });
+
+  it("has only a server's errors if its probe fails", async () => {
+    const probed = (image: string) =>
+      pod(image, { image, readinessProbe: { httpGet: { path: "/missing", port: 80 } } });
+    const { findings } = await (await brokenCluster([probed("httpd"), probed("nginx")])).check({ timeoutMs: 0 });
+    expect(findings.map(({ log }) => log)).toEqual([undefined, [expect.stringContaining("[error]")]]);
   });
 
   it("is left out of GET why, which needs only the permission to read", async () => {
@@ -163,7 +210,7 @@ describe("the log in a finding", () => {
     ],
     ["a repeated line once", "no such host\nwaiting\nno such host\nwaiting\n", ["no such host", "waiting"]],
     ["the end without an error", "1\n2\n3\n4\n5\n6\n", ["2", "3", "4", "5", "6"]],
-  ])("has %s", (_, text, lines) => expect(selectLines(text, true)).toEqual(lines));
+  ])("has %s", (_, text, lines) => expect(selectLines(text)).toEqual(lines));
 });
 
 describe("the text report", () => {

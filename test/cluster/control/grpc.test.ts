@@ -40,7 +40,8 @@ describe("the control API over gRPC", () => {
     const routes = sources.flatMap((file) =>
       [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/-]+)"(?=[(:])/g)].map(([, route]) => route),
     );
-    expect(routes.sort()).toEqual(
+    // `POST why` is `GET why` with logs, which a client of the RPC gets from `Check`
+    expect(routes.filter((route) => route !== "POST why").sort()).toEqual(
       Object.values(CONTROL_METHODS)
         .map(({ route }) => route)
         .sort(),

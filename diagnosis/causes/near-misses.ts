@@ -1,0 +1,67 @@
+/** Compares the names that a failing container uses with those that its spec provides. */
+import { correctTypo } from "../../api/kinds/nearest.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import type { CheckContext } from "../context.js";
+import { formatList } from "../finding.js";
+import { maskSecrets } from "../secret-masking.js";
+import { currentConfig, environmentOf, findConfig, settingsOf } from "../settings.js";
+import type { InspectedContainer } from "./advice.js";
+
+const VARIABLE = /\$[({]?([A-Za-z_]\w+)/g;
+const PATH = /(?:\/[\w.-]+){2,}/g;
+/** Limit the cost for each container. */
+const MAX_TEXT_LENGTH = 16_384;
+const MAX_NAMES = 100;
+
+/** Finds a name that is used but not provided, and a similar one that is provided but not used. */
+function findNearMiss(text: string, pattern: RegExp, provided: readonly string[]): [string, string] | undefined {
+  const used = new Set([...text.matchAll(pattern)].map((match) => match[1] ?? match[0]));
+  const unused = provided.filter((name) => !text.includes(name)).slice(0, MAX_NAMES);
+  for (const name of [...used].filter((candidate) => !provided.includes(candidate)).slice(0, MAX_NAMES)) {
+    const similar = correctTypo(name, unused);
+    if (similar) return [name, similar];
+  }
+  return undefined;
+}
+
+/** The kubelet mounts an empty directory for a subPath that a ConfigMap or Secret lacks. */
+function findMissingSubPath({ informers }: CheckContext, { pod, container }: InspectedContainer): Phrase | undefined {
+  for (const { name, subPath } of container.volumeMounts ?? []) {
+    const { configMap, secret } = pod.spec.volumes?.find((volume) => volume.name === name) ?? {};
+    const source = {
+      kind: secret ? "Secret" : "ConfigMap",
+      name: secret?.secretName ?? configMap?.name ?? "",
+    } as const;
+    const config = subPath ? findConfig(informers, pod.metadata.namespace, source) : undefined;
+    const items = (configMap ?? secret)?.items?.map(({ path }) => path);
+    const files = items ?? Object.keys({ ...config?.data, ...config?.binaryData });
+    if (config && !files.some((file) => `${file}/`.startsWith(`${subPath}/`)))
+      return say`its subPath ${subPath} is an empty directory, because volume ${name} has only ${formatList(files)}`;
+  }
+  return undefined;
+}
+
+/** Returns a fact that may explain why the container fails. */
+export function findMismatch(context: CheckContext, target: InspectedContainer): Phrase | undefined {
+  const { informers } = context;
+  const { pod, container } = target;
+  const { namespace = "", uid = "" } = pod.metadata;
+  // A name that is found gets printed, so Secrets are left out.
+  const settings = settingsOf(informers, namespace, pod.spec, container).filter(
+    ({ source }) => source?.kind !== "Secret",
+  );
+  const words = [container.command, container.args, settings.map(({ text }) => text.slice(0, MAX_TEXT_LENGTH))];
+  const text = words.flat().join("\n").slice(0, MAX_TEXT_LENGTH);
+
+  const variable = findNearMiss(text, VARIABLE, [
+    ...environmentOf(container, namespace, currentConfig(informers, namespace)).keys(),
+  ]);
+  if (variable) return say`it refers to the variable ${variable[0]}, but its spec defines ${variable[1]}`;
+  const path = findNearMiss(text, PATH, container.volumeMounts?.map(({ mountPath }) => mountPath) ?? []);
+  if (path) return say`it refers to ${path[0]}, but its volume is mounted at ${path[1]}`;
+  const ignored = context.skippedCommands(uid, container.name).find(({ source }) => source === "settings")?.missing;
+  return (
+    findMissingSubPath(context, target) ??
+    (ignored ? say`its simulated server ignored ${maskSecrets(informers, pod, ignored)}` : undefined)
+  );
+}

@@ -1,0 +1,76 @@
+/**
+ * Changes one value of a working app at a time. If that breaks the app, the report must be short, and should lead to the
+ * value. MOCKUBE_SEED=7 chooses other values, and MOCKUBE_LONG=1 tries all of them.
+ */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { parseAllDocuments, visit } from "yaml";
+import type { Cluster } from "../../../cluster/index.js";
+import { seededRandom } from "../../../cluster/random.js";
+import { longRunCount } from "../../support/long.js";
+import { start } from "../support.js";
+
+const SAMPLE_SIZE = longRunCount(1000) || 30;
+const MAX_REPORT_LINES = 25;
+const FIXED_KEYS = ["apiVersion", "kind", "image"];
+
+interface Mistake {
+  readonly right: string;
+  readonly wrong: string;
+  readonly manifests: string;
+}
+
+/** Lists the app with each name misspelt, and with each port moved. */
+function listMistakes(app: string): Mistake[] {
+  const mistakes: Mistake[] = [];
+  for (const document of parseAllDocuments(app)) {
+    visit(document, {
+      Scalar(position, { value, range }, path) {
+        const key = String((path.at(-1) as { key?: unknown }).key);
+        if (position === "key" || FIXED_KEYS.includes(key) || !range) return;
+        const isPort = typeof value === "number" && value >= 80;
+        if (!isPort && !/^[\w/.-]*[a-z]$/i.test(String(value))) return;
+        const wrong = isPort ? String(value + 2) : `${value}q`;
+        mistakes.push({ right: String(value), wrong, manifests: app.slice(0, range[0]) + wrong + app.slice(range[1]) });
+      },
+    });
+  }
+  return mistakes;
+}
+
+/** Returns undefined if the API server rejects the manifests. */
+async function checkInFork(base: Cluster, manifests: string) {
+  const cluster = await base.fork();
+  try {
+    if (!(await cluster.apply(manifests).catch(() => undefined))) return undefined;
+    return await cluster.check({ timeoutMs: 150_000 });
+  } finally {
+    await cluster.stop();
+  }
+}
+
+describe.each(["workshop", "harbour"])("a mistake in the app %s", (name) => {
+  it("gets a short report, which usually names the wrong or the right value", async () => {
+    const app = readFileSync(new URL(`${name}.yaml`, import.meta.url), "utf8");
+    const base = await start({ nodes: 2 });
+    expect(await checkInFork(base, app)).toMatchObject({ passed: true });
+
+    const random = seededRandom(Number(process.env.MOCKUBE_SEED ?? 1));
+    const shuffled = listMistakes(app).map((mistake) => ({ ...mistake, rank: random() }));
+    const missed: string[] = [];
+    let brokenCount = 0;
+    for (const { right, wrong, manifests } of shuffled.sort((a, b) => a.rank - b.rank).slice(0, SAMPLE_SIZE)) {
+      const report = await checkInFork(base, manifests);
+      if (report?.passed !== false) continue;
+      brokenCount++;
+      const { text } = report;
+      expect(text.split("\n").length, text).toBeLessThanOrEqual(MAX_REPORT_LINES);
+      expect(text).not.toMatch(/kubectl (describe|logs)|undefined|\[object/);
+      const words = text.split(/[^\w/.-]+/).flatMap((word) => [word, ...word.split(/[/.]/)]);
+      if (!words.includes(wrong) && !words.includes(right)) missed.push(`${right} → ${wrong}\n${text}`);
+    }
+    expect(brokenCount).toBeGreaterThanOrEqual(5);
+    // A password must not be quoted, and a program's error may describe a mistake in other words.
+    expect(missed.length / brokenCount, missed.join("\n\n")).toBeLessThanOrEqual(0.3);
+  }, 600_000);
+});
