@@ -8,6 +8,7 @@ import type {
   ServiceSpec,
 } from "../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
+import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
@@ -146,6 +147,8 @@ function checkClosedPort(
   // The clients of a headless Service choose the pods' port themselves.
   if (!selector || protocol !== "TCP" || service.spec.clusterIP === "None") return undefined;
   const pods = selectedPods(context.informers, service, selector).filter(isPodReady).slice(0, MAX_EXAMINED_PODS);
+  // The add-ons serve only some of the real ones' ports.
+  if (pods.some(isAddon)) return undefined;
   const results = pods.map(({ metadata: { name = "", uid = "" }, spec }) => {
     const target =
       typeof targetPort === "number"

@@ -214,6 +214,12 @@ describe("the log in a finding", () => {
 });
 
 describe("the text report", () => {
+  it("has no warning for a new cluster with add-ons", async () => {
+    const cluster = await start({ environment: "kind-full", dnsPort: 0 });
+    await cluster.wait("deployment/coredns", "ready", { namespace: "kube-system" });
+    expect((await cluster.check({ minUptimeMs: 3000 })).text).toContain("0 errors, 0 warnings");
+  });
+
   it("groups identical findings", async () => {
     const broken = (name: string, text: string) => ({
       ...deployment(script(`echo ${text}; exit 1`)),

@@ -52,7 +52,7 @@ async function checkInFork(base: Cluster, manifests: string) {
 describe.each(["workshop", "harbour"])("a mistake in the app %s", (name) => {
   it("gets a short report, which usually names the wrong or the right value", async () => {
     const app = readFileSync(new URL(`${name}.yaml`, import.meta.url), "utf8");
-    const base = await start({ nodes: 2 });
+    const base = await start({ nodes: 2, dnsPort: 0 });
     expect(await checkInFork(base, app)).toMatchObject({ passed: true });
 
     const random = seededRandom(Number(process.env.MOCKUBE_SEED ?? 1));
