@@ -16,7 +16,7 @@ import {
   REPLICATION_CONTROLLERS,
   STATEFUL_SETS,
 } from "../client/api.js";
-import type { NamedObject } from "../client/component/journal.js";
+import { type NamedObject, refOf } from "../client/component/journal.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import type { Informers, ResourceRef } from "../client/index.js";
 import { addControllerIndex, listControlledBy } from "../controllers/runtime/adoption.js";
@@ -43,10 +43,7 @@ const INTERMEDIATE_KINDS: Readonly<Partial<Record<string, string>>> = { CronJob:
 const childKindOf = (kind: string): string | undefined =>
   kind === "Pod" ? undefined : (INTERMEDIATE_KINDS[kind] ?? "Pod");
 
-export function subjectOf(kind: string, object: ApiObject): CheckSubject {
-  const { namespace, name = "" } = object.metadata;
-  return { ref: { kind, ...(namespace ? { namespace } : {}), name }, object };
-}
+export const subjectOf = (kind: string, object: ApiObject): CheckSubject => ({ ref: refOf(kind, object), object });
 
 /** Returns the built-in workload that manages the object. */
 export function ownerOf(informers: Informers, { ref, object }: CheckSubject): CheckSubject | undefined {

@@ -18,6 +18,14 @@ export interface NamedObject {
   readonly name: string;
 }
 
+/** Refers to an object. It needs the kind, because objects from informers may have no `kind` field. */
+export const refOf = (
+  kind: string,
+  { metadata: { namespace, name = "" } }: Pick<ApiObject, "metadata">,
+): NamedObject => (namespace ? { kind, namespace, name } : { kind, name });
+
+export const podRef = (pod: Pick<ApiObject, "metadata">): NamedObject => refOf("Pod", pod);
+
 /** An explanation of why something has not happened yet. It is shown as "<about> <state>: <because>; <rule>". */
 export interface DecisionStatement {
   readonly about: NamedObject;

@@ -35,8 +35,14 @@ export function rethrowWithHint(context: CallContext, target: ObjectTarget, erro
   throw new ApiError({ ...status, message: `${status.message}. ${notFoundHint(context, target)}` }, headers);
 }
 
-export const explainObject = ({ why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<Explanation> =>
-  why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace });
+export const explainIfExists = (
+  { why }: CallContext,
+  { kind, namespace, name }: ObjectTarget,
+): Promise<Explanation | undefined> =>
+  why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace }).catch((error) => {
+    if (!isNotFound(error)) throw error;
+    return undefined;
+  });
 
 /** Replaces the suggested CLI command with the library method. Appending `_000` turns seconds into milliseconds. */
 export const formatExplanation = ({ text }: Explanation): string =>
@@ -44,11 +50,7 @@ export const formatExplanation = ({ text }: Explanation): string =>
 
 /** Returns a message suffix that explains what blocks the object, or where to find it if it is missing. */
 export async function explainTarget(context: CallContext, target: ObjectTarget): Promise<string> {
-  try {
-    const explanation = await explainObject(context, target);
-    return explanation.reasons.length === 0 ? "" : `\n${formatExplanation(explanation)}`;
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    return `. ${notFoundHint(context, target)}`;
-  }
+  const explanation = await explainIfExists(context, target);
+  if (!explanation) return `. ${notFoundHint(context, target)}`;
+  return explanation.reasons.length === 0 ? "" : `\n${formatExplanation(explanation)}`;
 }

@@ -6,7 +6,7 @@
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { CallContext } from "./context.js";
-import { explainObject } from "./reasons.js";
+import { explainIfExists } from "./reasons.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Reason } from "./why.js";
 
@@ -23,9 +23,9 @@ export async function explainMissingClass(context: CallContext, target: ObjectTa
   const { informers } = context;
   const classes = informers.informer(STORAGE_CLASSES).list();
   if (classes.some(isDefaultClass)) return undefined;
-  const { reasons } = await explainObject(context, target).catch(() => ({ reasons: [] }));
+  const explanation = await explainIfExists(context, target).catch(() => undefined);
   const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
-  for (const claim of blockingClaims(reasons)) {
+  for (const claim of blockingClaims(explanation?.reasons ?? [])) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;
     const [suggestedClass] = classes;

@@ -2,14 +2,9 @@
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
-
-const crdRef = ({ metadata }: ApiObject): NamedObject => ({
-  kind: "CustomResourceDefinition",
-  name: metadata.name ?? "",
-});
 
 const describeObject = ({ kind, name, namespace }: NamedObject): string =>
   `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
@@ -22,14 +17,10 @@ export function explainTerminatingDefinition(
   if (remainingObjects.length === 0) return [];
   const { kind } = crd.spec.names;
   // Take one more object than the message can list, so that the message can say whether more exist.
-  const objectRefs = remainingObjects
-    .slice(0, MAX_NAMES_SHOWN + 1)
-    .map(
-      ({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }),
-    );
+  const objectRefs = remainingObjects.slice(0, MAX_NAMES_SHOWN + 1).map((object) => refOf(kind, object));
   return [
     explainBlockedDeletion(
-      crdRef(crd),
+      refOf("CustomResourceDefinition", crd),
       objectRefs,
       describeObject,
       [say`still exists`, say`still exist`],
@@ -45,7 +36,7 @@ export function explainUnservedDefinition(crd: CustomResourceDefinition): Decisi
   const isServed = conditionOf(crd, "Established")?.status === "True";
   return [
     {
-      about: crdRef(crd),
+      about: refOf("CustomResourceDefinition", crd),
       state: isServed ? say`is not served under its new names` : say`is not served`,
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,

@@ -1,7 +1,7 @@
 /** Explains a Deployment's rollout progress for `mockube why`. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { kubectl } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { adviceForRejectedWrite } from "../runtime/explanations.js";
 import { allSets, type DeploymentReplicaSets } from "./plan.js";
@@ -15,21 +15,12 @@ import {
 } from "./replica-counts.js";
 import { findCondition } from "./status.js";
 
-const replicaSetRef = (set: ReplicaSet): NamedObject => ({
-  kind: "ReplicaSet",
-  namespace: set.metadata.namespace,
-  name: set.metadata.name ?? "",
-});
-const deploymentRef = (deployment: Deployment): NamedObject => ({
-  kind: "Deployment",
-  namespace: deployment.metadata.namespace,
-  name: deployment.metadata.name ?? "",
-});
+const replicaSetRef = (set: ReplicaSet): NamedObject => refOf("ReplicaSet", set);
 const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < replicasOf(set);
 
 /** Explains a sync that failed. */
 export const explainFailedSync = (deployment: Deployment, because: string): DecisionStatement => ({
-  about: deploymentRef(deployment),
+  about: refOf("Deployment", deployment),
   state: say`is not rolled out`,
   because: verbatim(because),
   ...adviceForRejectedWrite(because, deployment.metadata.namespace),
@@ -70,18 +61,18 @@ function deadlineNote(deployment: Deployment): Phrase | "" {
 
 function explainPaused(deployment: Deployment, sets: DeploymentReplicaSets): DecisionStatement {
   return {
-    about: deploymentRef(deployment),
+    about: refOf("Deployment", deployment),
     state: say`is not rolled out`,
     because: say`it is paused with ${updatedCount(sets)} of ${desiredReplicas(deployment)} pods updated`,
     rule: "spec.paused",
     unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
-    fix: say`resume the rollout: ${kubectl("rollout resume", deploymentRef(deployment))}`,
+    fix: say`resume the rollout: ${kubectl("rollout resume", refOf("Deployment", deployment))}`,
   };
 }
 
 function explainRecreate(deployment: Deployment, outdatedSets: readonly ReplicaSet[]): DecisionStatement {
   return {
-    about: deploymentRef(deployment),
+    about: refOf("Deployment", deployment),
     state: say`is not rolled out${deadlineNote(deployment)}`,
     because: say`pods of ${outdatedSets.map((set) => set.metadata.name).join(", ")} still exist`,
     rule: "Recreate",
@@ -96,7 +87,7 @@ function explainRollingUpdate(deployment: Deployment, sets: DeploymentReplicaSet
   const minAvailable = desired - maxUnavailable(deployment);
   const limits = deployment.spec.strategy?.rollingUpdate;
   return {
-    about: deploymentRef(deployment),
+    about: refOf("Deployment", deployment),
     state: say`has ${updatedCount(sets)} of ${desired} pods updated${deadlineNote(deployment)}`,
     because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(deployment)}`,
     rule: `RollingUpdate with maxUnavailable ${limits?.maxUnavailable}, maxSurge ${limits?.maxSurge}`,
@@ -110,7 +101,7 @@ function explainUnavailable(deployment: Deployment, { newSet }: DeploymentReplic
   if (!newSet || !hasUnavailableReplicas(newSet)) return [];
   return [
     {
-      about: deploymentRef(deployment),
+      about: refOf("Deployment", deployment),
       state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(deployment)} pods available${deadlineNote(deployment)}`,
       because: say`not all pods of ${newSet.metadata.name} are available`,
       waitsFor: [replicaSetRef(newSet)],

@@ -1,12 +1,10 @@
 /** Explains, for `mockube why`, a Service that has no endpoints. */
 
 import type { Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
-
-/** The maximum number of pods named in a message. */
-const MAX_PODS_SHOWN = 3;
+import { formatNameList } from "../runtime/explanations.js";
 
 function isReadyEndpoint(pod: Pod, service: Service): boolean {
   const includeTerminating = true;
@@ -16,22 +14,16 @@ function isReadyEndpoint(pod: Pod, service: Service): boolean {
 }
 
 /** Explains a Service whose selector matches pods, none of which is Ready. */
-function explainUnreadyPods(
-  selected: readonly Pod[],
-  namespace: string | undefined,
-): Omit<DecisionStatement, "about" | "state"> {
+function explainUnreadyPods(selected: readonly Pod[]): Omit<DecisionStatement, "about" | "state"> {
   const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
   const relevantPods = alive.length > 0 ? alive : selected;
-  const podNames = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
   const unready =
     relevantPods.length === 1 ? say`its only pod is not Ready` : say`none of its ${relevantPods.length} pods is Ready`;
   const summary = alive.length > 0 ? unready : say`all its pods have terminated`;
-  const omittedSuffix =
-    relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
   return {
-    because: say`${summary}: ${podNames.join(", ")}${omittedSuffix}`,
+    because: say`${summary}: ${formatNameList(relevantPods.map((pod) => pod.metadata.name))}`,
     rule: say`only pods that are Ready are endpoints`,
-    waitsFor: relevantPods.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
+    waitsFor: relevantPods.map(podRef),
     unblocks: say`one of them is Ready`,
   };
 }
@@ -45,8 +37,7 @@ export function explainService(
   selected: readonly Pod[],
   hasManualEndpoints: boolean,
 ): DecisionStatement[] {
-  const { namespace, name = "" } = service.metadata;
-  const about: NamedObject = { kind: "Service", namespace, name };
+  const about = refOf("Service", service);
   const state = say`has no endpoints`;
   if (service.spec?.type === "ExternalName")
     return [
@@ -89,5 +80,5 @@ export function explainService(
     ];
 
   if (selected.some((pod) => isReadyEndpoint(pod, service))) return [];
-  return [{ about, state, ...explainUnreadyPods(selected, namespace) }];
+  return [{ about, state, ...explainUnreadyPods(selected) }];
 }

@@ -3,7 +3,7 @@
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
 import { kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 const NO_ADDRESS_STATE = say`has no external address`;
@@ -20,18 +20,12 @@ const setAddress = (object: NamedObject): Phrase =>
 
 const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
-const serviceRef = ({ metadata }: Service): NamedObject => ({
-  kind: "Service",
-  namespace: metadata.namespace,
-  name: metadata.name ?? "",
-});
-
 /**
  * Explains why a LoadBalancer Service has no address. `isCloud` is true if the environment provisions load balancers.
  */
 export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
-  const about = serviceRef(service);
+  const about = refOf("Service", service);
   const unblocks = manualAddressAdvice(about);
   const fix = setAddress(about);
   const { loadBalancerClass } = service.spec;
@@ -44,7 +38,7 @@ export function explainLoadBalancer(service: Service, isCloud: boolean): Decisio
 }
 
 export const explainFailedLoadBalancer = (service: Service, because: string): DecisionStatement => ({
-  about: serviceRef(service),
+  about: refOf("Service", service),
   state: NO_ADDRESS_STATE,
   because: verbatim(because),
   rule: "SyncLoadBalancerFailed",
@@ -59,11 +53,7 @@ const backendsOf = ({ spec }: Ingress): IngressBackend[] => [
 /** Explains what an Ingress is waiting for. `hasService` checks for a Service in the Ingress's namespace. */
 export function explainIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
-  const about: NamedObject = {
-    kind: "Ingress",
-    namespace: ingress.metadata.namespace,
-    name: ingress.metadata.name ?? "",
-  };
+  const about = refOf("Ingress", ingress);
 
   const backendServices = new Set(backendsOf(ingress).flatMap(({ service }) => (service ? [service.name] : [])));
   const missingServices = [...backendServices].filter((name) => !hasService(name));

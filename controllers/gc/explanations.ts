@@ -1,8 +1,10 @@
 /** Explains, for `mockube why`, a deleted object that still exists. */
+
 import type { ApiObject } from "../../api/kinds/object.js";
 import { kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
+import { formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER } from "./plan.js";
 
 /** Finalizers whose controllers provide their own explanation. */
@@ -11,7 +13,6 @@ const EXPLAINED_FINALIZERS = new Set([
   "kubernetes.io/pvc-protection",
   "kubernetes.io/pv-protection",
 ]);
-const MAX_DEPENDENTS_SHOWN = 3;
 
 /** The command that removes all finalizers of an object. */
 const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string =>
@@ -20,15 +21,12 @@ const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string
 type FinalizerExplanation = Pick<DecisionStatement, "because" | "rule" | "waitsFor" | "unblocks" | "fix">;
 
 function explainForegroundDeletion(dependents: readonly NamedObject[]): FinalizerExplanation {
-  const shown = dependents.slice(0, MAX_DEPENDENTS_SHOWN);
-  const names = shown.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
-  const omittedSuffix =
-    dependents.length > MAX_DEPENDENTS_SHOWN ? say` and ${dependents.length - MAX_DEPENDENTS_SHOWN} more` : "";
-  const because = say`${names.join(", ")}${omittedSuffix} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
+  const names = formatNameList(dependents.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`));
+  const because = say`${names} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
   return {
     because,
     rule: `${FOREGROUND_FINALIZER} with blockOwnerDeletion`,
-    waitsFor: shown,
+    waitsFor: dependents.slice(0, MAX_NAMES_SHOWN),
     unblocks: say`they are gone`,
   };
 }

@@ -1,5 +1,5 @@
 /** Explains, for `mockube why`, an autoscaler that does not scale. */
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
@@ -72,13 +72,8 @@ function findBlocker(autoscaler: Autoscaler): AutoscalerBlocker | undefined {
 }
 
 export function explainAutoscaler(autoscaler: Autoscaler): DecisionStatement[] {
-  const { metadata } = autoscaler;
-  if (metadata.deletionTimestamp) return [];
-  const about: NamedObject = {
-    kind: "HorizontalPodAutoscaler",
-    namespace: metadata.namespace,
-    name: metadata.name ?? "",
-  };
+  if (autoscaler.metadata.deletionTimestamp) return [];
+  const about = refOf("HorizontalPodAutoscaler", autoscaler);
   const blocker = findBlocker(autoscaler);
   return blocker ? [{ about, state: say`does not scale`, ...blocker }] : [];
 }

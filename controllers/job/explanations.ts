@@ -1,18 +1,12 @@
 /** Explains, for `mockube why`, what a Job is waiting for. */
 import type { Job } from "../../client/api.js";
 import { kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
-import { adviceForRejectedWrite, formatNameList, MAX_NAMES_SHOWN, podRef } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { JobPodSurvey } from "./survey.js";
-
-const refOf = (job: Job): NamedObject => ({
-  kind: "Job",
-  namespace: job.metadata.namespace,
-  name: job.metadata.name ?? "",
-});
 
 /** Explains a failed Job. A successful one needs no explanation. */
 export function explainFinishedJob(job: Job): DecisionStatement[] {
@@ -24,7 +18,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
       : say`correct what makes its pods fail`;
   return [
     {
-      about: refOf(job),
+      about: refOf("Job", job),
       state: say`has failed`,
       because: verbatim(failure.message ?? ""),
       rule: failure.reason,
@@ -46,7 +40,7 @@ export function explainRunningJob(
   failure: unknown,
 ): DecisionStatement[] {
   const { spec } = job;
-  const about = refOf(job);
+  const about = refOf("Job", job);
   const state =
     spec.completions === undefined
       ? say`is not complete`

@@ -1,7 +1,7 @@
 /** Messages that several controllers use to explain what they are waiting for. */
 import type { Pod } from "../../client/api.js";
 import { command, kubectl } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, podRef } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
 import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
@@ -39,12 +39,6 @@ export function adviceForRejectedWrite(
     ...(isRefusal ? { fix: fixForRejectedWrite(message, namespace) } : {}),
   };
 }
-
-export const podRef = (pod: Pod): NamedObject => ({
-  kind: "Pod",
-  namespace: pod.metadata.namespace,
-  name: pod.metadata.name ?? "",
-});
 
 /** Formats a list as `a, b, c and 2 more`. */
 export const formatNameList = (names: readonly (string | undefined)[]): Phrase =>

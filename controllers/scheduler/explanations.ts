@@ -4,9 +4,9 @@
  */
 
 import { kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, podRef } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
-import { formatNameList, podRef } from "../runtime/explanations.js";
+import { formatNameList } from "../runtime/explanations.js";
 import { quantityToNumber } from "../volume/amount.js";
 import {
   annotation,
@@ -17,6 +17,7 @@ import {
   type Pod,
   SELECTED_NODE_ANNOTATION,
 } from "../volume/api.js";
+import { claimRef } from "../volume/explanations.js";
 import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
 import { chooseVolumes, podClaims, type VolumeListers } from "./volumes.js";
@@ -40,13 +41,6 @@ const REMEDY_BY_PLUGIN: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
 };
 
 const NOT_SCHEDULED = say`is not scheduled`;
-
-/** Converts a claim's `namespace/name` key to a reference. */
-const claimRef = (key: string): NamedObject => ({
-  kind: "PersistentVolumeClaim",
-  namespace: key.slice(0, key.indexOf("/")),
-  name: key.slice(key.indexOf("/") + 1),
-});
 
 /** Explains that no node fits. `claims` are the keys of the pod's PersistentVolumeClaims. */
 export function explainUnschedulable(

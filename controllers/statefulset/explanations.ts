@@ -5,7 +5,7 @@
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
@@ -27,11 +27,6 @@ const podRef = (set: StatefulSet, name: string): NamedObject => ({
   kind: "Pod",
   namespace: set.metadata.namespace,
   name,
-});
-const setRef = (set: StatefulSet): NamedObject => ({
-  kind: "StatefulSet",
-  namespace: set.metadata.namespace,
-  name: set.metadata.name ?? "",
 });
 const claimRefs = (set: StatefulSet, ordinal: number): NamedObject[] =>
   claimNames(set, ordinal).map((name) => ({ kind: "PersistentVolumeClaim", namespace: set.metadata.namespace, name }));
@@ -134,7 +129,7 @@ function explainPartialUpdate(
 ): DecisionStatement {
   const are = pods.length === 1 ? "is" : "are";
   return {
-    about: setRef(set),
+    about: refOf("StatefulSet", set),
     state: say`is only partly updated`,
     because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
     ...(rule === "OnDelete" ? onDeleteRule(say`they are deleted by hand`) : partitionRule(set)),
@@ -148,7 +143,7 @@ const onDeleteRule = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblo
 const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks" | "fix"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
   unblocks: say`the partition is lowered`,
-  fix: say`lower the partition to update the other pods: ${kubectlPatch(setRef(set), { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })}`,
+  fix: say`lower the partition to update the other pods: ${kubectlPatch(refOf("StatefulSet", set), { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })}`,
 });
 
 function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
@@ -157,12 +152,16 @@ function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts:
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
   if (blockedBy.every(isPodActive))
-    return { about: setRef(set), state, ...explainUnavailablePods(blockedBy, set.spec.minReadySeconds ?? 0) };
+    return {
+      about: refOf("StatefulSet", set),
+      state,
+      ...explainUnavailablePods(blockedBy, set.spec.minReadySeconds ?? 0),
+    };
 
   const causes = blockedBy.map((pod) => explainUnavailability(set, pod));
   const next = causes.find((cause) => cause.next)?.next;
   return {
-    about: setRef(set),
+    about: refOf("StatefulSet", set),
     state,
     because: joinPhrases(causes.map((cause) => cause.because)),
     waitsFor: blockedBy.map((pod) => podRef(set, pod.metadata.name ?? "")),
@@ -272,7 +271,7 @@ function explainMissingPod(
   return [
     {
       ...firstBlocked,
-      reconciledObject: setRef(set),
+      reconciledObject: refOf("StatefulSet", set),
       about: podRef(set, name),
       because: say`${firstBlocked.because}, and ${firstBlocked.about.name} comes first`,
     },
@@ -285,7 +284,7 @@ function explainOutdatedPod(
   ordinal: number,
   statements: readonly DecisionStatement[],
 ): readonly DecisionStatement[] {
-  const notUpdated = { reconciledObject: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
+  const notUpdated = { reconciledObject: refOf("StatefulSet", set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
     return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
   const index = ordinal - startOrdinal(set);

@@ -2,11 +2,9 @@
 
 import type { VolumeAttachment } from "../../client/api.js";
 import { command, kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, podRef, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
-import { podRef } from "../runtime/explanations.js";
 import {
-  keyOf,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
@@ -18,14 +16,14 @@ import {
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
 import { defaultClassCommand, needsDefaultClass } from "./default-class.js";
 
-const claimRef = (key: string): NamedObject => ({ kind: "PersistentVolumeClaim", ...splitKey(key) });
-const refOf = (claim: PersistentVolumeClaim): NamedObject => claimRef(keyOf(claim));
+/** Converts a claim's `namespace/name` key to a reference. */
+export const claimRef = (key: string): NamedObject => ({ kind: "PersistentVolumeClaim", ...splitKey(key) });
 const volumeRef = (name: string): NamedObject => ({ kind: "PersistentVolume", name });
 const NOT_BOUND = say`is not bound`;
 
 /** Explains a claim whose binding or provisioning failed. */
 export const explainClaimFailure = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
-  about: refOf(claim),
+  about: refOf("PersistentVolumeClaim", claim),
   state: NOT_BOUND,
   because: verbatim(because),
   unblocks: say`the cause is fixed; it is retried with backoff`,
@@ -34,7 +32,7 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
 
 /** Explains that a claim is waiting for an external provisioner. */
 export const explainProvisionerWait = (claim: PersistentVolumeClaim, provisioner: string): DecisionStatement => ({
-  about: refOf(claim),
+  about: refOf("PersistentVolumeClaim", claim),
   state: NOT_BOUND,
   because: say`${provisioner} has not created its volume`,
   rule: say`the provisioner of its class creates volumes`,
@@ -48,7 +46,7 @@ export const explainPopulatorWait = (
   claim: PersistentVolumeClaim,
   { kind, name }: { readonly kind: string; readonly name: string },
 ): DecisionStatement => ({
-  about: refOf(claim),
+  about: refOf("PersistentVolumeClaim", claim),
   state: NOT_BOUND,
   because: say`no populator has created a volume from ${kind} ${name}`,
   rule: "spec.dataSourceRef",
@@ -63,7 +61,7 @@ export function explainClaim(
   waitingPods: readonly string[],
   classes: readonly StorageClass[],
 ): DecisionStatement | undefined {
-  const about = refOf(claim);
+  const about = refOf("PersistentVolumeClaim", claim);
   const requestedVolume = claim.spec.volumeName;
   switch (action.do) {
     case "bind":
@@ -104,7 +102,7 @@ function explainPendingClaim(
   waitingPods: readonly string[],
   classes: readonly StorageClass[],
 ): DecisionStatement | undefined {
-  const about = refOf(claim);
+  const about = refOf("PersistentVolumeClaim", claim);
   const requestedVolume = claim.spec.volumeName;
   if (requestedVolume) {
     const because = event ? verbatim(event.message) : say`it names volume ${requestedVolume}, which does not exist`;
@@ -210,7 +208,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
 
 /** Explains that a deleted claim is still used by pods. */
 export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[]): DecisionStatement => ({
-  about: refOf(claim),
+  about: refOf("PersistentVolumeClaim", claim),
   state: say`is not gone`,
   because: say`it is used by ${pods.map((pod) => pod.metadata.name).join(", ")}`,
   rule: PVC_PROTECTION_FINALIZER,
@@ -239,14 +237,14 @@ export function explainResizerWait(claim: PersistentVolumeClaim, because: string
   const state = say`has ${claim.status?.capacity?.storage} and not ${claim.spec.resources?.requests?.storage}`;
   if (!error && claim.status?.conditions?.some(({ type }) => type === "FileSystemResizePending"))
     return {
-      about: refOf(claim),
+      about: refOf("PersistentVolumeClaim", claim),
       state,
       because: say`volume ${claim.spec.volumeName} is expanded, but its file system grows only while a pod mounts it`,
       rule: "FileSystemResizePending",
       unblocks: say`a kubelet has resized the file system`,
     };
   return {
-    about: refOf(claim),
+    about: refOf("PersistentVolumeClaim", claim),
     state,
     because: verbatim(error?.message ?? because),
     rule: error?.type ?? "ExternalExpanding",

@@ -1,8 +1,9 @@
 /** Explains a password that a database server found to differ from the one in its data directory. */
+
 import { kubectl, kubectlPatch } from "../../client/component/commands.js";
+import { podRef } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { StalePassword } from "../../containers/container.js";
-import { podRef } from "../../controllers/runtime/explanations.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../rules/data-directories.js";

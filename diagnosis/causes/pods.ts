@@ -16,6 +16,7 @@ import type { ConfigObject } from "../../kubelet/config.js";
 import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
+import { findInnermostMount } from "../rules/data-directories.js";
 import { maskSecrets } from "../secret-masking.js";
 import { findConfig } from "../settings.js";
 import { containerStatusesOf } from "../workloads.js";
@@ -79,15 +80,8 @@ export function findContainer(pod: Pod, name: string | undefined): InspectedCont
 }
 
 /** Names the volume that holds a file, if the pod's spec sets the modes of that volume's files. */
-function findVolumeWithModes(
-  { spec }: Pod,
-  { volumeMounts = [], workingDir = "" }: Container,
-  file: string,
-): string | undefined {
-  const path = posix.resolve("/", workingDir, file);
-  const [innermost] = volumeMounts
-    .filter(({ mountPath }) => `${path}/`.startsWith(posix.join("/", mountPath, "/")))
-    .sort((a, b) => b.mountPath.length - a.mountPath.length);
+function findVolumeWithModes({ spec }: Pod, container: Container, file: string): string | undefined {
+  const innermost = findInnermostMount(container, posix.resolve("/", container.workingDir ?? "", file));
   const volume = spec.volumes?.find(({ name }) => name === innermost?.name);
   return volume?.configMap || volume?.secret || volume?.projected ? volume.name : undefined;
 }

@@ -2,10 +2,9 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { CONTROLLER_REVISIONS, type Pod, type StatefulSet } from "../../client/api.js";
 import { kubectl } from "../../client/component/commands.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import { type NamedObject, podRef, refOf } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
-import { podRef } from "../../controllers/runtime/explanations.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { type CheckSubject, childrenOf, ownerOf, subjectOf, topWorkloadOf } from "../workloads.js";
 import type { Advice } from "./advice.js";
@@ -36,7 +35,7 @@ export function adviseOnStuckRevision(informers: Informers, pod: Pod): SpecAdvic
 }
 
 function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, change: Phrase): SpecAdvice {
-  const { ref } = subjectOf("StatefulSet", set);
+  const ref = refOf("StatefulSet", set);
   const { currentRevision = "", updateRevision } = set.status ?? {};
   const deletePod = kubectl("delete", podRef(pod));
   if (isBelowPartition(set, pod))

@@ -12,7 +12,6 @@ export const KOREAN_SENTENCES: Readonly<Record<string, string>> = {
   "{0}, or {1}": "{0}, 또는 {1}",
   "{0} and {1}": "{0} 및 {1}",
   "{0} and {1} more": "{0} 외 {1}개",
-  " and {0} more": " 외 {0}개",
   " and others": " 등",
   "time is paused in this cluster (--clock manual): mockube clock advance {0}s":
     "이 클러스터의 시간은 멈춰 있습니다 (--clock manual): mockube clock advance {0}s",

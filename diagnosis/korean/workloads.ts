@@ -127,7 +127,7 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "still exists": "아직 있습니다",
   "still exist": "아직 있습니다",
   "the objects of a definition are deleted first": "데피니션의 오브젝트를 먼저 삭제함",
-  "{0}{1} {2} on it and still {3}": "종속된 {0}{1}이(가) 아직 있습니다",
+  "{0} {1} on it and still {2}": "종속된 {0}이(가) 아직 있습니다",
   "its dependents are being orphaned": "종속된 오브젝트를 고아로 만드는 중입니다",
   "they have no owner any more": "모두 소유자가 없어지면",
   "it has the finalizer {0}": "파이널라이저 {0}이(가) 있습니다",

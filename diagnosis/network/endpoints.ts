@@ -1,10 +1,12 @@
 /** Explains a Service whose endpoints are missing, or refuse connections. */
+
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import { findClosestWord } from "../../api/kinds/nearest.js";
+import { formatLabels } from "../../api/kinds/printing.js";
 import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { kubectl, kubectlPatch } from "../../client/component/commands.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import { type NamedObject, refOf } from "../../client/component/journal.js";
 import { type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
@@ -44,12 +46,6 @@ export const OVER: NetworkCause = { because: say`it had no ready endpoint at tha
 const MAX_COMPARED_PODS = 200;
 const GENERATED_LABEL = /-hash$|controller-uid$|-generation$|^(statefulset|apps|batch|topology)\.kubernetes\.io\//;
 
-const refOf = (service: Service): NamedObject => subjectOf("Service", service).ref;
-export const formatLabels = (labels: LabelValues): string =>
-  Object.entries(labels)
-    .map((label) => label.join("="))
-    .join(",") || "<none>";
-
 /** Picks the labels that have one of these keys, or else the first that a user has set. */
 export function pickLabels(labels: LabelValues = {}, keys: readonly string[]): LabelValues {
   const all = Object.entries(labels);
@@ -72,7 +68,7 @@ export const isPublished = ({ spec }: Service, pod: Pod): boolean =>
   spec.publishNotReadyAddresses ? pod.status?.podIP !== undefined : isPodReady(pod);
 
 export const publishUnready = (service: Service): Phrase =>
-  say`publish the names of unready pods: ${kubectlPatch(refOf(service), { spec: { publishNotReadyAddresses: true } })}`;
+  say`publish the names of unready pods: ${kubectlPatch(refOf("Service", service), { spec: { publishNotReadyAddresses: true } })}`;
 
 /** A pod that waits for its own workload through a Service never becomes Ready. */
 export function explainUnready(inquiry: Inquiry, service: Service, server: Pod): NetworkCause {
@@ -107,7 +103,7 @@ export function explainSelector(service: Service, selector: LabelValues, pod: Po
       fix: say`correct the selector, or create pods with these labels`,
     };
   const removals = Object.fromEntries(Object.keys(selector).map((key) => [key, null]));
-  const patch = kubectlPatch(refOf(service), { spec: { selector: { ...removals, ...labels } } });
+  const patch = kubectlPatch(refOf("Service", service), { spec: { selector: { ...removals, ...labels } } });
   const because = say`${selects}, but ${pod.metadata.name} has ${formatLabels(labels)}`;
   return { because, fix: say`if it should select that pod: ${patch}` };
 }
@@ -136,7 +132,7 @@ function setTargetPort(service: Service, port: ServicePort, value: string | numb
   const instruction = say`set targetPort to a port that its pods listen on`;
   const patch = [{ op: "replace", path: `/spec/ports/${service.spec.ports?.indexOf(port)}/targetPort`, value }];
   return value
-    ? say`${instruction}: ${kubectl("patch", refOf(service), "--type=json", "-p", JSON.stringify(patch))}`
+    ? say`${instruction}: ${kubectl("patch", refOf("Service", service), "--type=json", "-p", JSON.stringify(patch))}`
     : instruction;
 }
 

@@ -2,16 +2,17 @@
  * Explains a name that DNS did not find. The name may be part of a Secret, so only the names of existing objects are
  * printed. Source: the Kubernetes DNS-Based Service Discovery specification.
  */
+
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import { findClosestWord } from "../../api/kinds/nearest.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NAMESPACES, PODS, type Pod, SERVICES, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
 import { kubectl } from "../../client/component/commands.js";
+import { refOf } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import { objectRef } from "../causes/advice.js";
 import { nearestService, selectorOf } from "../rules/services.js";
-import { subjectOf } from "../workloads.js";
 import {
   blame,
   explainEndpoints,
@@ -31,10 +32,10 @@ function suggest({ secretLabel }: Inquiry, because: Phrase, name: string): Netwo
 }
 
 const recreate = (set: StatefulSet, setting: string): Phrase =>
-  say`run ${kubectl("delete", subjectOf("StatefulSet", set).ref, "--cascade=orphan")}, and create the StatefulSet again with ${setting}`;
+  say`run ${kubectl("delete", refOf("StatefulSet", set), "--cascade=orphan")}, and create the StatefulSet again with ${setting}`;
 
 function explainMissingReplica(inquiry: Inquiry, service: Service, set: StatefulSet, ordinal: number): NetworkCause {
-  const { ref } = subjectOf("StatefulSet", set);
+  const ref = refOf("StatefulSet", set);
   if (!isOrdinalInRange(set, ordinal)) {
     const because = say`statefulset ${ref.name} has no such pod (replicas: ${replicasOf(set)})`;
     return { because, fix: say`correct the name, or scale the StatefulSet up`, isInClient: true };

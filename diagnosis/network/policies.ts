@@ -1,5 +1,7 @@
 /** Compares a dropped connection with the rules of the NetworkPolicies that apply to it. */
+
 import { formatLabelSelector, matchesLabelSelector } from "../../api/kinds/labels.js";
+import { formatLabels } from "../../api/kinds/printing.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import type { NetworkPolicyPeer, NetworkPolicyPort } from "../../api/kinds/schema/api/networking.v1.js";
 import { NETWORK_POLICIES, PODS, type Pod } from "../../client/api.js";
@@ -16,7 +18,7 @@ import {
   rulesOf,
 } from "../../kubelet/policies/plan.js";
 import { formatList } from "../finding.js";
-import { formatLabels, type Inquiry, type NetworkCause, pickLabels } from "./endpoints.js";
+import { type Inquiry, type NetworkCause, pickLabels } from "./endpoints.js";
 
 const MAX_SHOWN = 3;
 

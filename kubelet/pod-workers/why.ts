@@ -1,7 +1,7 @@
 /** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import type { Node, Pod } from "../../client/api.js";
 import { command, kubectl } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, podRef } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -33,11 +33,6 @@ interface PodDiagnostics {
   readonly behaviour: Behaviour;
 }
 
-const podRef = (pod: Pod): NamedObject => ({
-  kind: "Pod",
-  namespace: pod.metadata.namespace,
-  name: pod.metadata.name ?? "",
-});
 const podStatement = (
   pod: Pod,
   state: Phrase,

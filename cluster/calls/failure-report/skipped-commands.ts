@@ -1,7 +1,6 @@
 import { isAddon } from "../../../client/helpers/addons.js";
-import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
-import { explainObject } from "../reasons.js";
+import { explainIfExists } from "../reasons.js";
 import { resolveKind } from "../targets.js";
 
 /**
@@ -15,9 +14,7 @@ export async function describeSkippedCommands(context: CallContext): Promise<str
     const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
     const owner = ownerReferences.find(({ controller }) => controller)?.uid ?? uid;
     if (byOwner.has(owner) || isAddon({ metadata })) continue;
-    const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
-      if (!isNotFound(error)) throw error;
-    });
+    const explanation = await explainIfExists(context, { kind, namespace, name });
     // Leave out pods that are not ready, because the section on unready objects already lists their skipped commands.
     if (explanation?.skipped && explanation.reasons.length === 0) byOwner.set(owner, explanation.skipped);
   }

@@ -1,9 +1,8 @@
 import type { NamedObject } from "../../../client/component/journal.js";
-import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
-import { explainObject, formatExplanation } from "../reasons.js";
-import { type ObjectTarget, resolveKind } from "../targets.js";
-import type { Explanation, Reason } from "../why.js";
+import { explainIfExists, formatExplanation } from "../reasons.js";
+import { resolveKind } from "../targets.js";
+import type { Reason } from "../why.js";
 
 /**
  * The kinds to check. Owners come before their dependents, so that a problem is reported only once, for the topmost
@@ -28,12 +27,6 @@ function* dependencyKeys(reasons: readonly Reason[]): Iterable<string> {
     yield* dependencyKeys(reason.below);
   }
 }
-
-const explainIfExists = (context: CallContext, target: ObjectTarget): Promise<Explanation | undefined> =>
-  explainObject(context, target).catch((error) => {
-    if (!isNotFound(error)) throw error;
-    return undefined;
-  });
 
 /** Explains each blocked workload, pod and claim, unless another entry of the report already covers it. */
 export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
