@@ -84,7 +84,7 @@ export interface Explanation {
 const formatTime = (ms: number): string => new Date(ms).toISOString();
 
 function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator): Reason {
-  const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = chain;
+  const { by, about, state, because, rule, waitsFor = [], fix, unblocks = fix, since, next } = chain;
   return {
     by,
     about,

@@ -44,7 +44,7 @@ export interface DecisionStatement {
   readonly rule?: string | Phrase;
   /** The objects being waited for, whose own statements continue the explanation. */
   readonly waitsFor?: readonly NamedObject[];
-  /** The action or event that would unblock the object. */
+  /** The event that would unblock the object. Omitted if there is a `fix`, which says that already. */
   readonly unblocks?: Phrase;
   /** What the user should do, in the imperative. Omitted if the wait ends by itself, or depends on `waitsFor`. */
   readonly fix?: Phrase;

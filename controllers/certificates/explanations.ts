@@ -22,7 +22,6 @@ export function explainRequest({ metadata, spec, status }: CertificateSigningReq
         state,
         because: rejection.message ? verbatim(rejection.message) : say`it is ${rejection.type}`,
         rule: rejection.type,
-        unblocks: say`it is deleted, and a new request is made`,
         fix: say`delete it, and make a new request`,
       },
     ];
@@ -33,7 +32,6 @@ export function explainRequest({ metadata, spec, status }: CertificateSigningReq
         state,
         because: say`nobody has approved it yet`,
         rule: "approval",
-        unblocks: say`you approve it: kubectl certificate approve ${name}`,
         fix: say`approve it: ${command("kubectl", "certificate", "approve", name)}`,
       },
     ];

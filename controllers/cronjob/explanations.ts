@@ -25,7 +25,6 @@ export function explainCronJob(
         state: say`starts no jobs`,
         because: say`it is suspended`,
         rule: "spec.suspend",
-        unblocks: say`spec.suspend is false`,
         fix: say`resume it: ${kubectlPatch(about, { spec: { suspend: false } })}`,
       },
     ];
@@ -36,7 +35,6 @@ export function explainCronJob(
         state: say`starts no jobs`,
         because: verbatim(next.message),
         rule,
-        unblocks: say`its schedule is fixed`,
         fix: say`correct spec.schedule`,
       },
     ];
@@ -63,7 +61,6 @@ export function explainCronJob(
         state: say`starts no jobs`,
         because: say`its schedule matches no future time`,
         rule,
-        unblocks: say`you start one: ${createJobCommand}`,
         fix: say`correct spec.schedule`,
       },
     ];

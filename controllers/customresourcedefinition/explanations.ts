@@ -40,7 +40,6 @@ export function explainUnservedDefinition(crd: CustomResourceDefinition): Decisi
       state: isServed ? say`is not served under its new names` : say`is not served`,
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,
-      unblocks: say`the other definition is gone, or one of them gets another name`,
       fix: say`change the conflicting name in spec.names`,
     },
   ];

@@ -1,10 +1,9 @@
 /** Explains to `mockube why` what a DaemonSet is waiting for. */
 import type { DaemonSet, Pod } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
-import { errorMessage } from "../../client/errors.js";
+import { say } from "../../client/component/phrase.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
-import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
+import { explainRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /**
  * Explains a DaemonSet's progress from its latest status, its active pods, and any error from creating or deleting
@@ -23,21 +22,18 @@ export function explainDaemonSet(
       {
         about,
         state: say`has ${pods.length} of ${wanted} pods`,
-        because: verbatim(errorMessage(failure)),
-        ...adviceForRejectedWrite(failure, about.namespace),
+        ...explainRejectedWrite(failure, about.namespace),
       },
     ];
   }
 
   if (wanted === 0) {
-    const unblocks = say`a node has the labels that its pods require, and they tolerate its taints`;
     return [
       {
         about,
         state: say`has no pods`,
         because: say`its pods cannot run on any node`,
         rule: "nodeSelector, affinity, taints",
-        unblocks,
         fix: say`require only labels that a node has, and tolerate its taints`,
       },
     ];
@@ -63,7 +59,6 @@ export function explainDaemonSet(
       state: say`is only partly updated`,
       because,
       rule: "OnDelete",
-      unblocks: say`you delete those pods`,
       fix: say`delete the old pods, one at a time`,
     },
   ];

@@ -2,8 +2,8 @@
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { kubectl } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
-import { adviceForRejectedWrite } from "../runtime/explanations.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { explainRejectedWrite } from "../runtime/explanations.js";
 import { allSets, type DeploymentReplicaSets } from "./plan.js";
 import {
   desiredReplicas,
@@ -22,8 +22,7 @@ const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availa
 export const explainFailedSync = (deployment: Deployment, because: string): DecisionStatement => ({
   about: refOf("Deployment", deployment),
   state: say`is not rolled out`,
-  because: verbatim(because),
-  ...adviceForRejectedWrite(because, deployment.metadata.namespace),
+  ...explainRejectedWrite(because, deployment.metadata.namespace),
 });
 
 /**
@@ -65,7 +64,6 @@ function explainPaused(deployment: Deployment, sets: DeploymentReplicaSets): Dec
     state: say`is not rolled out`,
     because: say`it is paused with ${updatedCount(sets)} of ${desiredReplicas(deployment)} pods updated`,
     rule: "spec.paused",
-    unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
     fix: say`resume the rollout: ${kubectl("rollout resume", refOf("Deployment", deployment))}`,
   };
 }

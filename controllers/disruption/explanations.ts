@@ -16,7 +16,6 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
         state,
         because: verbatim(syncFailure.message),
         rule: syncFailure.reason,
-        unblocks: say`its pods belong to a scalable controller, or it specifies an absolute number of pods`,
         fix: say`use minAvailable with an absolute number`,
       },
     ];
@@ -29,7 +28,6 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
         state,
         because: say`no pod matches its selector`,
         rule: "spec.selector",
-        unblocks: say`a matching pod is created`,
         fix: say`correct the selector, or create pods with these labels`,
       },
     ];

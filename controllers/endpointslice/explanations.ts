@@ -60,7 +60,6 @@ export function explainService(
         state,
         because: say`it has no selector, and no endpoints were created for it`,
         rule: "spec.selector",
-        unblocks: say`you add a selector or endpoints`,
         fix: say`add a selector, or create an EndpointSlice for it`,
       },
     ];
@@ -74,7 +73,6 @@ export function explainService(
         state,
         because: say`no pod matches its selector: ${selectorText}`,
         rule: "spec.selector",
-        unblocks: say`a pod with these labels is created`,
         fix: say`correct the selector, or create pods with these labels`,
       },
     ];

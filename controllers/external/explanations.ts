@@ -8,13 +8,7 @@ import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 const NO_ADDRESS_STATE = say`has no external address`;
 
-/**
- * Suggests a kubectl command that sets an external address by hand. This helps users who test a program that reads the
- * address.
- */
-const manualAddressAdvice = ({ kind, namespace, name }: NamedObject): Phrase =>
-  say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
-
+/** Setting an address by hand helps users who test a program that reads the address. */
 const setAddress = (object: NamedObject): Phrase =>
   say`set an address yourself: ${kubectlPatch(object, { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } }, "--subresource=status")}`;
 
@@ -26,15 +20,14 @@ const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadB
 export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = refOf("Service", service);
-  const unblocks = manualAddressAdvice(about);
   const fix = setAddress(about);
   const { loadBalancerClass } = service.spec;
   if (loadBalancerClass !== undefined) {
     const because = say`no controller for its class runs in this cluster`;
-    return [{ about, state: NO_ADDRESS_STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, unblocks, fix }];
+    return [{ about, state: NO_ADDRESS_STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, fix }];
   }
   const because = say`a cloud provider creates load balancers, and none runs in this cluster`;
-  return isCloud ? [] : [{ about, state: NO_ADDRESS_STATE, because, rule: "type LoadBalancer", unblocks, fix }];
+  return isCloud ? [] : [{ about, state: NO_ADDRESS_STATE, because, rule: "type LoadBalancer", fix }];
 }
 
 export const explainFailedLoadBalancer = (service: Service, because: string): DecisionStatement => ({
@@ -63,7 +56,6 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
       state: say`has a backend that does not exist`,
       because: say`there is no service ${name}`,
       rule: "spec.rules",
-      unblocks: say`service ${name} is created`,
       fix: say`create ${"Service"} ${name}, or correct the name`,
     };
   });
@@ -71,7 +63,6 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
 
   const className = ingress.spec?.ingressClassName;
   const because = say`no ingress controller runs in this cluster`;
-  const unblocks = say`mockube up runs with --publish-ingress PORT, or ${manualAddressAdvice(about)}`;
   return [
     ...statements,
     {
@@ -79,7 +70,6 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
       state: NO_ADDRESS_STATE,
       because,
       ...(className ? { rule: `ingressClassName ${className}` } : {}),
-      unblocks,
       fix: say`${say`run mockube up with --publish-ingress PORT`}. Or ${setAddress(about)}`,
     },
   ];

@@ -14,10 +14,6 @@ const EXPLAINED_FINALIZERS = new Set([
   "kubernetes.io/pv-protection",
 ]);
 
-/** The command that removes all finalizers of an object. */
-const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string =>
-  `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
-
 type FinalizerExplanation = Pick<DecisionStatement, "because" | "rule" | "waitsFor" | "unblocks" | "fix">;
 
 function explainForegroundDeletion(dependents: readonly NamedObject[]): FinalizerExplanation {
@@ -46,7 +42,6 @@ function explainFinalizer(
   return {
     because: say`it has the finalizer ${finalizer}`,
     rule: "metadata.finalizers",
-    unblocks: say`its controller removes the finalizer, or you do: ${removeFinalizersCommand(about)}`,
     fix: say`run the controller of that finalizer, or skip its cleanup: ${kubectlPatch(about, { metadata: { finalizers: null } })}`,
   };
 }

@@ -3,8 +3,7 @@ import type { Job } from "../../client/api.js";
 import { kubectlPatch } from "../../client/component/commands.js";
 import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
-import { errorMessage } from "../../client/errors.js";
-import { adviceForRejectedWrite, formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
+import { explainRejectedWrite, formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { JobPodSurvey } from "./survey.js";
 
@@ -22,7 +21,6 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
       state: say`has failed`,
       because: verbatim(failure.message ?? ""),
       rule: failure.reason,
-      unblocks: say`it is deleted and created again`,
       fix: say`${change}; then delete job ${job.metadata.name} and create it again`,
     },
   ];
@@ -46,10 +44,7 @@ export function explainRunningJob(
       ? say`is not complete`
       : say`has ${survey.succeeded} of ${spec.completions} completions`;
 
-  if (failure !== undefined)
-    return [
-      { about, state, because: verbatim(errorMessage(failure)), ...adviceForRejectedWrite(failure, about.namespace) },
-    ];
+  if (failure !== undefined) return [{ about, state, ...explainRejectedWrite(failure, about.namespace) }];
   if (spec.suspend)
     return [
       {
@@ -57,7 +52,6 @@ export function explainRunningJob(
         state,
         because: say`it is suspended`,
         rule: "spec.suspend",
-        unblocks: say`spec.suspend is false`,
         fix: say`resume it: ${kubectlPatch(about, { spec: { suspend: false } })}`,
       },
     ];

@@ -1,10 +1,9 @@
 /** Explains for `mockube why` what a ReplicaSet or ReplicationController is waiting for. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
-import { errorMessage } from "../../client/errors.js";
+import { say } from "../../client/component/phrase.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
-import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
+import { explainRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /** Explains a ReplicaSet's progress from its active pods and any error from creating or deleting pods. */
 export function explainReplicaSet(
@@ -22,8 +21,7 @@ export function explainReplicaSet(
       {
         about,
         state: say`has ${active.length} of ${wanted} pods`,
-        because: verbatim(errorMessage(failure)),
-        ...adviceForRejectedWrite(failure, about.namespace),
+        ...explainRejectedWrite(failure, about.namespace),
       },
     ];
 

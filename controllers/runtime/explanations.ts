@@ -21,23 +21,17 @@ function fixForRejectedWrite(message: string, namespace: string | undefined): Ph
   return say`change the template or the policy that the API server's message names`;
 }
 
-/** Suggests how to fix a write that the API server rejected. The controller retries the write by itself. */
-export function adviceForRejectedWrite(
+/** Explains a write that the API server rejected. The controller retries the write by itself. */
+export function explainRejectedWrite(
   error: unknown,
   namespace: string | undefined,
-): Pick<DecisionStatement, "unblocks" | "fix"> {
+): Pick<DecisionStatement, "because" | "unblocks" | "fix"> {
   const message = errorMessage(error);
-  const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
-  let advice: Phrase;
-  if (quota) advice = say`quota ${quota} has room for it`;
-  else if (/ not found$/.test(message)) advice = say`the missing object is created`;
-  else advice = say`the API accepts it`;
+  const because = verbatim(message);
   // Other errors, such as conflicts and timeouts, need no change.
-  const isRefusal = /forbidden|is invalid|webhook|not found$/.test(message);
-  return {
-    unblocks: say`${advice}; it is retried with backoff`,
-    ...(isRefusal ? { fix: fixForRejectedWrite(message, namespace) } : {}),
-  };
+  return /forbidden|is invalid|webhook|not found$/.test(message)
+    ? { because, fix: fixForRejectedWrite(message, namespace) }
+    : { because, unblocks: say`the API accepts it; it is retried with backoff` };
 }
 
 /** Formats a list as `a, b, c and 2 more`. */

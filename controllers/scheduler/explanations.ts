@@ -22,24 +22,6 @@ import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
 import { chooseVolumes, podClaims, type VolumeListers } from "./volumes.js";
 
-/** The change that may make a plugin accept the pod. */
-const REMEDY_BY_PLUGIN: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
-  NodeUnschedulable: say`a node is uncordoned`,
-  NodeName: say`a node with that name exists`,
-  TaintToleration: say`a taint is removed, or the pod tolerates it`,
-  NodeAffinity: say`a node has the labels that the pod requires`,
-  NodePorts: say`the port is free on a node`,
-  NodeResourcesFit: say`pods leave a node, or a node with room is added`,
-  VolumeRestrictions: say`the pods that use its volumes are gone`,
-  VolumeBinding: say`its claims can be bound on a node`,
-  Claims: say`its claims are bound`,
-  VolumeZone: say`a node in the zone of its volumes fits`,
-  PodTopologySpread: say`a node keeps the pods evenly spread`,
-  InterPodAffinity: say`pods that match its affinity exist, or those that match its anti-affinity are gone`,
-  DynamicResources: say`its resource claims can be allocated`,
-  NodeDeclaredFeatures: say`a node declares in its status the features that the pod needs`,
-};
-
 const NOT_SCHEDULED = say`is not scheduled`;
 
 /** Explains that no node fits. `claims` are the keys of the pod's PersistentVolumeClaims. */
@@ -49,7 +31,6 @@ export function explainUnschedulable(
   plugins: ReadonlySet<SchedulerPlugin>,
   claims: readonly string[],
 ): DecisionStatement {
-  const remedies = [...plugins].flatMap((plugin) => REMEDY_BY_PLUGIN[plugin] ?? []);
   // "Claims" is an internal name for a part of the VolumeBinding plugin.
   const pluginNames = [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin));
   const waitsForClaims = plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions");
@@ -59,8 +40,8 @@ export function explainUnschedulable(
     because: verbatim(because),
     ...(plugins.size > 0 ? { rule: pluginNames.join(", ") } : {}),
     ...(waitsForClaims ? { waitsFor: claims.map(claimRef) } : {}),
-    unblocks:
-      remedies.length > 0 ? remedies.reduce((all, remedy) => say`${all}, or ${remedy}`) : say`a Node is created`,
+    // The diagnosis says what each node lacks, from refusals.ts.
+    unblocks: plugins.has("Claims") ? say`its claims are bound` : say`a node meets its requirements`,
   };
 }
 
@@ -75,36 +56,31 @@ function explainUnboundClaim(
   const claimStorageClass = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
   const about = claimRef(keyOf(claim));
-  const blocked = (because: Phrase, rule: string, unblocks: Phrase, fix: Phrase): DecisionStatement => ({
+  const blocked = (because: Phrase, rule: string, fix: Phrase): DecisionStatement => ({
     about,
     state: say`is not bound`,
     because,
     rule,
-    unblocks,
     fix,
   });
-  const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
 
   const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
   if (selectedNode !== undefined)
     return blocked(
       say`its volume is being created for ${selectedNode}, where the pod does not fit any more`,
       "selected-node",
-      say`the pod fits there`,
       say`let the scheduler choose again: ${kubectlPatch(about, { metadata: { annotations: { [SELECTED_NODE_ANNOTATION]: null } } })}`,
     );
   if (!claimStorageClass?.provisioner || claimStorageClass.provisioner === NO_PROVISIONER)
     return blocked(
       say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
-      createVolumeAdvice,
       say`create a PersistentVolume of class ${className} with ${size} or more, on a node that the pod can use`,
     );
   if (claimStorageClass.allowedTopologies?.length)
     return blocked(
       say`class ${className} provisions volumes for other nodes only`,
       "allowedTopologies",
-      say`a node with that topology exists`,
       say`add a node that matches the allowedTopologies of class ${className}, or recreate the class without them`,
     );
 
@@ -115,7 +91,6 @@ function explainUnboundClaim(
   return blocked(
     say`${claimStorageClass.provisioner} has no room for ${size} on any of the nodes (${largestVolumeBytes} bytes at most)`,
     "CSIStorageCapacity",
-    say`it has more room`,
     say`recreate the claim with a smaller size, or raise the CSIStorageCapacity of class ${className}`,
   );
 }
@@ -183,7 +158,6 @@ export function explainUnscheduledClaim(
       state: say`is not bound`,
       because: say`it gets a volume when the scheduler places a pod that uses it, but ${names} ${pods.length === 1 ? say`bypasses the scheduler` : say`bypass the scheduler`}`,
       rule: "spec.nodeName",
-      unblocks: say`it is used by a pod that sets nodeSelector instead of nodeName`,
       fix: say`recreate the pod with a nodeSelector instead of nodeName`,
     },
   ];
@@ -202,25 +176,20 @@ export const explainSchedulingError = (pod: Pod, error: string): DecisionStateme
  */
 export function explainSkippedPod(pod: Pod, schedulerName: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
-  const blocked = (because: Phrase, rule: string, unblocks: Phrase, fix?: Phrase): DecisionStatement[] => [
-    { about: podRef(pod), state: NOT_SCHEDULED, because, rule, unblocks, fix },
+  const blocked = (because: Phrase, rule: string, end: Pick<DecisionStatement, "unblocks" | "fix">) => [
+    { about: podRef(pod), state: NOT_SCHEDULED, because, rule, ...end },
   ];
   const requestedScheduler = pod.spec.schedulerName ?? schedulerName;
   if (requestedScheduler !== schedulerName)
-    return blocked(
-      say`no scheduler named ${requestedScheduler} is running`,
-      "schedulerName",
-      say`that scheduler, or a client, binds it to a node`,
-    );
+    return blocked(say`no scheduler named ${requestedScheduler} is running`, "schedulerName", {
+      unblocks: say`that scheduler, or a client, binds it to a node`,
+    });
   const gates = (pod.spec.schedulingGates ?? []).map((gate) => gate.name);
   if (gates.length > 0)
-    return blocked(
-      say`it has scheduling gates: ${gates.join(", ")}`,
-      "schedulingGates",
-      say`a controller or a client removes them from its spec`,
-      say`run the controller that removes them, or do it yourself: ${kubectlPatch(podRef(pod), { spec: { schedulingGates: null } })}`,
-    );
+    return blocked(say`it has scheduling gates: ${gates.join(", ")}`, "schedulingGates", {
+      fix: say`run the controller that removes them, or do it yourself: ${kubectlPatch(podRef(pod), { spec: { schedulingGates: null } })}`,
+    });
   return waitsForDevices
-    ? blocked(say`its resource claims do not exist yet`, "DynamicResources", say`they are created`)
+    ? blocked(say`its resource claims do not exist yet`, "DynamicResources", { unblocks: say`they are created` })
     : [];
 }

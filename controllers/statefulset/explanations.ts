@@ -6,10 +6,10 @@
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { command, kubectl, kubectlPatch } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { joinPhrases, type Phrase, say } from "../../client/component/phrase.js";
 import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
-import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
+import { explainRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";
 import { claimNames, isOrdinalInRange, ordinalOf, podName, replicasOf, revisionOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
@@ -98,7 +98,6 @@ function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
     because: say`it is not Ready, and no pod is updated before all are Ready`,
     rule: RULES.OrderedReady,
     waitsFor: [podRef(set, name)],
-    unblocks: say`you delete it (kubectl delete pod ${name}): it is recreated from the current template`,
     fix: say`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(set, name))}`,
   };
 }
@@ -132,17 +131,12 @@ function explainPartialUpdate(
     about: refOf("StatefulSet", set),
     state: say`is only partly updated`,
     because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
-    ...(rule === "OnDelete" ? onDeleteRule(say`they are deleted by hand`) : partitionRule(set)),
+    ...(rule === "OnDelete" ? ON_DELETE_RULE : partitionRule(set)),
   };
 }
-const onDeleteRule = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks" | "fix"> => ({
-  rule: "OnDelete",
-  unblocks,
-  fix: say`delete the old pods, one at a time`,
-});
-const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks" | "fix"> => ({
+const ON_DELETE_RULE = { rule: "OnDelete", fix: say`delete the old pods, one at a time` };
+const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "fix"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
-  unblocks: say`the partition is lowered`,
   fix: say`lower the partition to update the other pods: ${kubectlPatch(refOf("StatefulSet", set), { spec: { updateStrategy: { rollingUpdate: { partition: 0 } } } })}`,
 });
 
@@ -204,11 +198,6 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
   }
 }
 
-const adviceForForeignPod = (pod: NamedObject): Pick<DecisionStatement, "unblocks" | "fix"> => ({
-  unblocks: say`the pod with that name, which the StatefulSet does not own, is gone`,
-  fix: say`delete the other pod of that name, which loses its data outside of claims: ${kubectl("delete", pod)}`,
-});
-
 /**
  * The controller adds missing claims to an adopted pod with an update, which the API server always refuses. It then
  * never reaches the rolling update. Source: UpdateStatefulPod.
@@ -230,11 +219,12 @@ function explainFailure(set: StatefulSet, { step, error }: StepFailure): Decisio
   return {
     about: podRef(set, name),
     state: STATES[step.do],
-    because: verbatim(errorMessage(error)),
     waitsFor: claimRefs(set, ordinal),
-    ...(isAlreadyExists(error)
-      ? adviceForForeignPod(podRef(set, name))
-      : adviceForRejectedWrite(error, set.metadata.namespace)),
+    ...explainRejectedWrite(error, set.metadata.namespace),
+    ...(isAlreadyExists(error) && {
+      unblocks: undefined,
+      fix: say`delete the other pod of that name, which loses its data outside of claims: ${kubectl("delete", podRef(set, name))}`,
+    }),
     ...(step.do === "correct" && errorMessage(error).includes("pod updates may not change")
       ? adviceForImmutablePod(set, step.pod)
       : {}),
@@ -286,7 +276,7 @@ function explainOutdatedPod(
 ): readonly DecisionStatement[] {
   const notUpdated = { reconciledObject: refOf("StatefulSet", set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
-    return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...ON_DELETE_RULE }];
   const index = ordinal - startOrdinal(set);
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
     return [{ ...notUpdated, because: say`it is at an old revision`, ...partitionRule(set) }];

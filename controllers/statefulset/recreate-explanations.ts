@@ -35,7 +35,6 @@ export const explainDisabledRecreate = (set: StatefulSet): DecisionStatement => 
   state: say`is not reconciled`,
   because: say`its update strategy needs the feature gate StatefulSetRecreateStrategy, which is off`,
   rule: RULE,
-  unblocks: say`you change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true`,
   fix: say`change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true`,
 });
 

@@ -26,7 +26,6 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
   about: refOf("PersistentVolumeClaim", claim),
   state: NOT_BOUND,
   because: verbatim(because),
-  unblocks: say`the cause is fixed; it is retried with backoff`,
   fix: say`correct what the message names in the claim or its StorageClass, and create that object again`,
 });
 
@@ -36,7 +35,6 @@ export const explainProvisionerWait = (claim: PersistentVolumeClaim, provisioner
   state: NOT_BOUND,
   because: say`${provisioner} has not created its volume`,
   rule: say`the provisioner of its class creates volumes`,
-  unblocks: say`it provisions one, or you create a matching volume`,
   fix: say`if the claim stays Pending, run the provisioner ${provisioner}, or create a matching PersistentVolume`,
   isFallback: true,
 });
@@ -50,7 +48,6 @@ export const explainPopulatorWait = (
   state: NOT_BOUND,
   because: say`no populator has created a volume from ${kind} ${name}`,
   rule: "spec.dataSourceRef",
-  unblocks: say`the controller for that kind creates the volume`,
   fix: say`run the populator for ${kind}, or recreate the claim without dataSourceRef`,
 });
 
@@ -74,10 +71,7 @@ export function explainClaim(
         state: NOT_BOUND,
         because: verbatim(`storageclass.storage.k8s.io "${action.className}" not found`),
         rule: "storageClassName",
-        unblocks:
-          classes.length > 0
-            ? say`the class is created, or the claim is recreated with one of: ${classes.map(({ metadata }) => metadata.name).join(", ")}`
-            : say`the class is created, or a volume of that class`,
+        unblocks: say`the class is created, or a volume of that class`,
       };
     case "lost":
       return {
@@ -112,7 +106,6 @@ function explainPendingClaim(
       because,
       rule: "spec.volumeName",
       waitsFor: [volumeRef(requestedVolume)],
-      unblocks: say`that volume exists, is available, and matches`,
       fix: say`provide an available PersistentVolume ${requestedVolume} that matches the claim, or recreate the claim without volumeName`,
     };
   }
@@ -124,9 +117,6 @@ function explainPendingClaim(
       state: NOT_BOUND,
       because: verbatim(event.message),
       rule: "storageClassName",
-      unblocks: needsDefaultClass(claim, classes)
-        ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
-        : say`a matching volume is created`,
       fix: needsDefaultClass(claim, classes)
         ? say`set a default StorageClass: ${command(...defaultClassCommand(classes).split(" "))}`
         : say`create a PersistentVolume that matches the claim, or recreate the claim with a StorageClass`,
@@ -175,7 +165,6 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
         because: verbatim(action.volumeEvent.message),
         rule: "volumeMode",
         waitsFor: [claimRef(claimKey)],
-        unblocks: say`claim and volume have the same volumeMode`,
         fix: say`recreate the claim with the volumeMode of the volume`,
       };
     case "sync-claim":
@@ -198,7 +187,6 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
           state: say`is not available again`,
           because,
           rule,
-          unblocks: say`you remove its spec.claimRef or delete it`,
           fix: say`make it available, with its data, to the next matching claim: ${kubectlPatch(about, { spec: { claimRef: null } })}`,
         };
       return { about, state: say`is not reclaimed`, because, rule, unblocks: say`its driver has deleted its storage` };
@@ -213,7 +201,6 @@ export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readon
   because: say`it is used by ${pods.map((pod) => pod.metadata.name).join(", ")}`,
   rule: PVC_PROTECTION_FINALIZER,
   waitsFor: pods.map(podRef),
-  unblocks: say`no pod uses it any more`,
   fix: say`delete the pods that use it; the claim is then deleted, which can lose its data`,
 });
 
@@ -226,7 +213,6 @@ export function explainProtectedVolume(volume: PersistentVolume): DecisionStatem
     because: say`claim ${namespace}/${name} is bound to it`,
     rule: PV_PROTECTION_FINALIZER,
     waitsFor: [claimRef(`${namespace}/${name}`)],
-    unblocks: say`the claim is deleted`,
     fix: say`delete claim ${namespace}/${name}, which can lose its data`,
   };
 }
@@ -248,14 +234,11 @@ export function explainResizerWait(claim: PersistentVolumeClaim, because: string
     state,
     because: verbatim(error?.message ?? because),
     rule: error?.type ?? "ExternalExpanding",
-    unblocks: error
-      ? say`the cause is fixed; it is retried with backoff`
-      : say`the driver of its class has expanded the volume`,
     ...(error
       ? {
           fix: say`stop the pods that use the claim if the driver expands only offline, or request a size that it supports`,
         }
-      : {}),
+      : { unblocks: say`the driver of its class has expanded the volume` }),
   };
 }
 
@@ -279,7 +262,6 @@ export function explainDeletedNodeWait(
     state: say`is still attached to node ${nodeName}, which was deleted`,
     because: say`the node has not confirmed the unmount`,
     ...(isTimed && { next: { what: say`forced detach`, at: detachAt } }),
-    unblocks: isTimed ? say`the detach is forced` : say`its pods on that node have been gone for six minutes`,
     fix: say`wait, or ${say`force the detach, which can corrupt data unless the node is really off: ${command("kubectl", "delete", "volumeattachment", name)}`}`,
   };
 }

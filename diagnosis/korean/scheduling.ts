@@ -2,34 +2,15 @@
 export const KOREAN_SCHEDULING: Readonly<Record<string, string>> = {
   // reasons
   "is not scheduled": "스케줄되지 않았습니다",
-  "a node is uncordoned": "노드의 스케줄 불가(cordon) 상태를 해제하면",
-  "a node with that name exists": "그 이름의 노드가 있으면",
-  "a taint is removed, or the pod tolerates it": "테인트를 제거하거나, 파드에 톨러레이션을 추가하면",
-  "a node has the labels that the pod requires": "파드가 요구하는 레이블이 노드에 있으면",
-  "the port is free on a node": "노드에서 그 포트가 비면",
-  "pods leave a node, or a node with room is added": "노드에서 파드가 나가거나, 여유 있는 노드를 추가하면",
-  "the pods that use its volumes are gone": "같은 볼륨을 쓰는 파드가 없어지면",
-  "its claims can be bound on a node": "클레임을 바인딩할 수 있는 노드가 있으면",
   "its claims are bound": "클레임이 바인딩되면",
-  "a node in the zone of its volumes fits": "볼륨이 있는 영역의 노드에 들어갈 수 있으면",
-  "a node keeps the pods evenly spread": "파드를 고르게 분배할 수 있는 노드가 있으면",
-  "pods that match its affinity exist, or those that match its anti-affinity are gone":
-    "어피니티에 맞는 파드가 생기거나, 안티-어피니티에 맞는 파드가 없어지면",
-  "its resource claims can be allocated": "리소스클레임을 할당할 수 있으면",
-  "a node declares in its status the features that the pod needs": "파드에 필요한 기능이 노드의 status에 있으면",
-  "a Node is created": "노드를 만들면",
-  "an available volume of class {0} with {1} or more is created on a node that the pod can use":
-    "파드가 갈 수 있는 노드에 클래스 {0}의 빈 볼륨을 {1} 이상으로 만들면",
+  "a node meets its requirements": "요구 사항을 충족하는 노드가 있으면",
   "its volume is being created for {0}, where the pod does not fit any more":
     "볼륨을 {0}에 만드는 중인데, 파드가 더는 그 노드에 들어가지 않습니다",
-  "the pod fits there": "파드가 그 노드에 들어가면",
   "class {0} does not provision volumes, and no available volume matches":
     "클래스 {0}은(는) 볼륨을 프로비저닝하지 않고, 맞는 빈 볼륨도 없습니다",
   "class {0} provisions volumes for other nodes only": "클래스 {0}은(는) 다른 노드의 볼륨만 프로비저닝합니다",
-  "a node with that topology exists": "그 토폴로지의 노드가 있으면",
   "{0} has no room for {1} on any of the nodes ({2} bytes at most)":
     "{0}에는 어느 노드에도 {1}의 여유가 없습니다 (최대 {2}바이트)",
-  "it has more room": "여유가 더 생기면",
   "it preempts {0} on {1}, which {2} not gone yet": "{1}에서 {0}을(를) 선점했는데, 아직 없어지지 않았습니다",
   "a pod of higher priority preempts others": "우선순위가 높은 파드가 다른 파드를 선점함",
   "{0} is chosen, and its claims are not bound yet: {1}":
@@ -39,12 +20,9 @@ export const KOREAN_SCHEDULING: Readonly<Record<string, string>> = {
     "스케줄러는 이 클레임을 쓰는 파드를 배치할 때 볼륨을 주는데, {0}은(는) {1}",
   "bypasses the scheduler": "노드를 직접 지정합니다",
   "bypass the scheduler": "노드를 직접 지정합니다",
-  "it is used by a pod that sets nodeSelector instead of nodeName":
-    "nodeName 대신 nodeSelector로 노드를 고르는 파드가 사용하면",
   "no scheduler named {0} is running": "스케줄러 {0}이(가) 여기서 실행되지 않습니다",
   "that scheduler, or a client, binds it to a node": "그 스케줄러나 클라이언트가 노드에 바인딩하면",
   "it has scheduling gates: {0}": "스케줄링 게이트가 있습니다: {0}",
-  "a controller or a client removes them from its spec": "컨트롤러나 클라이언트가 spec에서 제거하면",
   "its resource claims do not exist yet": "리소스클레임이 아직 없습니다",
   "they are created": "만들어지면",
 

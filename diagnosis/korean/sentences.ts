@@ -8,7 +8,6 @@ export const KOREAN_SENTENCES: Readonly<Record<string, string>> = {
   ", {0} now": ", 지금 {0}",
   "continues when {0} ({1})": "{0} 계속됩니다 ({1})",
   "continues when {0} ({1}, for {2})": "{0} 계속됩니다 ({1}, {2}째)",
-  "{0}; it is retried with backoff": "점점 긴 간격으로 다시 시도하며, {0}",
   "{0}, or {1}": "{0}, 또는 {1}",
   "{0} and {1}": "{0} 및 {1}",
   "{0} and {1} more": "{0} 외 {1}개",
@@ -20,8 +19,6 @@ export const KOREAN_SENTENCES: Readonly<Record<string, string>> = {
   "is not reconciled": "조정되지 않고 있습니다",
   "its update strategy needs the feature gate StatefulSetRecreateStrategy, which is off":
     "업데이트 전략에 필요한 기능 게이트 StatefulSetRecreateStrategy가 꺼져 있습니다",
-  "you change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true":
-    "spec.updateStrategy를 바꾸거나 --feature-gates StatefulSetRecreateStrategy=true 옵션으로 다시 시작하면",
   "change spec.updateStrategy, or restart with --feature-gates StatefulSetRecreateStrategy=true":
     "spec.updateStrategy를 바꾸거나 --feature-gates StatefulSetRecreateStrategy=true 옵션으로 다시 시작하세요",
   "the command": "명령",

@@ -25,22 +25,15 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
     "RollingUpdate는 번호가 큰 파드부터 하나씩 진행함",
   "it is not Ready, and no pod is updated before all are Ready":
     "이 파드가 준비되지 않았고, 모든 파드가 준비되기 전에는 업데이트하지 않습니다",
-  "you delete it (kubectl delete pod {0}): it is recreated from the current template":
-    "파드를 삭제하면 (kubectl delete pod {0}) 현재 템플릿으로 다시 생성되어",
   "{0} {1} at an old revision": "{0}이(가) 이전 리비전입니다",
   "it is at an old revision": "이전 리비전입니다",
-  "they are deleted by hand": "직접 삭제하면",
-  "you delete it": "직접 삭제하면",
   "the budget of {0} is used up with {1} of {2} pods unavailable: {3}":
     "파드 {2}개 중 {1}개를 사용할 수 없어 한도 {0}개에 도달했습니다: {3}",
   "{0} of {1} pods are available, or you raise maxUnavailable":
     "파드 {1}개 중 {0}개가 사용 가능해지거나 maxUnavailable 값을 높이면",
-  "the partition is lowered": "partition 값을 낮추면",
   "a claim of the earlier {0} still exists, and is deleted first":
     "이전 {0}의 클레임이 아직 있고, 그것이 먼저 삭제됩니다",
   "the claim is gone": "클레임이 없어지면",
-  "the pod with that name, which the StatefulSet does not own, is gone":
-    "스테이트풀셋의 것이 아닌 같은 이름의 파드가 없어지면",
   "{0}, and {1} comes first": "{0}. {1}이(가) 먼저입니다",
 
   // other workloads
@@ -53,8 +46,7 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "is not rolled out{0}": "롤아웃되지 않았습니다{0}",
   ", and has made no progress for progressDeadlineSeconds ({0})":
     " (progressDeadlineSeconds {0}초 동안 진전이 없었습니다)",
-  "quota {0} has room for it": "쿼터 {0}에 여유가 생기면",
-  "the API accepts it": "API가 받아들이면",
+  "the API accepts it; it is retried with backoff": "점점 긴 간격으로 다시 시도하며, API가 받아들이면",
   "{0} {1} not Ready": "{0}이(가) 준비되지 않았습니다",
   "it is Ready": "준비되면",
   "they are Ready": "모두 준비되면",
@@ -63,26 +55,19 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "that time has passed": "그 시간이 지나면",
   "{0} {1} not finished": "{0}이(가) 끝나지 않았습니다",
   "it is paused with {0} of {1} pods updated": "파드 {1}개 중 {0}개를 업데이트하고 일시 중지되었습니다",
-  "it is resumed: kubectl rollout resume deployment/{0}": "재개하면 (kubectl rollout resume deployment/{0})",
   "pods of {0} still exist": "{0}의 파드가 아직 있습니다",
   "{0} pods are available, at least {1} must be, and there may be at most {2}":
     "파드 {0}개가 사용 가능하고, 적어도 {1}개는 사용 가능해야 하며, 모두 {2}개까지만 있을 수 있습니다",
   "more of its pods are available": "사용 가능한 파드가 늘어나면",
   "not all pods of {0} are available": "{0}의 파드가 모두 사용 가능하지는 않습니다",
   "its pods are available": "파드가 사용 가능하면",
-  "a node has the labels that its pods require, and they tolerate its taints":
-    "파드가 요구하는 레이블이 노드에 있고, 그 노드의 테인트에 대한 톨러레이션이 파드에 있으면",
   "its pods cannot run on any node": "파드를 실행할 수 있는 노드가 없습니다",
   "{0} of its {1} pods {2} at an old revision": "파드 {1}개 중 {0}개가 이전 리비전입니다",
-  "you delete those pods": "그 파드를 직접 삭제하면",
   "starts no jobs": "잡을 시작하지 않습니다",
   "it is suspended": "일시 중단되었습니다",
-  "spec.suspend is false": "spec.suspend가 false이면",
-  "its schedule is fixed": "스케줄을 고치면",
   "has a running job": "실행 중인 잡이 있습니다",
   "the job finishes": "잡이 끝나면",
   "its schedule matches no future time": "스케줄에 앞으로 올 시각이 없습니다",
-  "you start one: {0}": "잡을 직접 시작하면 ({0})",
   "it is not time for its next job yet": "아직 다음 잡의 시각이 아닙니다",
   "has no running job": "실행 중인 잡이 없습니다",
   "the next job is due, or you start one: {0}": "시각이 되거나, 잡을 직접 시작하면 ({0})",
@@ -108,10 +93,7 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "its metrics are served; until then scale by hand: kubectl scale {0}/{1} -n {2} --replicas={3}":
     "직접 스케일하거나 (kubectl scale {0}/{1} -n {2} --replicas={3}) 메트릭이 제공되면",
   "allows no evictions": "축출을 허용하지 않습니다",
-  "its pods belong to a scalable controller, or it specifies an absolute number of pods":
-    "파드가 스케일할 수 있는 컨트롤러에 속하거나, 파드의 개수를 요구하면",
   "no pod matches its selector": "셀렉터와 일치하는 파드가 없습니다",
-  "a matching pod is created": "셀렉터와 일치하는 파드를 만들면",
   "{0} of its {1} pods {2} healthy, and {3} must be": "파드 {1}개 중 {0}개가 정상이고, {3}개는 정상이어야 합니다",
   "more of its pods are Ready": "준비된 파드가 늘어나면",
   "there are more pods, or the budget requires fewer": "파드가 늘어나거나, 요구하는 개수를 줄이면",
@@ -131,18 +113,13 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "its dependents are being orphaned": "종속된 오브젝트를 고아로 만드는 중입니다",
   "they have no owner any more": "모두 소유자가 없어지면",
   "it has the finalizer {0}": "파이널라이저 {0}이(가) 있습니다",
-  "its controller removes the finalizer, or you do: {0}": "컨트롤러가 파이널라이저를 제거하거나, 직접 제거하면 ({0})",
   "is not served": "제공되지 않습니다",
   "is not served under its new names": "새 이름으로는 제공되지 않습니다",
-  "the other definition is gone, or one of them gets another name":
-    "다른 데피니션이 없어지거나, 둘 중 하나의 이름을 바꾸면",
 
   // certificates
   "has no certificate": "인증서가 없습니다",
   "it is {0}": "{0} 상태입니다",
-  "it is deleted, and a new request is made": "삭제하고 새로 요청하면",
   "nobody has approved it yet": "아직 승인되지 않았습니다",
-  "you approve it: kubectl certificate approve {0}": "승인하면 (kubectl certificate approve {0})",
   "signer {0} has not signed it": "서명자 {0}이(가) 서명하지 않았습니다",
   "a client writes the certificate into its status": "클라이언트가 인증서를 status에 쓰면",
 

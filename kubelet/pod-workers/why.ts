@@ -55,26 +55,16 @@ function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phra
 
 type ContainerExplanation = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next" | "cause">;
 
-/** Suggests a fix for a volume or configuration error, based on its message. */
-const suggestRemedy = (message: string): Phrase => {
-  if (/not found|non-existent|couldn't find|matched zero/.test(message)) return say`the missing object is created`;
-  return /^(Mount|Map)Volume\./.test(message)
-    ? say`the cause is fixed; it is retried with backoff`
-    : say`the pod spec is fixed`;
-};
+const CAUSE_FIXED = say`the cause is fixed`;
 
 function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Pick<DecisionStatement, "unblocks" | "fix"> {
   if (message.includes("PodCertificateRequest was permanently"))
-    return {
-      unblocks: say`the pod is deleted and created again`,
-      fix: say`correct what the signer refused, and create the pod again`,
-    };
-  if (!message.includes(NOT_ISSUED)) return { unblocks: suggestRemedy(message) };
+    return { fix: say`correct what the signer refused, and create the pod again` };
+  if (!message.includes(NOT_ISSUED)) return { unblocks: CAUSE_FIXED };
   const sources = spec.volumes?.find(({ name }) => name === volume)?.projected?.sources ?? [];
   const signers = new Set(sources.flatMap(({ podCertificate }) => podCertificate?.signerName ?? []));
   const names = [...signers].join(", ");
   return {
-    unblocks: say`a controller for the signer ${names} issues its PodCertificateRequest`,
     fix: say`run a controller for the signer ${names}`,
   };
 }
@@ -128,7 +118,7 @@ function explainWaiting(
   if (container.configRetryAt !== undefined && state.message)
     return {
       because: say`${because}: ${state.message}`,
-      unblocks: suggestRemedy(state.message),
+      unblocks: CAUSE_FIXED,
       next: nextTry(container.configRetryAt),
     };
   if (container.retryAt !== undefined) {
@@ -206,14 +196,12 @@ function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionSt
 export function explainNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
   if (!isStopped(node)) return [];
-  const unblocks = say`you start it: mockube node start ${name}`;
   return [
     {
       about: { kind: "Node", name },
       state: say`is not Ready`,
       because: say`its kubelet is stopped`,
       rule: say`a node annotation`,
-      unblocks,
       fix: say`start node ${name}: ${command("mockube", "node", "start", name)}`,
     },
   ];
@@ -229,10 +217,9 @@ const unmetReadinessGates = (pod: Pod): string[] =>
 function explainPendingResize(pod: Pod): DecisionStatement[] {
   const pending = podCondition(pod, "PodResizePending");
   if (!pending) return [];
-  const unblocks = say`other pods leave its node, or it requests less`;
   const because = verbatim(pending.message ?? "");
   const fix = say`request less, or move other pods off its node`;
-  return [podStatement(pod, say`is not resized`, { because, rule: pending.reason, unblocks, fix })];
+  return [podStatement(pod, say`is not resized`, { because, rule: pending.reason, fix })];
 }
 
 const notReady = (pod: Pod, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement =>
@@ -257,7 +244,6 @@ function explainMissingNode(pod: Pod): DecisionStatement {
   return notReady(pod, {
     because: say`its node ${name} does not exist`,
     rule: say`a pod stays on its node`,
-    unblocks: say`the pod is deleted and created again`,
     fix: say`delete the pod, and create it again for a node that exists: ${kubectl("delete", podRef(pod), "--force")}`,
   });
 }
@@ -330,10 +316,9 @@ function explainConditions(pod: Pod): DecisionStatement[] {
   const gates = unmetReadinessGates(pod);
   if (gates.length > 0) {
     const because = say`its readiness gate ${gates.join(", ")} is not True`;
-    const unblocks = say`a controller or a client sets the condition in its status`;
     const patch = JSON.stringify({ status: { conditions: gates.map((type) => ({ type, status: "True" })) } });
     const fix = say`run the controller that sets the condition, or do it yourself: ${kubectl("patch", podRef(pod), "--subresource=status", "-p", patch)}`;
-    return [notReady(pod, { because, rule: "readinessGates", unblocks, fix })];
+    return [notReady(pod, { because, rule: "readinessGates", fix })];
   }
   if (isPodReady(pod)) return explainPendingResize(pod);
   return [

@@ -115,7 +115,6 @@ function explainBlockedConnection(
         ? say`none of the policies ${formatNames(policies)} allows this ${traffic}`
         : say`the policy ${policies[0]} does not allow this ${traffic}`,
     rule: "NetworkPolicy",
-    unblocks: say`a policy that selects ${pod.name} has an ${direction.toLowerCase()} rule that allows it`,
     fix: say`allow this traffic with an ${direction.toLowerCase()} rule in a policy that selects ${pod.name}`,
     since,
   };
