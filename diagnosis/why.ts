@@ -100,22 +100,18 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
   };
 }
 
-type LoggedCause = RootCause & { readonly log?: readonly string[] };
+/** A root cause, with its text and the lines of its container's log. */
+type LoggedCause = RootCause & { readonly message: string; readonly log?: readonly string[] };
 
-const addLog = (context: CheckContext, cause: RootCause): LoggedCause => ({
-  ...cause,
-  log: readExcerpt(context, cause.reason.about.namespace, cause.failedContainer),
-});
-
-function formatLoggedCause(cause: LoggedCause, now: number, translate: PhraseTranslator): string {
-  const message = formatCause(cause, now, translate);
-  return cause.log ? translate(unlessLogged(verbatim(message), cause.failedContainer, cause.log)) : message;
+function addLog(context: CheckContext, cause: LoggedCause, translate: PhraseTranslator): LoggedCause {
+  const log = readExcerpt(context, cause.reason.about.namespace, cause.failedContainer);
+  return { ...cause, log, message: translate(unlessLogged(verbatim(cause.message), cause.failedContainer, log)) };
 }
 
-const toCause = (cause: LoggedCause, now: number, translate: PhraseTranslator) => ({
-  message: escapeControlCharacters(formatLoggedCause(cause, now, translate)),
-  ...(cause.log?.length ? { log: cause.log } : {}),
-  ...(cause.fix ? { fix: escapeControlCharacters(translate(cause.fix)) } : {}),
+const toCause = ({ message, log, fix }: LoggedCause, translate: PhraseTranslator) => ({
+  message: escapeControlCharacters(message),
+  ...(log?.length ? { log } : {}),
+  ...(fix ? { fix: escapeControlCharacters(translate(fix)) } : {}),
 });
 
 /**
@@ -191,11 +187,7 @@ function describeCause(cause: LoggedCause, now: number, translate: PhraseTransla
   const remedy = cause.fix ? say`fix: ${cause.fix}` : describeWait(cause.reason, now);
   const effects = formatEffects(cause, now, translate).map((effect) => say`effect: ${effect}`);
   const details = [...(remedy ? [remedy] : []), ...effects];
-  return [
-    formatLoggedCause(cause, now, translate),
-    ...details.map((detail) => `  ${translate(detail)}`),
-    ...formatLog(cause.log),
-  ];
+  return [cause.message, ...details.map((detail) => `  ${translate(detail)}`), ...formatLog(cause.log)];
 }
 
 /** Describes what the object waits for. Without reasons or errors, says that it is ready. */
@@ -259,8 +251,9 @@ export async function explain(
   const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
   const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
 
-  const rootCauses = findRootCauses(context, reasonChains);
-  const causes = withLogs ? rootCauses.map((cause) => addLog(context, cause)) : rootCauses;
+  const causes = findRootCauses(context, reasonChains)
+    .map((cause): LoggedCause => ({ ...cause, message: formatCause(cause, currentTime, translate) }))
+    .map((cause) => (withLogs ? addLog(context, cause, translate) : cause));
   const evidence: WhyEvidence = {
     object,
     storedObject,
@@ -275,7 +268,7 @@ export async function explain(
     apiVersion: "mockube.dev/v1",
     kind: "Explanation",
     object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
-    ...(causes.length > 0 ? { causes: causes.map((cause) => toCause(cause, currentTime, translate)) } : {}),
+    ...(causes.length > 0 ? { causes: causes.map((cause) => toCause(cause, translate)) } : {}),
     reasons: reasonChains.map((chain) => toReason(chain, currentTime, translate)),
     ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
     ...(findings.length > 0 ? { findings } : {}),

@@ -1,7 +1,7 @@
 /** Explains why a Service or Ingress is waiting for an address from an external controller. */
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
-import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
+import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { kubectlPatch } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -38,33 +38,12 @@ export const explainFailedLoadBalancer = (service: Service, because: string): De
   unblocks: say`the Service is changed`,
 });
 
-const backendsOf = ({ spec }: Ingress): IngressBackend[] => [
-  ...(spec?.defaultBackend ? [spec.defaultBackend] : []),
-  ...(spec?.rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)),
-];
-
-/** Explains what an Ingress is waiting for. `hasService` checks for a Service in the Ingress's namespace. */
-export function explainIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
-  if (ingress.metadata.deletionTimestamp) return [];
+export function explainIngress(ingress: Ingress): DecisionStatement[] {
+  if (hasAddress(ingress) || ingress.metadata.deletionTimestamp) return [];
   const about = refOf("Ingress", ingress);
-
-  const backendServices = new Set(backendsOf(ingress).flatMap(({ service }) => (service ? [service.name] : [])));
-  const missingServices = [...backendServices].filter((name) => !hasService(name));
-  const statements = missingServices.map((name): DecisionStatement => {
-    return {
-      about,
-      state: say`has a backend that does not exist`,
-      because: say`there is no service ${name}`,
-      rule: "spec.rules",
-      fix: say`create ${"Service"} ${name}, or correct the name`,
-    };
-  });
-  if (hasAddress(ingress)) return statements;
-
   const className = ingress.spec?.ingressClassName;
   const because = say`no ingress controller runs in this cluster`;
   return [
-    ...statements,
     {
       about,
       state: NO_ADDRESS_STATE,

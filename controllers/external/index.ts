@@ -22,8 +22,7 @@ export const createExternalAddresses = (environment: ClusterEnvironment): Contro
       }
       if (kind === "Ingress") {
         const ingress = ingresses.get(namespace, name);
-        const hasService = (serviceName: string): boolean => services.get(namespace, serviceName) !== undefined;
-        return ingress ? explainIngress(ingress, hasService) : [];
+        return ingress ? explainIngress(ingress) : [];
       }
       return [];
     });

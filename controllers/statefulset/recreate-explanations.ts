@@ -1,6 +1,6 @@
 /** Explains the Recreate update strategy for `mockube why`. */
 import type { Pod, StatefulSet } from "../../client/api.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";
 import { MAX_NAMED_PODS } from "./blockers.js";
@@ -8,30 +8,24 @@ import { isOrdinalInRange, podName } from "./identity.js";
 
 const RULE = "Recreate";
 
-const refTo = (kind: string, { metadata: { namespace, name = "" } }: Pod | StatefulSet): NamedObject => ({
-  kind,
-  namespace,
-  name,
-});
-
 /** Explains that the set creates no pod while outdated ones exist. */
 export function explainRecreate(set: StatefulSet, outdatedPods: readonly Pod[]): DecisionStatement[] {
   if (outdatedPods.length === 0) return [];
   const names = formatNameList(outdatedPods.map((pod) => pod.metadata.name));
   return [
     {
-      about: refTo("StatefulSet", set),
+      about: refOf("StatefulSet", set),
       state: say`is not rolled out`,
       because: say`${names} must terminate before any new pod is created`,
       rule: RULE,
-      waitsFor: outdatedPods.slice(0, MAX_NAMED_PODS).map((pod) => refTo("Pod", pod)),
+      waitsFor: outdatedPods.slice(0, MAX_NAMED_PODS).map(podRef),
       unblocks: say`all pods of old revisions are gone`,
     },
   ];
 }
 
 export const explainDisabledRecreate = (set: StatefulSet): DecisionStatement => ({
-  about: refTo("StatefulSet", set),
+  about: refOf("StatefulSet", set),
   state: say`is not reconciled`,
   because: say`its update strategy needs the feature gate StatefulSetRecreateStrategy, which is off`,
   rule: RULE,

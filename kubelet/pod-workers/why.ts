@@ -63,10 +63,7 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Pick<D
   if (!message.includes(NOT_ISSUED)) return { unblocks: CAUSE_FIXED };
   const sources = spec.volumes?.find(({ name }) => name === volume)?.projected?.sources ?? [];
   const signers = new Set(sources.flatMap(({ podCertificate }) => podCertificate?.signerName ?? []));
-  const names = [...signers].join(", ");
-  return {
-    fix: say`run a controller for the signer ${names}`,
-  };
+  return { fix: say`run a controller for the signer ${[...signers].join(", ")}` };
 }
 
 const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try`, at });
@@ -83,22 +80,20 @@ function explainFailedPull(
 ): ContainerExplanation {
   const next = nextTry(pull.retryAt);
   const imageName = pull.needed.image;
-  const imageRemedy =
-    reason === "ErrImageNeverPull"
-      ? say`the node has the image ${imageName} (mockube image load ${imageName})`
-      : say`the image ${imageName} can be pulled (${pull.message})`;
+  const unblocks = say`the node has the image ${imageName}`;
   const cause =
     reason === "ErrImageNeverPull"
       ? undefined
       : say`${pod.metadata.name} cannot pull the image ${imageName}: ${pull.message}`;
-  if (pullSecrets.length === 0) return { because, cause, unblocks: imageRemedy, next };
+  if (pullSecrets.length === 0) return { because, cause, unblocks, next };
 
   const isSingular = pullSecrets.length === 1;
   const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
   return {
     because: say`${because}, and ${names} for pulling it ${isSingular ? "does" : "do"} not exist`,
     rule: "imagePullSecrets",
-    unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${imageRemedy}`,
+    cause,
+    unblocks,
     next,
   };
 }

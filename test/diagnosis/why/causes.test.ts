@@ -69,9 +69,10 @@ describe("mockube why: root causes", () => {
       ),
       expect.stringContaining("`kubectl create secret generic absent -n NAMESPACE`"),
     ]);
-    const [pull, way] = await explain("pod/pull");
-    expect(pull).toMatch(
-      /^pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
+    const [pull, way, effect] = await explain("pod/pull");
+    expect(pull).toMatch(/^pull cannot pull the image \S+: \S/);
+    expect(effect).toMatch(
+      /^ {2}effect: pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
     );
     expect(way).toContain("create the pull secret");
     expect(await explain("pod/never")).toContain("  fix: load the image: `mockube image load other:1.0`");
@@ -141,9 +142,9 @@ describe("mockube why: root causes", () => {
     expect((await explain("svc/web"))[0]).toBe(
       "service web has no external address: a cloud provider creates load balancers, and none runs in this cluster (type LoadBalancer)",
     );
-    expect((await explain("ing/web")).filter((line) => !line.startsWith(" "))).toEqual([
-      "ingress web has a backend that does not exist: there is no service shop (spec.rules)",
+    expect((await explain("ing/web")).filter((line) => /^(ingress| +warning)/.test(line))).toEqual([
       "ingress web has no external address: no ingress controller runs in this cluster (ingressClassName nginx)",
+      expect.stringMatching(/^ {2}warning: ingress.web.*: it routes requests to Service shop, which does not exist$/),
     ]);
     const status = { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } };
     await stage.patch("Service", "web", status, "status");
