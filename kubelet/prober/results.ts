@@ -49,7 +49,6 @@ function recordFailure({ type, annotated }: ProbeTask, worker: ProbeWorker, { ou
     probe: PROBE_FIELDS[type],
     // Copy the text, because a slice would keep the whole output in memory.
     output: Buffer.from(output.slice(0, MAX_RECORDED_OUTPUT)).toString(),
-    count: worker.failures,
     isAnnotated: annotated !== undefined,
   };
   return worker.lastFailure;

@@ -10,8 +10,6 @@ export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
 export interface ProbeFailure {
   readonly probe: ProbeField;
   readonly output: string;
-  /** The consecutive failures that count toward the threshold. */
-  readonly count: number;
   /** Set if an annotation failed the probe. */
   readonly isAnnotated: boolean;
 }
