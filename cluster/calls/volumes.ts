@@ -5,6 +5,7 @@
 
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import { needsDefaultClass } from "../../controllers/volume/default-class.js";
 import type { CallContext } from "./context.js";
 import { explainIfExists } from "./reasons.js";
 import type { ObjectTarget } from "./targets.js";
@@ -26,8 +27,8 @@ export async function explainMissingClass(context: CallContext, target: ObjectTa
   const explanation = await explainIfExists(context, target).catch(() => undefined);
   const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
   for (const claim of blockingClaims(explanation?.reasons ?? [])) {
-    const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
-    if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;
+    const stored = claims.get(claim.namespace ?? "", claim.name);
+    if (!stored || !needsDefaultClass(stored, classes)) continue;
     const [suggestedClass] = classes;
     return (
       `claim ${claim.name} specifies no StorageClass, and this cluster has no default. Use an environment that has one: startCluster({ environment: "kind" }), or --environment kind` +

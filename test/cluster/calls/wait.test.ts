@@ -137,6 +137,15 @@ describe("cluster.wait", () => {
       await expect(bare.wait("sts/volumes", "ready")).rejects.toThrow(
         /^statefulset\/volumes in namespace default is not ready and will not be: claim data-volumes-0 specifies no StorageClass, .* startCluster\(\{ environment: "kind" \}\), .*storageClassName: gp2\n/,
       );
+      // The beta annotation names a class too, which may yet be created.
+      const annotations = { "volume.beta.kubernetes.io/storage-class": "later" };
+      await bare.apply({
+        ...claim,
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: "old", annotations },
+      });
+      await expect(bare.wait("pvc/old", "ready", { timeoutMs: 2500 })).rejects.toThrow(/is not ready after /);
     } finally {
       await bare.stop();
     }
