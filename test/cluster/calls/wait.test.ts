@@ -65,7 +65,7 @@ describe("cluster.wait", () => {
     const error = await cluster.wait("pod/big", "ready", { timeoutMs: 1 }).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(WaitError);
     expect((error as Error).message).toMatch(
-      /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig requests cpu=4000/,
+      /^pod\/big in namespace default is not ready after 0\.001 s: .+\nbig fits no node: request cpu=4000/,
     );
   });
   it("includes the log tail of a crashing container in the error", async () => {
@@ -145,7 +145,10 @@ describe("cluster.wait", () => {
         kind: "PersistentVolumeClaim",
         metadata: { name: "old", annotations },
       });
-      await expect(bare.wait("pvc/old", "ready", { timeoutMs: 2500 })).rejects.toThrow(/is not ready after /);
+      await bare.settle();
+      await expect(bare.wait("pvc/old", "ready", { timeoutMs: 1 })).rejects.toThrow(
+        /^(?!.*specifies no).*"later" not found/s,
+      );
     } finally {
       await bare.stop();
     }
