@@ -114,6 +114,18 @@ function retryAfterFreeingReserve(file: string, open: () => OpenDatabase): OpenD
   }
 }
 
+/** libsql leaves a closed file without WAL mode (libsql.ts), and switching needs space for a rollback journal. */
+function enableWal(db: Database): void {
+  try {
+    db.pragma("journal_mode = WAL");
+  } catch (error) {
+    if (!isDiskFullError(error)) throw error;
+    // The switch changes only the file's header, which is safe to overwrite without a journal.
+    db.pragma("journal_mode = MEMORY");
+    db.pragma("journal_mode = WAL");
+  }
+}
+
 /** Locks the file, sets up its schema, and switches it to WAL mode with the requested durability. */
 function configureDatabase(
   db: Database,
@@ -129,7 +141,7 @@ function configureDatabase(
   // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose
   // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
   // with every commit if the option is set.
-  db.pragma("journal_mode = WAL");
+  enableWal(db);
   // On macOS, fsync leaves data in the disk's own cache, where a power cut during a checkpoint can damage the file.
   db.pragma("checkpoint_fullfsync = ON");
   if (skipsSync) db.pragma("synchronous = NORMAL");

@@ -42,6 +42,23 @@ afterEach(async () => {
   folder.remove();
 });
 
+it("opens a store although there is no room for a rollback journal", async () => {
+  await store.close();
+  const open = (name: string): Database => {
+    const database = defaultSqliteDriver().open(name);
+    const pragma: Database["pragma"] = database.pragma.bind(database);
+    vi.spyOn(database, "pragma").mockImplementation((text, options) => {
+      if (text === "journal_mode = WAL" && pragma("journal_mode", { simple: true }) !== "memory")
+        throw Object.assign(new Error("database or disk is full"), { code: "SQLITE_FULL" });
+      return pragma(text, options);
+    });
+    db = database;
+    return database;
+  };
+  store = openStore({ file, sqlite: { ...defaultSqliteDriver(), open } });
+  expect([store.count("/"), db.pragma("journal_mode", { simple: true })]).toEqual([20, "wal"]);
+});
+
 describe("a store on a full disk", () => {
   it("rejects creates, but allows reads, updates and deletes", async () => {
     stayFull();
