@@ -31,6 +31,9 @@ export function selectLines(text: string): string[] {
   return lines.slice(first, first + QUOTED_LINES);
 }
 
+export const lastErrorOf = (lines: readonly string[]): string | undefined =>
+  lines.findLast((line) => ERROR_LINE.test(line));
+
 const shorten = (text: string): string => (text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text);
 
 /** Reduces the output of a probe or hook to one line. */

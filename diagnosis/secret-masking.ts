@@ -12,6 +12,9 @@ const MIN_VALUE_LENGTH = 6;
 /** A text that ends with at least this much of a value was truncated within the value. */
 const MIN_TRUNCATED_LENGTH = 16;
 
+/** How `set -x` prints an apostrophe, in bash and in ash. */
+const SHELL_APOSTROPHES = ["'\\''", `'"'"'`];
+
 /** The host in a URL, in `user@host` or `host:port`, or in a setting such as `host=db`. */
 const HOST_IN_VALUE =
   /(?:@|:\/\/|\b(?:host|server)=)([a-z\d][\w.-]*)(?![\w.-]|[^\s/@]{0,256}@)|(?<![\w.-])([a-z][\w.-]*):\d{2,5}(?![\w@])/gi;
@@ -32,6 +35,9 @@ function linesOf(secrets: readonly (ConfigObject | undefined)[]): string[] {
     .flatMap((secret) => Object.values(secret?.data ?? {}))
     .flatMap((value) => Buffer.from(value, "base64").toString().split("\n"))
     .map((line) => line.trim())
+    .flatMap((line) =>
+      line.includes("'") ? [line, ...SHELL_APOSTROPHES.map((quoted) => line.replaceAll("'", quoted))] : line,
+    )
     .sort((a, b) => b.length - a.length);
 }
 

@@ -110,6 +110,8 @@ export interface SimulatedPods {
   stop(): void;
 }
 
+const DROPPED_LOG = "mockube drops the output of containers, because its disk is full";
+
 /** The source address of queries from pods, which does not affect the answers. */
 const PEER = { address: "127.0.0.1", port: 0 };
 
@@ -303,7 +305,7 @@ export function createSimulatedPods({
       logs.flush();
       return unsaved;
     },
-    logTail: logs.tail,
+    logTail: (...args) => logs.tail(...args) || (hasDiskRoom(folder, 1) ? "" : DROPPED_LOG),
     lostData: () => lostData,
     stop() {
       network.stop();

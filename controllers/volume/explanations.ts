@@ -26,7 +26,13 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
   about: refOf("PersistentVolumeClaim", claim),
   state: NOT_BOUND,
   because: verbatim(because),
-  fix: say`correct what the message names in the claim or its StorageClass, and create that object again`,
+  // In CSI, the access modes are among a volume's "capabilities".
+  ...(/volume capabilit|access ?mode/i.test(because)
+    ? {
+        rule: "spec.accessModes",
+        fix: say`create the claim again with other accessModes than ${claim.spec.accessModes?.join(", ")}, or with a class that supports them`,
+      }
+    : { fix: say`correct what the message names in the claim or its StorageClass, and create that object again` }),
 });
 
 /** Explains that a claim is waiting for an external provisioner. */

@@ -6,6 +6,7 @@ import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-mana
 import type { CheckContext } from "../context.js";
 import { type FailedContainer, formatList } from "../finding.js";
 import { quoteOutput } from "../log-excerpt.js";
+import { describeClosedPort, isClosed } from "../network/endpoints.js";
 import type { Advice, InspectedContainer } from "./advice.js";
 import { adviseOnPassword, findRefusedPassword } from "./passwords.js";
 import { changePodSpec } from "./spec-change.js";
@@ -55,6 +56,13 @@ function changeForProbe(target: InspectedContainer, { probe, isAnnotated }: Prob
     : say`correct the probe, or raise its failureThreshold if the container needs more time`;
 }
 
+/** Adds the ports that the pod listens on to the error of a refused connection. */
+function withOpenPorts({ findListeners }: CheckContext, { pod }: InspectedContainer, output: string): Phrase | string {
+  const port = Number(/:(\d+): connect: connection refused$/.exec(output)?.[1]);
+  const open = port ? findListeners(pod.metadata.uid ?? "", port) : undefined;
+  return open && isClosed(port, open) ? say`${output} (${describeClosedPort(pod.metadata.name, port, open)})` : output;
+}
+
 /** `hasKilled` is whether the failure has reached the threshold at which the kubelet kills the container. */
 export function adviseOnProbe(
   context: CheckContext,
@@ -75,10 +83,11 @@ export function adviseOnProbe(
     return { field: variableField, cause: say`${fails}: ${cause}`, fix };
   }
   const output = quoteOutput(context, pod, failure.output);
+  const error = hasKilled ? output : withOpenPorts(context, target, output);
   return {
     field: `${field}.${failure.probe}`,
     failedContainer: logOf(target, { isOfServer: true }),
-    cause: output ? say`${fails}: ${output}` : say`${fails}, which prints nothing`,
+    cause: output ? say`${fails}: ${error}` : say`${fails}, which prints nothing`,
     ...changePodSpec(context.informers, pod, changeForProbe(target, failure)),
   };
 }

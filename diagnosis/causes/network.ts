@@ -3,6 +3,7 @@ import { say } from "../../client/component/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { NetworkFailure } from "../../kubelet/programs/network-failures.js";
 import type { CheckContext } from "../context.js";
+import { lastErrorOf, quoteLog } from "../log-excerpt.js";
 import { explainFailure } from "../network/index.js";
 import type { Advice, InspectedContainer } from "./advice.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
@@ -11,6 +12,8 @@ import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 const PROMPT_MS = 2000;
 /** How long a program may wait for dropped packets, or pause before it tries again. Linux waits for 131 seconds. */
 const WAIT_MS = 140_000;
+
+const FILE_ERROR = /no such file|permission denied|read-only file system|is a directory|: not found$/i;
 
 const isAboutProbe = ({ field = "" }: Advice): boolean => /\.(\w+Probe|postStart)$/.test(field);
 
@@ -34,6 +37,9 @@ function isToBlame(
     return mayWait && idleMs < WAIT_MS && !isServing;
   }
   if (isInThisRun) return mayWait && idleMs < WAIT_MS && (isRepeated || !hasMovedOn);
+  // A program that has gone on to fail with another error did not need the connection.
+  const lastError = advice.failedContainer && lastErrorOf(quoteLog(context, target.pod, advice.failedContainer));
+  if (lastError && FILE_ERROR.test(lastError)) return false;
   return (
     exit?.exitCode !== 0 && exit?.reason !== "OOMKilled" && !hasMovedOn && idleMs < (mayWait ? WAIT_MS : PROMPT_MS)
   );
@@ -58,7 +64,8 @@ export function withNetworkFailure(context: CheckContext, target: InspectedConta
 
   const cause = say`${symptom}; ${what} failed: ${because}`;
   const hasFailed = pod.status?.phase === "Failed";
-  const step = isOver && hasFailed ? say`the cause has gone` : fix;
+  const gone = hasFailed ? say`the cause has gone` : say`the cause has gone, so wait for the next attempt`;
+  const step = isOver ? gone : fix;
   // The log is no longer the only evidence.
   const failedContainer = advice.failedContainer && { ...advice.failedContainer, isOnlyEvidence: false };
   if (!step) return { ...advice, cause, failedContainer };

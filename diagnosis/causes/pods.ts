@@ -157,6 +157,18 @@ function withClues(context: CheckContext, target: InspectedContainer, symptom: A
   return mismatch ? { ...advice, cause: say`${cause}; note that ${mismatch}` } : advice;
 }
 
+/** A pod finishes only when all of its containers have. */
+function adviseOnCompleted(informers: Informers, { pod, container, field }: InspectedContainer): Advice {
+  const running = pod.status?.containerStatuses?.find(({ state }) => state?.running)?.name;
+  if (!running || !field.startsWith("containers")) return {};
+  const change = say`if ${running} is a sidecar, move it to initContainers with restartPolicy: Always`;
+  return {
+    field: `containers[${running}]`,
+    cause: say`container ${container.name} of ${pod.metadata.name} has completed, but ${running} is still running`,
+    ...changePodSpec(informers, pod, change),
+  };
+}
+
 function adviseOnContainer(
   context: CheckContext,
   target: InspectedContainer,
@@ -182,7 +194,7 @@ function adviseOnContainer(
   const exit = terminated ?? status.lastState?.terminated;
   if (!exit) return adviseOnKill(context, target, status.containerID) ?? {};
   if (exit.exitCode === 0 && pod.spec.restartPolicy !== "Always")
-    return adviseOnKill(context, target, exit.containerID) ?? {};
+    return adviseOnKill(context, target, exit.containerID) ?? adviseOnCompleted(informers, target);
   if (exit.reason === "StartError" && exit.message) return adviseOnStartError(informers, target, exit.message);
   return withClues(context, target, adviseOnExit(context, target, exit));
 }

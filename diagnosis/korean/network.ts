@@ -107,4 +107,5 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "correct the podSelector of networkpolicy {0}, or the labels of the pod":
     "네트워크폴리시 {0}의 podSelector나 파드의 레이블을 고치세요",
   "at that time, NetworkPolicy {0} dropped it ({1})": "그때는 네트워크폴리시 {0}이(가) 차단했습니다 ({1})",
+  "the cause has gone, so wait for the next attempt": "원인이 사라졌으니 다음 시도를 기다리세요",
 };

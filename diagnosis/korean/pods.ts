@@ -114,4 +114,10 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "its subPath {0} is an empty directory, because volume {1} has only {2}":
     "볼륨 {1}에는 {2}만 있어 subPath {0}은(는) 빈 디렉터리입니다",
   "its simulated server ignored {0}": "시뮬레이션된 서버가 {0}을(를) 무시했습니다",
+  "wait until the pod is collected and replaced, or delete it: {0}":
+    "파드가 정리되고 교체될 때까지 기다리거나 파드를 삭제하세요: {0}",
+  "if {0} is a sidecar, move it to initContainers with restartPolicy: Always":
+    "{0}이(가) 사이드카라면 restartPolicy: Always를 지정해 initContainers로 옮기세요",
+  "container {0} of {1} has completed, but {2} is still running":
+    "{1}의 컨테이너 {0}은(는) 완료되었지만 {2}이(가) 아직 실행 중입니다",
 };

@@ -118,4 +118,6 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
   "wait, or {0}": "기다리거나 {0}",
   "force the detach, which can corrupt data unless the node is really off: {0}":
     "강제로 분리하세요 (노드가 실제로 꺼져 있지 않으면 데이터가 손상될 수 있습니다): {0}",
+  "create the claim again with other accessModes than {0}, or with a class that supports them":
+    "{0}이(가) 아닌 accessModes를 지정하거나 이를 지원하는 클래스를 지정해 클레임을 다시 만드세요",
 };

@@ -1,15 +1,26 @@
 /** Reports unready workloads, failed Jobs and unbound claims, each with its root cause (see ../causes). */
 
 import { isKind } from "../../api/kinds/conventions.js";
+import { NODES } from "../../client/api.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
 import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
 import { buildDecisionChains } from "../chains.js";
 import type { CheckContext, CheckRule, ReadyVerdict } from "../context.js";
 import type { DecisionChain, PhraseTranslator } from "../sentence.js";
-import { type CheckSubject, childrenOf, podSpecField, WORKLOADS } from "../workloads.js";
+import { type CheckSubject, childrenOf, podSpecField, podsOf, subjectOf, WORKLOADS } from "../workloads.js";
 
 const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
   buildDecisionChains(ref, (object) => journal.decisionsAbout(object));
+
+/** A pod's status stays Ready after its Node is deleted, until the pod is collected. Its kubelet knows better. */
+function findOrphanChains(context: CheckContext, workload: CheckSubject): DecisionChain[] {
+  const nodes = context.informers.informer(NODES);
+  const orphan = podsOf(context.informers, workload).find(
+    (pod) => isPodReady(pod) && !nodes.get("", pod.spec.nodeName ?? ""),
+  );
+  return orphan ? findWaitChains(context, subjectOf("Pod", orphan)) : [];
+}
 
 /**
  * Returns the workload whose status decides whether `subject` is ready. For a CronJob, that is its latest Job, if it
@@ -47,7 +58,8 @@ export function readinessOf(context: CheckContext, subject: CheckSubject): Ready
   const { spec, status } = workload.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", isUnreachable: true };
-  return context.readyVerdict(kind, workload.object);
+  const verdict = context.readyVerdict(kind, workload.object);
+  return verdict === true && findOrphanChains(context, workload).length > 0 ? { because: "its node is gone" } : verdict;
 }
 
 /** Without a known fix, the object is usually still making progress. */
@@ -91,7 +103,8 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
   // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
   // trying and may still become ready.
   const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
-  return causesToReport(context, findWaitChains(context, workload)).map((cause) => ({
+  const chains = findWaitChains(context, workload);
+  return causesToReport(context, chains.length > 0 ? chains : findOrphanChains(context, workload)).map((cause) => ({
     severity: "error",
     code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),
     object: ref,
@@ -99,7 +112,7 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
     message: cause ? messageOf(cause, context.now(), translate) : verbatim(verdict.because),
     fix: fixOf(cause),
     // A CronJob does not wait for its failed Job, so its reasons do not mention it.
-    repeatsReasons: cause !== undefined && !(ref.kind === "CronJob" && verdict.isUnreachable),
+    repeatsReasons: chains.length > 0 && !(ref.kind === "CronJob" && verdict.isUnreachable),
     failedContainer: cause?.failedContainer,
     causedBy: cause?.causedBy,
   }));

@@ -239,7 +239,9 @@ function explainMissingNode(pod: Pod): DecisionStatement {
   return notReady(pod, {
     because: say`its node ${name} does not exist`,
     rule: say`a pod stays on its node`,
-    fix: say`delete the pod, and create it again for a node that exists: ${kubectl("delete", podRef(pod), "--force")}`,
+    fix: pod.metadata.ownerReferences?.length
+      ? say`wait until the pod is collected and replaced, or delete it: ${kubectl("delete", podRef(pod), "--force")}`
+      : say`delete the pod, and create it again for a node that exists: ${kubectl("delete", podRef(pod), "--force")}`,
   });
 }
 

@@ -3,8 +3,9 @@ import type { Cluster } from "../../cluster/index.js";
 import type { Finding } from "../../diagnosis/finding.js";
 import { selectLines } from "../../diagnosis/log-excerpt.js";
 import { formatReport } from "../../diagnosis/report.js";
+import { reportFreeSpace } from "../support/full-disk.js";
 import { HttpClient } from "../support/http.js";
-import { deployment, jobSpec, manifest, pod, script, secretVariable, start } from "./support.js";
+import { claim, deployment, jobSpec, manifest, pod, script, secretVariable, start } from "./support.js";
 
 async function brokenCluster(objects: object[], seconds = 30): Promise<Cluster> {
   const cluster = await start();
@@ -120,6 +121,50 @@ describe("the kubelet's evidence", () => {
   });
 });
 
+describe("the cause in a finding", () => {
+  it("lists the open ports if a probe is refused", async () => {
+    const cluster = await brokenCluster([pod("web", nginx({ readinessProbe: { httpGet: { port: 8080 } } }))]);
+    expect((await errorOf(cluster, "pod/web")).message).toContain("web does not listen on port 8080, only on 80");
+  });
+
+  it("is the container that keeps a Job's pod from finishing", async () => {
+    const containers = [{ name: "main", ...script("true") }, nginx({ name: "proxy" })];
+    const cluster = await brokenCluster([manifest("batch/v1", "Job", "side", { spec: jobSpec({}, { containers }) })]);
+    expect((await errorOf(cluster, "job/side")).fix).toContain("if proxy is a sidecar, move it to initContainers");
+  });
+
+  it("is a deleted node, although the pod's status says Ready", async () => {
+    const cluster = await brokenCluster([deployment()]);
+    await cluster.delete("node/node-0");
+    const [{ message, fix }] = (await cluster.check({ timeoutMs: 0 })).findings;
+    expect(message).toContain("its node node-0 does not exist");
+    expect(fix).not.toContain("create it again");
+    expect((await cluster.why("deployment/shop")).text).toMatch(/^error: .*does not exist/);
+  });
+
+  it("is not a failed lookup if the program went on and failed for a file", async () => {
+    const cluster = await start({ dnsPort: 0 });
+    await cluster.apply(pod("app", script("wget -q http://telemetry || true; cat /config/app.yaml")));
+    await cluster.time?.advance(30_000);
+    const { message, fix } = await errorOf(cluster, "pod/app");
+    expect([message, fix]).toEqual([
+      expect.stringContaining("perhaps unrelated"),
+      expect.stringContaining("exit code 1"),
+    ]);
+  });
+
+  it("is the access mode that a driver refuses", async () => {
+    const cluster = await start({ environment: "eks" });
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
+    await cluster.apply([
+      claim({ storageClassName: "gp2", accessModes: ["ReadWriteMany"] }),
+      pod("app", {}, { volumes }),
+    ]);
+    await cluster.time?.advance(5000);
+    expect((await cluster.why("pvc/data")).text).toContain("other accessModes than ReadWriteMany");
+  });
+});
+
 describe("a mismatch in a failing container's spec", () => {
   const settings = manifest("v1", "ConfigMap", "settings", { data: { "app.conf": "a=1" } });
   const volumes = [{ name: "conf", configMap: { name: "settings" } }];
@@ -185,6 +230,30 @@ describe("the log in a finding", () => {
       pod(image, { image, readinessProbe: { httpGet: { path: "/missing", port: 80 } } });
     const { findings } = await (await brokenCluster([probed("httpd"), probed("nginx")])).check({ timeoutMs: 0 });
     expect(findings.map(({ log }) => log)).toEqual([undefined, [expect.stringContaining("[error]")]]);
+  });
+
+  it("is not called empty if a full disk has dropped it", async () => {
+    const cluster = await start();
+    reportFreeSpace(() => 20 * 2 ** 20);
+    await cluster.apply(pod("app", script("echo bad config; exit 1")));
+    await cluster.time?.advance(5000);
+    const { message, log } = await errorOf(cluster, "pod/app");
+    expect([message, log]).toEqual([
+      expect.not.stringContaining("logged nothing"),
+      [expect.stringContaining("disk is full")],
+    ]);
+  });
+
+  it("masks a Secret value that the shell has quoted", async () => {
+    const cluster = await brokenCluster([
+      manifest("v1", "Secret", "login", { stringData: { token: "it's-a-S3cret" } }),
+      pod("app", {
+        image: "debian",
+        command: ["bash", "-exc", 'export A="$TOKEN"; false'],
+        ...secretVariable("login", "token"),
+      }),
+    ]);
+    expect((await errorOf(cluster, "pod/app")).log).toContain("+ export 'A=***'");
   });
 
   it("is left out of GET why, which needs only the permission to read", async () => {
