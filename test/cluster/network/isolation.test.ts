@@ -51,7 +51,8 @@ describe("pod network", () => {
     await clusters[1].client
       .resource({ group: "", version: "v1", resource: "pods" })
       .delete("default", "web", { gracePeriodSeconds: 0 });
-    expect((await run(clusters[1], `curl -s -m 2 ${address}`)).stdout).toBe("");
+    // The container outlives a forced deletion for a moment.
+    await expect.poll(async () => (await run(clusters[1], `curl -s -m 2 ${address}`)).stdout).toBe("");
     expect((await run(clusters[0], `curl -s ${address}`)).stdout).toBe("one\n");
   });
 
