@@ -345,7 +345,7 @@ export function createControlPlane(
     findListeners: (uid, port) => pods?.kubelet.containerAccess.findListeners(uid, port),
     corefileError: () => plane.dns?.corefileError(),
     configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
-    containerEvidence: (uid, container) => pods?.kubelet.containerAccess.evidence(uid, container),
+    evidence: (uid, container) => pods?.kubelet.containerAccess.evidence(uid, container),
     skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
   const createGatedWhy = (withLogs: boolean): Why => {

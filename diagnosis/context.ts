@@ -3,10 +3,7 @@ import type { ConventionalObject } from "../api/kinds/conventions.js";
 import type { Kind, KindHook } from "../api/kinds/kind.js";
 import type { DecisionJournal } from "../client/component/journal.js";
 import type { Client, Informers } from "../client/index.js";
-import type { ConfigLookup } from "../kubelet/config.js";
-import type { SkippedCommand } from "../kubelet/logs/skipped.js";
-import type { ContainerAccess } from "../kubelet/programs/types.js";
-import type { ContainerEvidence } from "../kubelet/runtime-manager/evidence.js";
+import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
 import type { Advice } from "./causes/advice.js";
 import type { RawFinding } from "./finding.js";
 import type { PhraseTranslator } from "./sentence.js";
@@ -16,11 +13,15 @@ import type { WriteLoopDetector } from "./write-loops.js";
 
 export type SimilarNameSearch = (wanted: string) => string[];
 
-/** `true` if an object is ready. Otherwise the reason, with `isUnreachable` set if waiting will not help. */
-export type ReadyVerdict = true | { readonly because: string; readonly isUnreachable?: true };
+/** `true` if an object is in the desired state. Otherwise the reason, with `isUnreachable` set if waiting will not help. */
+export type WaitVerdict = true | { readonly because: string; readonly isUnreachable?: true };
 
 /** All that the diagnosis knows of a cluster. */
-export interface CheckContext extends Pick<ContainerAccess, "networkFailures" | "findListeners"> {
+export interface CheckContext
+  extends Pick<
+    ContainerAccess,
+    "configAtStart" | "evidence" | "findListeners" | "networkFailures" | "skippedCommands"
+  > {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;
@@ -37,19 +38,11 @@ export interface CheckContext extends Pick<ContainerAccess, "networkFailures" | 
   readonly hasManualClock: boolean;
   now(): number;
   /** Judges an object as `cluster.wait(…, "ready")` does. */
-  readyVerdict(kind: Kind, object: ConventionalObject): ReadyVerdict;
+  readyVerdict(kind: Kind, object: ConventionalObject): WaitVerdict;
   /** Returns the last lines of the log of one run of a container, or "" if it has none. */
-  logTail(
-    attempt: { readonly uid: string; readonly container: string; readonly restartCount: number },
-    lines: number,
-  ): string;
+  logTail(attempt: ContainerAttempt, lines: number): string;
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;
-  /** Finds ConfigMaps and Secrets as a running container read them at its start. */
-  configAtStart(podUid: string, container: string): ConfigLookup | undefined;
-  containerEvidence(podUid: string, container: string): ContainerEvidence | undefined;
-  /** Lists the commands of a container that mockube skipped instead of running. */
-  skippedCommands(podUid: string, container: string): readonly SkippedCommand[];
 }
 
 /** Inspects one object and returns its findings, without side effects. */

@@ -49,12 +49,6 @@ export interface FailedContainer {
   readonly log?: readonly string[];
 }
 
-/** Admits that a cause is unknown if only the log could explain it, and is empty. */
-export const unlessLogged = (message: Phrase, failed: FailedContainer | undefined, log: readonly string[]): Phrase =>
-  failed?.isOnlyEvidence && log.length === 0
-    ? say`${message}. The cause is unknown, because it logged nothing`
-    : message;
-
 /** A finding before it is translated. */
 export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   readonly code: (typeof FINDING_CODES)[number];
@@ -65,19 +59,6 @@ export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   /** The container whose log is included in the report. */
   readonly failedContainer?: FailedContainer;
 }
-
-export const translateFinding = (
-  { severity, code, object, field, message, fix, causedBy }: RawFinding,
-  translate: PhraseTranslator,
-): Finding => ({
-  severity,
-  code,
-  object,
-  field,
-  message: escapeControlCharacters(translate(message)),
-  fix: escapeControlCharacters(translate(fix)),
-  ...(causedBy ? { causedBy } : {}),
-});
 
 export const formatLog = (log: readonly string[] = []): string[] => log.map((line) => `  | ${line}`);
 

@@ -1,7 +1,10 @@
 /** Quotes a container's output in a finding, because `mockube exec` deletes the cluster before the user can read it. */
+import { escapeControlCharacters } from "../api/kinds/text.js";
 import { PODS, type Pod } from "../client/api.js";
+import type { NamedObject } from "../client/component/journal.js";
+import { type Phrase, say } from "../client/component/phrase.js";
 import type { CheckContext } from "./context.js";
-import { type FailedContainer, type Finding, type RawFinding, translateFinding, unlessLogged } from "./finding.js";
+import type { FailedContainer, Finding, RawFinding } from "./finding.js";
 import { maskSecrets } from "./secret-masking.js";
 import type { PhraseTranslator } from "./sentence.js";
 import { containerStatusesOf } from "./workloads.js";
@@ -59,15 +62,30 @@ export function quoteLog(context: CheckContext, pod: Pod, failed: FailedContaine
     .map(shorten);
 }
 
-/** Returns the lines to quote for a container of a pod in the namespace. */
-export function readExcerpt(context: CheckContext, namespace = "", failed?: FailedContainer): readonly string[] {
+/** Translates a message, and adds a container's log. Admits that the cause is unknown if only an empty log could tell. */
+export function addLog(
+  context: CheckContext,
+  { namespace = "" }: NamedObject,
+  message: Phrase,
+  failed: FailedContainer | undefined,
+  translate: PhraseTranslator,
+): Pick<Finding, "message" | "log"> {
   const pod = failed && !failed.log ? context.informers.informer(PODS).get(namespace, failed.pod) : undefined;
-  return pod && failed ? quoteLog(context, pod, failed) : (failed?.log ?? []);
+  const log = pod && failed ? quoteLog(context, pod, failed) : (failed?.log ?? []);
+  const isUnknown = failed?.isOnlyEvidence && log.length === 0;
+  const text = translate(isUnknown ? say`${message}. The cause is unknown, because it logged nothing` : message);
+  return { message: escapeControlCharacters(text), ...(log.length > 0 ? { log } : {}) };
 }
 
 /** Translates a finding, and adds the log of its container. */
-export function completeFinding(context: CheckContext, raw: RawFinding, translate: PhraseTranslator): Finding {
-  const log = readExcerpt(context, raw.object.namespace, raw.failedContainer);
-  const finding = translateFinding({ ...raw, message: unlessLogged(raw.message, raw.failedContainer, log) }, translate);
-  return log.length > 0 ? { ...finding, log } : finding;
+export function completeFinding(
+  context: CheckContext,
+  raw: RawFinding,
+  translate: PhraseTranslator,
+  withLog = true,
+): Finding {
+  const { severity, code, object, field, causedBy } = raw;
+  const { message, log } = addLog(context, object, raw.message, withLog ? raw.failedContainer : undefined, translate);
+  const fix = escapeControlCharacters(translate(raw.fix));
+  return { severity, code, object, field, message, fix, ...(causedBy && { causedBy }), ...(log && { log }) };
 }

@@ -1,12 +1,12 @@
 /** Decides whether more waiting is unlikely to change the result of a check. */
-import type { Pod } from "../client/api.js";
+import type { ContainerStatus } from "../api/kinds/schema/api/core.v1.js";
 import { parseTime } from "../client/helpers/time.js";
+import { activeContainersOf } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";
 import { listSubjects } from "./inspect.js";
 import { checkLiveness } from "./rules/liveness.js";
 import { readinessOf } from "./rules/readiness.js";
-import { recentlyRestarted } from "./rules/restarts.js";
-import { containerStatusesOf, podsOf } from "./workloads.js";
+import { isRecovering } from "./rules/restarts.js";
 
 /** `minUptimeMs` is how long every container must have been running: it can be ready for a moment and then crash. */
 export function isSettled(context: CheckContext, namespace: string | undefined, minUptimeMs: number): boolean {
@@ -19,11 +19,9 @@ export function isSettled(context: CheckContext, namespace: string | undefined, 
   }
 
   const now = context.now();
-  const isYoung = (pod: Pod): boolean =>
-    containerStatusesOf(pod).some(
-      ({ state }) => state?.running && now - (parseTime(state.running.startedAt) ?? 0) < minUptimeMs,
-    );
-  const pods = subjects.flatMap((subject) => podsOf(informers, subject));
-  if (pods.some((pod) => isYoung(pod) || recentlyRestarted(pod, now).length > 0)) return false;
+  const isYoung = ({ state }: ContainerStatus) =>
+    state?.running && now - (parseTime(state.running.startedAt) ?? 0) < minUptimeMs;
+  const containers = subjects.flatMap((subject) => activeContainersOf(context, subject));
+  if (containers.some(({ status }) => isYoung(status) || isRecovering(status, now))) return false;
   return subjects.every((subject) => checkLiveness(context, subject).length === 0);
 }

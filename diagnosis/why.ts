@@ -9,12 +9,11 @@ import { escapeControlCharacters } from "../api/kinds/text.js";
 import { isSameObject, type NamedObject } from "../client/component/journal.js";
 import { formatPhraseValue, inEnglish, type Phrase, say, verbatim } from "../client/component/phrase.js";
 import { isNotFound } from "../server/errors.js";
-import { findRootCauses, formatCause, formatEffects, type RootCause } from "./causes/index.js";
-import { buildDecisionChains } from "./chains.js";
+import { findChains, findRootCauses, formatCause, formatEffects, type RootCause } from "./causes/index.js";
 import type { CheckContext } from "./context.js";
-import { type Finding, formatFinding, formatLog, NOT_RUN, translateFinding, unlessLogged } from "./finding.js";
+import { type Finding, formatFinding, formatLog, NOT_RUN } from "./finding.js";
 import { hasRules, runCheckRules } from "./inspect.js";
-import { completeFinding, readExcerpt } from "./log-excerpt.js";
+import { addLog, completeFinding } from "./log-excerpt.js";
 import {
   type DecisionChain,
   describeWait,
@@ -101,16 +100,11 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
 }
 
 /** A root cause, with its text and the lines of its container's log. */
-type LoggedCause = RootCause & { readonly message: string; readonly log?: readonly string[] };
-
-function addLog(context: CheckContext, cause: LoggedCause, translate: PhraseTranslator): LoggedCause {
-  const log = readExcerpt(context, cause.reason.about.namespace, cause.failedContainer);
-  return { ...cause, log, message: translate(unlessLogged(verbatim(cause.message), cause.failedContainer, log)) };
-}
+type LoggedCause = RootCause & Pick<Finding, "message" | "log">;
 
 const toCause = ({ message, log, fix }: LoggedCause, translate: PhraseTranslator) => ({
-  message: escapeControlCharacters(message),
-  ...(log?.length ? { log } : {}),
+  message,
+  ...(log ? { log } : {}),
   ...(fix ? { fix: escapeControlCharacters(translate(fix)) } : {}),
 });
 
@@ -168,20 +162,6 @@ function describeIdleObject(about: NamedObject, object: ConventionalObject): Phr
 const loadTranslator = async (language: string | undefined): Promise<PhraseTranslator> =>
   language === "ko" ? (await import("./korean/index.js")).inKorean : inEnglish;
 
-/** Everything that was found out about an object. */
-interface WhyEvidence {
-  readonly object: NamedObject;
-  /** Undefined if the object has not been created yet. */
-  readonly storedObject: ConventionalObject | undefined;
-  readonly reasonChains: readonly DecisionChain[];
-  readonly causes: readonly LoggedCause[];
-  /** The findings that add something to the reasons, other than the notes about skipped commands. */
-  readonly problems: readonly Finding[];
-  readonly skippedNotes: readonly string[];
-  readonly currentTime: number;
-  readonly hasManualClock: boolean;
-}
-
 /** Formats a cause, its fix, and the chain that leads to it from the explained object. */
 function describeCause(cause: LoggedCause, now: number, translate: PhraseTranslator): string[] {
   const remedy = cause.fix ? say`fix: ${cause.fix}` : describeWait(cause.reason, now);
@@ -190,51 +170,34 @@ function describeCause(cause: LoggedCause, now: number, translate: PhraseTransla
   return [cause.message, ...details.map((detail) => `  ${translate(detail)}`), ...formatLog(cause.log)];
 }
 
-/** Describes what the object waits for. Without reasons or errors, says that it is ready. */
-function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): string[] {
-  const { object, storedObject, reasonChains, problems, currentTime, hasManualClock } = evidence;
-  if (reasonChains.length > 0) {
-    const lines = evidence.causes.flatMap((cause) => describeCause(cause, currentTime, translate));
-    if (hasManualClock) lines.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
-    return lines;
-  }
-  if (!storedObject || problems.some(({ severity }) => severity === "error")) return [];
-  if (problems.length > 0 && !EXPLAINED_KINDS.has(object.kind)) return [];
-  return [translate(describeIdleObject(object, storedObject))];
-}
+const hasError = (findings: readonly Finding[]): boolean => findings.some(({ severity }) => severity === "error");
 
-function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string {
+/** Orders the lines about what an object waits for, and those about its findings. */
+function formatText(waiting: string[], hasFix: boolean, problems: Finding[], translate: PhraseTranslator): string[] {
   // Messages and names are untrusted input, and may contain line breaks.
-  const waitingLines = describeWaiting(evidence, translate).map(escapeControlCharacters);
-  const problemLines = evidence.problems.flatMap((finding) => formatFinding(finding, translate));
+  const waitingLines = waiting.map(escapeControlCharacters);
+  const problemLines = problems.flatMap((finding) => formatFinding(finding, translate));
   // An error matters more than a wait that needs no fix, such as a CronJob's wait for its next run.
-  const hasError = evidence.problems.some(({ severity }) => severity === "error");
-  const lines =
-    waitingLines.length === 0 || (hasError && !evidence.causes.some(({ fix }) => fix))
-      ? [...problemLines, ...waitingLines]
-      : [...waitingLines, ...problemLines.map((line) => `  ${line}`)];
-  return [...lines, ...evidence.skippedNotes].join("\n");
+  return waitingLines.length === 0 || (hasError(problems) && !hasFix)
+    ? [...problemLines, ...waitingLines]
+    : [...waitingLines, ...problemLines.map((line) => `  ${line}`)];
 }
 
 export async function explain(
   context: CheckContext,
-  {
-    kind,
-    name,
-    namespace: targetNamespace,
-  }: { readonly kind: Kind; readonly namespace: string; readonly name: string },
+  { kind, name, namespace }: { readonly kind: Kind; readonly namespace: string; readonly name: string },
   { language, withLogs }: { readonly language?: string | undefined; readonly withLogs: boolean },
 ): Promise<Explanation> {
-  const { client, journal, hasManualClock, now } = context;
+  const { client, hasManualClock, now } = context;
   const translate = await loadTranslator(language);
-  const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
+  const object: NamedObject = { kind: kind.kind, ...(namespace ? { namespace } : {}), name };
 
-  const reasonChains = buildDecisionChains(object, (child) => journal.decisionsAbout(child));
+  const reasonChains = findChains(context, object);
 
   // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
   const storedObject = await client
     .resource(kind)
-    .get(targetNamespace, name)
+    .get(namespace, name)
     .catch((error: unknown) => {
       if (isNotFound(error) && reasonChains.length > 0) return undefined;
       throw error;
@@ -245,25 +208,22 @@ export async function explain(
     ...(storedObject && hasRules(kind) ? runCheckRules(context, { ref: object, object: storedObject }, translate) : []),
     ...(await findWriteLoops(context, (looping) => looping.group === kind.group && isSameObject(looping, object))),
   ];
-  const findings = rawFindings.map((raw) =>
-    withLogs ? completeFinding(context, raw, translate) : translateFinding(raw, translate),
-  );
+  const findings = rawFindings.map((raw) => completeFinding(context, raw, translate, withLogs));
   const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
   const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
 
-  const causes = findRootCauses(context, reasonChains)
-    .map((cause): LoggedCause => ({ ...cause, message: formatCause(cause, currentTime, translate) }))
-    .map((cause) => (withLogs ? addLog(context, cause, translate) : cause));
-  const evidence: WhyEvidence = {
-    object,
-    storedObject,
-    reasonChains,
-    causes,
-    problems,
-    skippedNotes,
-    currentTime,
-    hasManualClock,
-  };
+  const causes = findRootCauses(context, reasonChains).map((cause): LoggedCause => {
+    const message = verbatim(formatCause(cause, currentTime, translate));
+    const failed = withLogs ? cause.failedContainer : undefined;
+    return { ...cause, ...addLog(context, cause.reason.about, message, failed, translate) };
+  });
+  const waiting = causes.flatMap((cause) => describeCause(cause, currentTime, translate));
+  const isIdle = reasonChains.length === 0;
+  if (!isIdle && hasManualClock) waiting.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
+  // Without reasons or errors, say that the object is ready.
+  if (isIdle && storedObject && !hasError(problems) && (problems.length === 0 || EXPLAINED_KINDS.has(object.kind)))
+    waiting.push(translate(describeIdleObject(object, storedObject)));
+  const hasFix = causes.some(({ fix }) => fix);
   return {
     apiVersion: "mockube.dev/v1",
     kind: "Explanation",
@@ -273,6 +233,6 @@ export async function explain(
     ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
     ...(findings.length > 0 ? { findings } : {}),
     ...(hasManualClock ? { timeStandsStill: true } : {}),
-    text: formatText(evidence, translate),
+    text: [...formatText(waiting, hasFix, problems, translate), ...skippedNotes].join("\n"),
   };
 }

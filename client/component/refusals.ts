@@ -21,10 +21,21 @@ export interface Refusal {
   readonly mismatches: readonly Shortfall[];
 }
 
+/** A connection that a NetworkPolicy has dropped. `snatAddress` is the source address after SNAT, if it differs. */
+export interface BlockedConnection {
+  readonly from: string;
+  readonly to: { readonly address: string; readonly port: number };
+  readonly protocol: "TCP" | "UDP" | "SCTP";
+  readonly snatAddress?: string | undefined;
+  readonly since?: number;
+}
+
 /** Each component sets its function when it starts. */
 export interface RefusalSources {
   /** Returns the few volumes that come closest to matching a claim, the closest first. */
   volumes?: (claim: PersistentVolumeClaim) => Refusal[];
   /** Judges all nodes, or `newNodes`, which need not exist. Returns nothing if PreFilter already rejects the pod. */
   nodes?: (pod: Pod, newNodes?: readonly Node[]) => Refusal[];
+  /** Unlike the others, these are remembered: the latest ones that have not succeeded since. */
+  connections?: () => BlockedConnection[];
 }

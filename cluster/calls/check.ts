@@ -11,14 +11,6 @@ import { NAMESPACE_RULES, TIMEOUT_RULE } from "./options.js";
 import { assertRunning } from "./stopped.js";
 import { defaultWaitTimeoutMs } from "./wait-timeout.js";
 
-interface CheckSettings {
-  /** Default: all namespaces. */
-  readonly namespace?: string | undefined;
-  readonly timeoutMs: number;
-  /** How long every container must have been running. A container can be ready for a moment and then crash. */
-  readonly minUptimeMs: number;
-}
-
 const POLL_INTERVAL_MS = 200;
 const MANUAL_CLOCK_STEP_MS = 1000;
 /**
@@ -31,17 +23,17 @@ const MAX_IDLE_WAIT_MS = 1000;
  * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
  * the timeout on that clock.
  */
-async function settle(plane: ControlPlane, options: CheckSettings): Promise<void> {
+async function settle(plane: ControlPlane, { namespace, timeoutMs = 0, minUptimeMs = 0 }: CheckOptions): Promise<void> {
   const { clock, controllerContext } = plane;
   const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
-  const deadline = now() + options.timeoutMs;
+  const deadline = now() + Number(timeoutMs);
   await plane.ensureStarted?.();
   for (;;) {
     await Promise.race([controllerContext.activity.whenIdle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
     assertRunning(plane);
     const started = performance.now();
-    if (now() >= deadline || isSettled(plane.checkContext, options.namespace, options.minUptimeMs)) return;
+    if (now() >= deadline || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return;
 
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
@@ -50,7 +42,7 @@ async function settle(plane: ControlPlane, options: CheckSettings): Promise<void
   }
 }
 
-export async function check(plane: ControlPlane, options: CheckSettings): Promise<CheckReport> {
+export async function check(plane: ControlPlane, options: CheckOptions): Promise<CheckReport> {
   const { namespace } = options;
   // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
   if (namespace) await plane.client.resource(NAMESPACES).get("", namespace);
@@ -67,7 +59,7 @@ export interface CheckOptions {
    * `cluster.wait`, or a minute with a manual clock.
    */
   readonly timeoutMs?: number;
-  /** Within the timeout, also waits until each container has run this long. Default: 0. */
+  /** Within the timeout, also waits until each container has run this long, as it may crash. Default: 0. */
   readonly minUptimeMs?: number;
 }
 
@@ -90,8 +82,7 @@ export const createCheckCall =
     const defaultTimeoutMs = plane.checkContext.hasManualClock
       ? MANUAL_CLOCK_TIMEOUT_MS
       : defaultWaitTimeoutMs(process.env);
-    const { namespace, timeoutMs = defaultTimeoutMs, minUptimeMs = 0 } = options;
-    const report = await check(plane, { namespace, timeoutMs: Number(timeoutMs), minUptimeMs: Number(minUptimeMs) });
+    const report = await check(plane, { ...options, timeoutMs: options.timeoutMs ?? defaultTimeoutMs });
     const passed = report.findings.every(({ severity }) => severity !== "error");
     return { ...report, passed, text: formatReport(report, passed ? "passed" : "failed").join("\n") };
   };

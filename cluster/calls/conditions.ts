@@ -20,14 +20,10 @@ import type { Job } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ReplicationController, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import type { Informers } from "../../client/index.js";
+import type { WaitVerdict } from "../../diagnosis/context.js";
 import { badRequest } from "../../server/errors.js";
 import { findUnfinishedRollout } from "./rollout.js";
 
-/**
- * True if the object is in the desired state. Otherwise the reason, with `isUnreachable` set if the state is
- * unreachable.
- */
-export type WaitVerdict = true | { readonly because: string; readonly isUnreachable?: true };
 type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T], WaitVerdict>;
 
 /**

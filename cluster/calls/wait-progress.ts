@@ -1,6 +1,6 @@
 /** Tracks how close the objects that a test waits for are to their goal. */
 import type { ApiObject } from "../../api/kinds/object.js";
-import type { WaitVerdict } from "./conditions.js";
+import type { WaitVerdict } from "../../diagnosis/context.js";
 
 /** An object as it was when it was last checked, and the result. */
 export interface CheckedObject {

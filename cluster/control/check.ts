@@ -11,7 +11,7 @@ export const checkRoutes = (plane: ControlPlane): ControlRoutes => ({
   "POST check": (query) =>
     check(plane, {
       namespace: query.get("namespace") || undefined,
-      timeoutMs: durationParameter(query, "within") ?? 0,
-      minUptimeMs: durationParameter(query, "minUptime") ?? 0,
+      timeoutMs: durationParameter(query, "within"),
+      minUptimeMs: durationParameter(query, "minUptime"),
     }),
 });

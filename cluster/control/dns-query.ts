@@ -163,7 +163,9 @@ export async function runDnsQuery(
   }
 
   const { rule, target: serviceTarget } = explainAnswer(reported.name, type, reported.answer, dns.zone, domain);
-  const denial = source && explainPolicies(informers, source, NAME_SERVER, "UDP");
+  const denial =
+    source &&
+    explainPolicies(informers, { from: source.status?.podIP ?? "", to: NAME_SERVER, protocol: "UDP" }, source);
   const whyExternal = reported.answer.answers.length === 0 ? intended.whyExternal : undefined;
   return {
     from,

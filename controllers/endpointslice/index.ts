@@ -14,17 +14,9 @@ import {
   podsForService,
   TriggerTimeTracker,
 } from "../runtime/endpoints/pods.js";
-import { explainService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices, type SlicePlan } from "./plan.js";
-import {
-  MANAGED_BY,
-  SERVICE_NAME_LABEL,
-  type SliceChanges,
-  serviceKeyOf,
-  sliceNeedsSync,
-  withTriggerTime,
-} from "./slices.js";
+import { MANAGED_BY, type SliceChanges, serviceKeyOf, sliceNeedsSync, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
 import { watchZones } from "./zones.js";
 
@@ -168,15 +160,6 @@ export const endpointSliceController: Controller = {
       if (isManaged(slice)) queue.add(serviceKeyOf(slice));
     };
     const cleanups = [
-      ctx.journal.registerSource("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
-        const service = kind === "Service" ? services.get(namespace, name) : undefined;
-        if (!service) return [];
-        const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
-        const hasManualEndpoints = slices
-          .list(namespace)
-          .some((slice) => slice.metadata.labels?.[SERVICE_NAME_LABEL] === name && (slice.endpoints?.length ?? 0) > 0);
-        return explainService(service, selected, hasManualEndpoints);
-      }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {

@@ -2,7 +2,11 @@ import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core
 import type { Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import { isPodActive } from "../../client/helpers/pod-util.js";
+import type { CheckContext } from "../context.js";
 import type { RawFinding } from "../finding.js";
+import { type CheckSubject, containerStatusesOf, podsOf } from "../workloads.js";
 
 /** What the cluster's objects add to a component's reason for waiting. */
 export interface Advice extends Partial<Pick<RawFinding, "code" | "failedContainer" | "causedBy">> {
@@ -23,6 +27,16 @@ export interface InspectedContainer {
   /** The container's path in the pod spec. */
   readonly field: string;
 }
+
+/** Lists the containers that have a status, init containers first. */
+export const containersOf = (pod: Pod): InspectedContainer[] =>
+  containerStatusesOf(pod).flatMap((status) => {
+    const [container, field] = containersWithFields(pod.spec).find(([{ name }]) => name === status.name) ?? [];
+    return container && field ? { pod, container, status, field } : [];
+  });
+
+export const activeContainersOf = ({ informers }: CheckContext, subject: CheckSubject): InspectedContainer[] =>
+  podsOf(informers, subject).filter(isPodActive).flatMap(containersOf);
 
 export const objectRef = (kind: string, name = "", namespace?: string): NamedObject => ({ kind, namespace, name });
 

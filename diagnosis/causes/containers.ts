@@ -18,7 +18,7 @@ const STOPPED_EXIT_CODES = [0, 137, 143];
 const MAX_COMMAND_LENGTH = 120;
 
 export const evidenceOf = (context: CheckContext, { pod, container }: InspectedContainer): ContainerEvidence =>
-  context.containerEvidence(pod.metadata.uid ?? "", container.name) ?? { endCause: undefined, probeFailures: [] };
+  context.evidence(pod.metadata.uid ?? "", container.name) ?? { endCause: undefined, probeFailures: [] };
 
 export const logOf = (
   { pod, container }: InspectedContainer,
@@ -92,23 +92,25 @@ export function adviseOnProbe(
   };
 }
 
+export const adviseOnPostStart = ({ informers }: CheckContext, { pod, field }: InspectedContainer) => ({
+  field: `${field}.lifecycle.postStart`,
+  ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
+});
+
 /** Explains a kill by a probe or hook. Returns undefined unless one has ended the run, or is ending it. */
 export function adviseOnKill(
   context: CheckContext,
   target: InspectedContainer,
   containerID?: string,
 ): ContainerAdvice | undefined {
-  const { pod, container, status, field } = target;
+  const { pod, container, status } = target;
   const { endCause } = evidenceOf(context, target);
   if (!endCause || endCause.containerID !== containerID) return undefined;
   const failedContainer = logOf(target, { isOfServer: true, isPrevious: containerID !== status.containerID });
   if (endCause.by === "probe") return { ...adviseOnProbe(context, target, endCause.failure, true), failedContainer };
   if (endCause.by !== "postStart") return undefined;
-  return {
-    field: `${field}.lifecycle.postStart`,
-    cause: say`container ${container.name} of ${pod.metadata.name} was killed, because its postStart hook failed: ${quoteOutput(context, pod, endCause.error)}`,
-    ...changePodSpec(context.informers, pod, say`make the postStart hook exit with code 0`),
-  };
+  const cause = say`container ${container.name} of ${pod.metadata.name} was killed, because its postStart hook failed: ${quoteOutput(context, pod, endCause.error)}`;
+  return { cause, ...adviseOnPostStart(context, target) };
 }
 
 function adviseOnMemory(

@@ -2,15 +2,19 @@
  * Finds the root causes in chains of reasons, each with its fix. A component states a fix itself if it knows enough.
  * The other files in this folder find those that depend on several objects, such as a pod, its volume and a node.
  */
-import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS, type Pod } from "../../client/api.js";
+import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS, type Pod, SERVICES } from "../../client/api.js";
+import { type ControllerDecision, MAX_STATEMENTS, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
+import { buildDecisionChains } from "../chains.js";
 import type { CheckContext } from "../context.js";
+import { explainService } from "../network/endpoints.js";
+import { explainBlockedConnections } from "../network/policies.js";
 import { type DecisionChain, formatReason, type PhraseTranslator } from "../sentence.js";
 import { podsOf, subjectOf } from "../workloads.js";
-import type { Advice } from "./advice.js";
+import { type Advice, containersOf } from "./advice.js";
 import { adviseOnClaim } from "./claims.js";
 import { withNetworkFailure } from "./network.js";
-import { adviseOnFailedPod, adviseOnPod, findContainer } from "./pods.js";
+import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
 import { adviseOnScheduling } from "./scheduling.js";
 import { adviseOnMount, adviseOnMultiAttach } from "./volumes.js";
 
@@ -21,12 +25,26 @@ export interface RootCause extends Advice {
   readonly path: readonly DecisionChain[];
 }
 
+/** Adds the reasons of the network, which the diagnosis words itself, to those in the journal. */
+function decisionsAbout(context: CheckContext, object: NamedObject): ControllerDecision[] {
+  const { kind, namespace = "", name } = object;
+  const pod = kind === "Pod" && context.informers.informer(PODS).get(namespace, name);
+  const service = kind === "Service" && context.informers.informer(SERVICES).get(namespace, name);
+  const statements =
+    (pod && explainBlockedConnections(context, pod)) || (service && explainService(context, service)) || [];
+  const source = { by: pod ? "network" : "endpoint-slice-controller", reconciledObject: object };
+  const own = statements.slice(0, MAX_STATEMENTS).map((statement) => ({ ...statement, ...source }));
+  return [...context.journal.decisionsAbout(object), ...own];
+}
+
+export const findChains = (context: CheckContext, object: NamedObject): DecisionChain[] =>
+  buildDecisionChains(object, (other) => decisionsAbout(context, other));
+
 /** A Job's pod is Ready while its program waits for a connection, so the kubelet gives no reason. */
 const adviseOnRunningJobPod = (context: CheckContext, pod: Pod): Advice[] =>
-  (pod.status?.containerStatuses ?? []).flatMap(({ name, state }) => {
-    const target = state?.running && findContainer(pod, name);
-    return target ? withNetworkFailure(context, target, { field: target.field }) : [];
-  });
+  containersOf(pod)
+    .filter(({ status, field }) => status.state?.running && field.startsWith("containers"))
+    .map((target) => withNetworkFailure<Advice>(context, target, { field: target.field }));
 
 /** A Job does not wait for its failed pods, so its chain ends before them. */
 function adviseOnJob(context: CheckContext, { about, rule }: DecisionChain): Advice | undefined {

@@ -45,7 +45,7 @@ function isToBlame(
   );
 }
 
-export function withNetworkFailure(context: CheckContext, target: InspectedContainer, advice: Advice): Advice {
+export function withNetworkFailure<T extends Advice>(context: CheckContext, target: InspectedContainer, advice: T): T {
   const { informers } = context;
   const { pod, container, status } = target;
   const latestExit = status.state?.terminated ?? status.lastState?.terminated;

@@ -6,11 +6,7 @@ import type { Pod } from "../../client/api.js";
 import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
-import {
-  type ConfigReference,
-  configReferences,
-  containersWithFields,
-} from "../../client/helpers/config-references.js";
+import { type ConfigReference, configReferences } from "../../client/helpers/config-references.js";
 import type { Informers } from "../../client/index.js";
 import type { ConfigObject } from "../../kubelet/config.js";
 import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
@@ -19,9 +15,8 @@ import { formatList, formatObject } from "../finding.js";
 import { findInnermostMount } from "../rules/data-directories.js";
 import { maskSecrets } from "../secret-masking.js";
 import { findConfig } from "../settings.js";
-import { containerStatusesOf } from "../workloads.js";
-import { type Advice, type InspectedContainer, objectRef } from "./advice.js";
-import { adviseOnExit, adviseOnKill, adviseOnProbe, evidenceOf, logOf } from "./containers.js";
+import { type Advice, containersOf, type InspectedContainer, objectRef } from "./advice.js";
+import { adviseOnExit, adviseOnKill, adviseOnPostStart, adviseOnProbe, evidenceOf, logOf } from "./containers.js";
 import { findMismatch } from "./near-misses.js";
 import { withNetworkFailure } from "./network.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
@@ -71,12 +66,6 @@ function adviseOnMissingConfig(context: CheckContext, pod: Pod, field: string): 
     return stuck ? { field: advice.field, ...stuck } : advice;
   }
   return undefined;
-}
-
-export function findContainer(pod: Pod, name: string | undefined): InspectedContainer | undefined {
-  const [container, field] = containersWithFields(pod.spec).find(([candidate]) => candidate.name === name) ?? [];
-  const status = containerStatusesOf(pod).find((candidate) => candidate.name === name);
-  return container && field && status ? { pod, container, status, field } : undefined;
 }
 
 /** Names the volume that holds a file, if the pod's spec sets the modes of that volume's files. */
@@ -184,11 +173,7 @@ function adviseOnContainer(
       : say`correct what the message names in ${field}`;
     return adviseOnMissingConfig(context, pod, field) ?? { field, ...changePodSpec(informers, pod, change) };
   }
-  if (rule === "postStart")
-    return {
-      field: `${field}.lifecycle.postStart`,
-      ...changePodSpec(informers, pod, say`make the postStart hook exit with code 0`),
-    };
+  if (rule === "postStart") return adviseOnPostStart(context, target);
   if (running) return withClues(context, target, adviseOnRunningContainer(context, target));
 
   const exit = terminated ?? status.lastState?.terminated;
@@ -201,10 +186,9 @@ function adviseOnContainer(
 
 /** Explains the first container whose latest exit was a failure, if there is one. */
 export function adviseOnFailedContainer(context: CheckContext, pod: Pod): Advice | undefined {
-  const failed = containerStatusesOf(pod).find(
-    ({ state, lastState }) => (state?.terminated ?? lastState?.terminated)?.exitCode,
+  const target = containersOf(pod).find(
+    ({ status }) => (status.state?.terminated ?? status.lastState?.terminated)?.exitCode,
   );
-  const target = findContainer(pod, failed?.name);
   return target && adviseOnContainer(context, target);
 }
 
@@ -223,7 +207,7 @@ export function adviseOnFailedPod(context: CheckContext, pod: Pod): Advice {
 export function adviseOnPod(context: CheckContext, pod: Pod, reason: ControllerDecision): Advice | undefined {
   if (pod.status?.phase === "Failed") return adviseOnFailedPod(context, pod);
   if (reason.volume === undefined) {
-    const target = findContainer(pod, reason.container);
+    const target = containersOf(pod).find(({ container }) => container.name === reason.container);
     return target && adviseOnContainer(context, target, reason.rule);
   }
   const field = `volumes[${reason.volume}]`;

@@ -78,7 +78,6 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
   "it routes requests to Service {0}, which does not exist": "존재하지 않는 서비스 {0}(으)로 요청을 보냅니다",
   "create Service {0}, or use the nearest name that exists: {1}":
     "서비스 {0}을(를) 만들거나 가장 비슷한 기존 이름을 사용하세요: {1}",
-  "create Service {0}, or correct the name": "서비스 {0}을(를) 만들거나 이름을 수정하세요",
   "add the port to Service {0}": "서비스 {0}에 포트를 추가하세요",
   "it routes requests to port {0}, which Service {1} does not have": "서비스 {1}에 없는 포트 {0}(으)로 요청을 보냅니다",
   "restart the pods: {0}": "파드를 재시작하세요: {0}",
@@ -118,7 +117,6 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
   "{0} in container {1} of {2} is not the password of {3}: the database on {4} keeps the password from its first start":
     "{2}의 컨테이너 {1}에 있는 {0}은(는) {3}의 비밀번호가 아닙니다: {4}의 데이터베이스는 처음 시작할 때의 비밀번호를 유지합니다",
   "claim {0}": "클레임 {0}",
-  "{0}; then {1}": "{0}. 그런 다음 {1}",
   "delete the pod, so that it reads the current value: {0}": "현재 값을 읽도록 파드를 삭제하세요: {0}",
   "delete the immutable Secret {0}, and create it again with the earlier password":
     "변경할 수 없는 시크릿 {0}을(를) 삭제하고 이전 비밀번호로 다시 만드세요",

@@ -4,13 +4,7 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "has no endpoints": "엔드포인트가 없습니다",
   "it is an alias for {0}": "{0}의 다른 이름일 뿐입니다",
   "its type is changed": "타입을 바꾸면",
-  "it has no selector, and no endpoints were created for it": "셀렉터가 없고, 직접 만든 엔드포인트도 없습니다",
   "no pod matches its selector: {0}": "셀렉터와 일치하는 파드가 없습니다: {0}",
-  "its only pod is not Ready": "하나뿐인 파드가 준비되지 않았습니다",
-  "none of its {0} pods is Ready": "파드 {0}개 중 준비된 것이 없습니다",
-  "all its pods have terminated": "파드가 모두 끝났습니다",
-  "only pods that are Ready are endpoints": "준비된 파드만 엔드포인트가 됨",
-  "one of them is Ready": "그중 하나가 준비되면",
   "has no external address": "외부 주소가 없습니다",
   "no controller for its class runs in this cluster": "이 클래스의 컨트롤러가 이 클러스터에서 실행되지 않습니다",
   "a cloud provider creates load balancers, and none runs in this cluster":
@@ -18,13 +12,8 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "the Service is changed": "서비스를 바꾸면",
   "no ingress controller runs in this cluster": "이 클러스터에서 인그레스 컨트롤러가 실행되지 않습니다",
   "{0} in namespace {1}": "{1} 네임스페이스의 {0}",
-  "port {0}{1}": "포트 {0}{1}",
-  "traffic from {0}": "{0}에서 나가는 트래픽",
-  "traffic to {0}": "{0}에 들어오는 트래픽",
-  "cannot reach {0} on {1}": "{0}의 {1}에 연결하지 못합니다",
-  "cannot be reached by {0} on {1}": "{0}이(가) {1}에 연결하지 못합니다",
-  "none of the policies {0} allows this {1}": "네트워크폴리시 {0} 중 어느 것도 {1}을(를) 허용하지 않습니다",
-  "the policy {0} does not allow this {1}": "네트워크폴리시 {0}이(가) {1}을(를) 허용하지 않습니다",
+  "cannot reach {0}": "{0}에 연결하지 못합니다",
+  "cannot be reached by {0}": "{0}이(가) 연결하지 못합니다",
 
   // failed lookups and connections
   "{0}; {1} failed: {2}": "{0}. {1}에 실패했습니다: {2}",
@@ -68,7 +57,7 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "service {0} publishes only pods that are Ready, and {1} is not":
     "서비스 {0}은(는) 준비된 파드만 게시하는데, {1}은(는) 준비되지 않았습니다",
   "service {0} selects {1}": "서비스 {0}은(는) {1}을(를) 선택합니다",
-  "{0}, which no pod has": "{0}. 그런 파드는 없습니다",
+  "{0}, which no active pod has": "{0}. 그런 활성 파드는 없습니다",
   "{0}, but {1} has {2}": "{0}. 하지만 {1}의 레이블은 {2}입니다",
   "{0} has no pod for service {1}": "{0}에는 서비스 {1}에 쓸 파드가 없습니다",
   "service {0} has no selector, and had no ready endpoint":

@@ -158,7 +158,5 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "run mockube up with --publish-ingress PORT": "mockube up을 --publish-ingress PORT와 함께 실행하세요",
   "run the controller of that finalizer, or skip its cleanup: {0}":
     "그 파이널라이저의 컨트롤러를 실행하거나 정리 작업을 건너뛰세요: {0}",
-  "allow this traffic with an {0} rule in a policy that selects {1}":
-    "{1}을(를) 선택하는 네트워크폴리시에 {0} 규칙을 추가해 이 트래픽을 허용하세요",
   "set targetPort to a port that its pods listen on": "targetPort를 파드가 수신 대기하는 포트로 지정하세요",
 };

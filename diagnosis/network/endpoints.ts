@@ -4,17 +4,19 @@ import { matchesLabelSet } from "../../api/kinds/labels.js";
 import { findClosestWord } from "../../api/kinds/nearest.js";
 import { formatLabels } from "../../api/kinds/printing.js";
 import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
-import { PODS, type Pod } from "../../client/api.js";
+import { ENDPOINT_SLICES, PODS, type Pod } from "../../client/api.js";
 import { kubectl, kubectlPatch } from "../../client/component/commands.js";
-import { type NamedObject, refOf } from "../../client/component/journal.js";
+import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { Place } from "../../containers/container.js";
-import { listByLabels } from "../../controllers/runtime/label-index.js";
+import { isLoopback } from "../../containers/kernel/network.js";
+import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
+import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
-import { declaredPorts, selectorOf } from "../rules/services.js";
+import { declaredPorts, type LabelValues, selectedPods, selectorOf } from "../rules/services.js";
 import {
   type CheckSubject,
   containerStatusesOf,
@@ -39,7 +41,8 @@ export interface NetworkCause {
   readonly causedBy?: NamedObject;
 }
 
-type LabelValues = Readonly<Record<string, string>>;
+/** Without a pod, the Service itself is being explained. */
+type ServiceInquiry = CheckContext & { readonly pod?: Pod };
 
 export const OVER: NetworkCause = { because: say`it had no ready endpoint at that time`, isOver: true };
 /** How many pods are compared with a selector that matches none. */
@@ -53,14 +56,13 @@ export function pickLabels(labels: LabelValues = {}, keys: readonly string[]): L
   return Object.fromEntries(picked.length > 0 ? picked : all.filter(([key]) => !GENERATED_LABEL.test(key)).slice(0, 3));
 }
 
-export function selectedPods(informers: Informers, { metadata }: Service, selector: LabelValues): Pod[] {
-  const isSelected = (pod: Pod): boolean => isPodActive(pod) && matchesLabelSet(selector, pod.metadata.labels);
-  return listByLabels(informers.informer<Pod>(PODS), metadata.namespace ?? "", selector, isSelected);
-}
-
 /** Puts the failure down to the server's workload, unless that is the client's own. */
-export function blame({ informers, pod }: Inquiry, { ref, object }: CheckSubject, because: Phrase): NetworkCause {
-  if (object === topWorkloadOf(informers, pod).object) return { because };
+export function blame(
+  { informers, pod }: ServiceInquiry,
+  { ref, object }: CheckSubject,
+  because: Phrase,
+): NetworkCause {
+  if (pod && object === topWorkloadOf(informers, pod).object) return { because };
   return { because, causedBy: ref, fix: say`make ${formatObject(ref)} ready` };
 }
 
@@ -71,7 +73,7 @@ export const publishUnready = (service: Service): Phrase =>
   say`publish the names of unready pods: ${kubectlPatch(refOf("Service", service), { spec: { publishNotReadyAddresses: true } })}`;
 
 /** A pod that waits for its own workload through a Service never becomes Ready. */
-export function explainUnready(inquiry: Inquiry, service: Service, server: Pod): NetworkCause {
+export function explainUnready(inquiry: ServiceInquiry, service: Service, server: Pod): NetworkCause {
   const { name, uid = "" } = server.metadata;
   const because = say`service ${service.metadata.name} publishes only pods that are Ready, and ${name} is not`;
   const cause = blame(inquiry, topWorkloadOf(inquiry.informers, server), because);
@@ -87,7 +89,7 @@ function findNearestPod(informers: Informers, service: Service, selector: LabelV
     wanted.filter(([key, value]) => labels[key] === value).length +
     2 * wanted.filter(([, value]) => findClosestWord(value, Object.values(labels))).length +
     Number(podName.startsWith(name));
-  const sharingLabel = wanted.flatMap(([key, value]) => selectedPods(informers, service, { [key]: value }));
+  const sharingLabel = wanted.flatMap(([key, value]) => selectedPods(informers, namespace, { [key]: value }));
   const [best] = [sharingLabel, informers.informer<Pod>(PODS).list(namespace).filter(isPodActive)]
     .flatMap((pods) => pods.slice(0, MAX_COMPARED_PODS).map((pod) => ({ pod, score: scoreOf(pod) })))
     .sort((a, b) => b.score - a.score);
@@ -99,7 +101,7 @@ export function explainSelector(service: Service, selector: LabelValues, pod: Po
   const labels = pickLabels(pod?.metadata.labels, Object.keys(selector));
   if (!pod || Object.keys(labels).length === 0)
     return {
-      because: say`${selects}, which no pod has`,
+      because: say`${selects}, which no active pod has`,
       fix: say`correct the selector, or create pods with these labels`,
     };
   const removals = Object.fromEntries(Object.keys(selector).map((key) => [key, null]));
@@ -109,7 +111,7 @@ export function explainSelector(service: Service, selector: LabelValues, pod: Po
 }
 
 /** Explains a selector that matches no pod. It may be right, if a workload has yet to create the pods. */
-function explainNoPods(inquiry: Inquiry, service: Service, selector: LabelValues): NetworkCause {
+function explainNoPods(inquiry: ServiceInquiry, service: Service, selector: LabelValues): NetworkCause {
   const { informers } = inquiry;
   const { "statefulset.kubernetes.io/pod-name": podName, ...labels } = selector;
   const owner = podName?.replace(/-\d+$/, "");
@@ -137,13 +139,17 @@ function setTargetPort(service: Service, port: ServicePort, value: string | numb
 }
 
 /** Says why a Service, or one of its ports, has no ready endpoint. Returns undefined if it has one. */
-export function explainEndpoints(inquiry: Inquiry, service: Service, port?: ServicePort): NetworkCause | undefined {
+export function explainEndpoints(
+  inquiry: ServiceInquiry,
+  service: Service,
+  port?: ServicePort,
+): NetworkCause | undefined {
   const selector = selectorOf(service);
   if (!selector) {
     const because = say`service ${service.metadata.name} has no selector, and had no ready endpoint`;
     return { because, fix: say`add a selector, or create an EndpointSlice for it` };
   }
-  const pods = selectedPods(inquiry.informers, service, selector);
+  const pods = selectedPods(inquiry.informers, service.metadata.namespace, selector);
   if (pods.length === 0) return explainNoPods(inquiry, service, selector);
 
   const portName = port?.targetPort;
@@ -157,10 +163,30 @@ export function explainEndpoints(inquiry: Inquiry, service: Service, port?: Serv
   return pods.some((pod) => isPublished(service, pod)) ? undefined : explainUnready(inquiry, service, pods[0]);
 }
 
-const isLoopback = ({ address }: Place): boolean => address === "::1" || address.startsWith("127.");
+/** Gives `mockube why` the reason why a Service has no endpoints. */
+export function explainService(context: CheckContext, service: Service): DecisionStatement[] {
+  const { metadata, spec } = service;
+  const common = { about: refOf("Service", service), state: say`has no endpoints` };
+  if (spec.type === "ExternalName") {
+    const because = say`it is an alias for ${spec.externalName}`;
+    return [{ ...common, because, rule: "type ExternalName", unblocks: say`its type is changed` }];
+  }
+  const hasEndpoint = context.informers
+    .informer(ENDPOINT_SLICES)
+    .list(metadata.namespace)
+    .filter((slice) => slice.metadata.labels?.[SERVICE_NAME_LABEL] === metadata.name)
+    .some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false));
+  const { because, fix, causedBy } = (!hasEndpoint && explainEndpoints(context, service)) || {};
+  if (!because) return [];
+  if (!causedBy) return [{ ...common, because, rule: "spec.selector", fix }];
+  const pods = selectedPods(context.informers, metadata.namespace, spec.selector);
+  return [{ ...common, because, waitsFor: [causedBy], ...(pods.length > 0 && explainUnavailablePods(pods, 0)) }];
+}
 
 export function describeClosedPort(pod: PhraseValue, port: number, open: readonly Place[]): Phrase {
-  const ports = formatList(open.map((socket) => (isLoopback(socket) ? `localhost:${socket.port}` : socket.port)));
+  const ports = formatList(
+    open.map((socket) => (isLoopback(socket.address) ? `localhost:${socket.port}` : socket.port)),
+  );
   return ports
     ? say`${pod} does not listen on port ${port}, only on ${ports}`
     : say`${pod} does not listen on any port`;
@@ -170,9 +196,9 @@ export function describeClosedPort(pod: PhraseValue, port: number, open: readonl
 export function retarget(service: Service, port: ServicePort, closed: number, open: readonly Place[]): Phrase {
   if (open.some((socket) => socket.port === closed))
     return say`make the server listen on the pod's IP, not only on localhost`;
-  const [only, other] = new Set(open.filter((socket) => !isLoopback(socket)).map((socket) => socket.port));
+  const [only, other] = new Set(open.filter((socket) => !isLoopback(socket.address)).map((socket) => socket.port));
   return setTargetPort(service, port, other ? undefined : only);
 }
 
 export const isClosed = (port: number, open: readonly Place[]): boolean =>
-  open.every((socket) => socket.port !== port || isLoopback(socket));
+  open.every((socket) => socket.port !== port || isLoopback(socket.address));

@@ -12,7 +12,8 @@ import { refOf } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import { objectRef } from "../causes/advice.js";
-import { nearestService, selectorOf } from "../rules/services.js";
+import { findNearestName } from "../rules/service-names.js";
+import { selectedPods, selectorOf } from "../rules/services.js";
 import {
   blame,
   explainEndpoints,
@@ -23,7 +24,6 @@ import {
   type NetworkCause,
   OVER,
   publishUnready,
-  selectedPods,
 } from "./endpoints.js";
 
 function suggest({ secretLabel }: Inquiry, because: Phrase, name: string): NetworkCause {
@@ -55,7 +55,7 @@ function explainPodName(inquiry: Inquiry, service: Service, host: string, suffix
   const { informers } = inquiry;
   const { namespace = "", name = "" } = service.metadata;
   const selector = selectorOf(service) ?? {};
-  const members = selectedPods(informers, service, selector).filter(({ spec }) => spec.subdomain === name);
+  const members = selectedPods(informers, namespace, selector).filter(({ spec }) => spec.subdomain === name);
   const pod = members.find(({ spec }) => spec.hostname === host) ?? informers.informer<Pod>(PODS).get(namespace, host);
   const { parent, ordinal } = parentAndOrdinal(host);
   const set = informers.informer(STATEFUL_SETS).get(namespace, parent);
@@ -86,28 +86,6 @@ function explainPodName(inquiry: Inquiry, service: Service, host: string, suffix
   return isPublished(service, pod) ? OVER : explainUnready(inquiry, service, pod);
 }
 
-/** Finds the existing name that is nearest to `host.service.namespace`, as labels in that order. */
-function findNearestName(
-  inquiry: Inquiry,
-  host: string | undefined,
-  name: string,
-  namespaces: readonly string[],
-): string[] | undefined {
-  const services = inquiry.informers.informer(SERVICES);
-  services.addIndex("name", ({ metadata }) => [metadata.name ?? ""]);
-  const prefix = host ? [host] : [];
-  for (const namespace of namespaces) {
-    const { hostname, subdomain = "" } = inquiry.informers.informer<Pod>(PODS).get(namespace, host ?? name)?.spec ?? {};
-    if (hostname && services.get(namespace, subdomain)) return [hostname, subdomain, namespace];
-    const namesakes = services.byIndex("name", name);
-    const namesake = namesakes.find(({ metadata }) => namespaces.includes(metadata.namespace ?? "")) ?? namesakes[0];
-    if (namesake) return [...prefix, name, namesake.metadata.namespace ?? ""];
-    const nearest = nearestService(inquiry, namespace, name);
-    if (nearest) return [nearest, namespace];
-  }
-  return undefined;
-}
-
 /** Reads a name as `host.name.namespace.svc.domain`. `suffixFor` completes another name in the same style. */
 function parseName({ informers, clusterDomain, pod }: Inquiry, text: string) {
   const { namespace: own = "" } = pod.metadata;
@@ -134,9 +112,10 @@ function explainMissingService(inquiry: Inquiry, parsed: ReturnType<typeof parse
   if (!isInCluster) return { because: say`it is not a name in the cluster, and pods cannot reach the internet` };
   const because = say`there is no such Service`;
   const create = host ? say`create a headless Service with this name` : say`create a Service with this name`;
-  const nearest = findNearestName(inquiry, host, name, [namespace, inquiry.pod.metadata.namespace ?? ""]);
+  const labels = host ? [namespace, name, host] : [namespace, name];
+  const { nearest } = findNearestName(inquiry, inquiry.pod.metadata.namespace ?? "", labels);
   if (!nearest) return { because, fix: say`${create}, or correct the name`, isInClient: true, isUncertain: !host };
-  const cause = suggest(inquiry, because, nearest.slice(0, -1).join(".") + suffixFor(nearest.at(-1) ?? ""));
+  const cause = suggest(inquiry, because, nearest.slice(1).reverse().join(".") + suffixFor(nearest[0]));
   return { ...cause, fix: say`${create}, or ${cause.fix}` };
 }
 

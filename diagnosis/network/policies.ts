@@ -5,10 +5,14 @@ import { formatLabels } from "../../api/kinds/printing.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import type { NetworkPolicyPeer, NetworkPolicyPort } from "../../api/kinds/schema/api/networking.v1.js";
 import { NETWORK_POLICIES, PODS, type Pod } from "../../client/api.js";
+import { type DecisionStatement, podRef } from "../../client/component/journal.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import type { BlockedConnection } from "../../client/component/refusals.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import type { Place, PolicyRefusal, Protocol } from "../../containers/container.js";
-import { attemptFrom } from "../../kubelet/policies/index.js";
+import type { PolicyRefusal, Protocol } from "../../containers/container.js";
+import { createAddressIndex } from "../../kubelet/addresses.js";
+import { attemptOf, NAME_SERVER } from "../../kubelet/policies/index.js";
 import {
   allows,
   appliesTo,
@@ -17,6 +21,7 @@ import {
   remotePeerOf,
   rulesOf,
 } from "../../kubelet/policies/plan.js";
+import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";
 import { type Inquiry, type NetworkCause, pickLabels } from "./endpoints.js";
 
@@ -55,12 +60,11 @@ function describePolicy(policy: NetworkPolicy, direction: PolicyRefusal["directi
 /** Explains why the current policies would drop a pod's traffic. Returns undefined if they allow it. */
 export function explainPolicies(
   informers: Informers,
-  client: Pod,
-  to: Place,
-  protocol: Protocol,
-  as?: string,
+  connection: BlockedConnection,
+  client?: Pod,
 ): NetworkCause | undefined {
-  const attempt = attemptFrom(informers, client, to, protocol, as);
+  const addresses = createAddressIndex(informers, () => undefined);
+  const attempt = attemptOf(informers, addresses, connection, client);
   const policiesIn = (namespace: string) => informers.informer<NetworkPolicy>(NETWORK_POLICIES).list(namespace);
   const denial = findBlockingPolicy(attempt, policiesIn);
   if (!denial) return undefined;
@@ -82,7 +86,7 @@ export function explainPolicies(
     remote && remote.namespace !== pod.namespace
       ? say`${labels} in namespace ${remote.namespace}`
       : verbatim(remote ? labels : address);
-  const port = `${to.port}/${protocol}`;
+  const port = `${attempt.port}/${attempt.protocol}`;
   const traffic = direction === "Egress" ? say`egress to ${peer} on ${port}` : say`ingress from ${peer} on ${port}`;
   const because = say`no NetworkPolicy allows ${traffic} (${joinSome(selecting.map((policy) => describePolicy(policy, direction)))})`;
 
@@ -105,8 +109,28 @@ export function explainPolicies(
   };
 }
 
-export function explainDenial(inquiry: Inquiry, refusal: PolicyRefusal, protocol: Protocol): NetworkCause {
-  const { endpoint, as, direction, policies } = refusal;
+export function explainDenial({ informers, pod }: Inquiry, refusal: PolicyRefusal, protocol: Protocol): NetworkCause {
+  const { endpoint: to, as: snatAddress, direction, policies } = refusal;
   const because = say`at that time, NetworkPolicy ${formatList(policies)} dropped it (${direction})`;
-  return explainPolicies(inquiry.informers, inquiry.pod, endpoint, protocol, as) ?? { because, isOver: true };
+  const from = pod.status?.podIP ?? "";
+  return explainPolicies(informers, { from, to, protocol, snatAddress }, pod) ?? { because, isOver: true };
+}
+
+/**
+ * Explains those of a Ready pod's remembered connections that the current policies still block, such as one of
+ * `kubectl exec`. Any other pod is explained by the evidence of its own containers.
+ */
+export function explainBlockedConnections({ informers, journal }: CheckContext, pod: Pod): DecisionStatement[] {
+  if (!isPodReady(pod) || pod.spec.hostNetwork) return [];
+  return (journal.refusals.connections?.() ?? []).flatMap((connection) => {
+    const { from, to, since } = connection;
+    const isCaller = from === pod.status?.podIP;
+    const cause = (isCaller || to.address === pod.status?.podIP) && explainPolicies(informers, connection);
+    if (!cause) return [];
+    const address = isCaller ? to.address : from;
+    const other = createAddressIndex(informers, () => undefined).podByIP(address);
+    const peer = address === NAME_SERVER.address ? "coredns" : (other?.metadata.name ?? address);
+    const state = isCaller ? say`cannot reach ${peer}` : say`cannot be reached by ${peer}`;
+    return { about: podRef(pod), state, ...cause, rule: "NetworkPolicy", since };
+  });
 }

@@ -23,7 +23,7 @@ function findBackendProblem(
       message: say`it routes requests to Service ${name}, which does not exist`,
       fix: nearest
         ? say`create Service ${name}, or use the nearest name that exists: ${nearest}`
-        : say`create Service ${name}, or correct the name`,
+        : say`create ${"Service"} ${name}, or correct the name`,
     };
   }
 

@@ -1,42 +1,36 @@
 /** Finds failing liveness probes. A container stays ready until it is killed, so its status does not show them. */
-import type { Pod } from "../../client/api.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
+import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";
 import { adviseOnProbe, evidenceOf } from "../causes/containers.js";
-import { findContainer } from "../causes/pods.js";
 import type { CheckContext } from "../context.js";
 import type { RawFinding } from "../finding.js";
-import { type CheckSubject, containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import { type CheckSubject, podSpecField } from "../workloads.js";
 
-function checkPod(context: CheckContext, { ref }: CheckSubject, pod: Pod): RawFinding[] {
-  return containerStatusesOf(pod).flatMap(({ name, containerID, ready }): RawFinding[] => {
-    const target = findContainer(pod, name);
-    if (!target?.container.livenessProbe) return [];
-    const { probeFailures, endCause } = evidenceOf(context, target);
-    const lastKill = endCause?.by === "probe" && endCause.failure.probe === "livenessProbe" ? endCause : undefined;
-    const isKilled = lastKill !== undefined && lastKill.containerID === containerID;
-    const failure = isKilled ? lastKill.failure : probeFailures.find(({ probe }) => probe === "livenessProbe");
-    // The finding of an unready container already names the kill.
-    if (!failure || (isKilled && !ready)) return [];
-    const { cause, fix, field, failedContainer } = adviseOnProbe(context, target, failure, isKilled);
-    return [
-      {
-        // A probe that has ended the previous run is likely to end this one.
-        severity: lastKill ? "error" : "warning",
-        code: "LivenessProbeFails",
-        object: ref,
-        field: podSpecField(ref, field),
-        message: cause,
-        fix,
-        failedContainer,
-      },
-    ];
-  });
+function checkContainer(context: CheckContext, { ref }: CheckSubject, target: InspectedContainer): RawFinding[] {
+  if (!target.container.livenessProbe) return [];
+  const { containerID, ready } = target.status;
+  const { probeFailures, endCause } = evidenceOf(context, target);
+  const lastKill = endCause?.by === "probe" && endCause.failure.probe === "livenessProbe" ? endCause : undefined;
+  const isKilled = lastKill !== undefined && lastKill.containerID === containerID;
+  const failure = isKilled ? lastKill.failure : probeFailures.find(({ probe }) => probe === "livenessProbe");
+  // The finding of an unready container already names the kill.
+  if (!failure || (isKilled && !ready)) return [];
+  const { cause, fix, field, failedContainer } = adviseOnProbe(context, target, failure, isKilled);
+  return [
+    {
+      // A probe that has ended the previous run is likely to end this one.
+      severity: lastKill ? "error" : "warning",
+      code: "LivenessProbeFails",
+      object: ref,
+      field: podSpecField(ref, field),
+      message: cause,
+      fix,
+      failedContainer,
+    },
+  ];
 }
 
 /** Returns at most one finding, an error if there is one. */
 export function checkLiveness(context: CheckContext, subject: CheckSubject): RawFinding[] {
-  const findings = podsOf(context.informers, subject)
-    .filter(isPodActive)
-    .flatMap((pod) => checkPod(context, subject, pod));
+  const findings = activeContainersOf(context, subject).flatMap((target) => checkContainer(context, subject, target));
   return [...findings.filter(({ severity }) => severity === "error"), ...findings].slice(0, 1);
 }

@@ -14,10 +14,10 @@ import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
-import { describeClosedPort, isClosed, retarget, selectedPods } from "../network/endpoints.js";
+import { describeClosedPort, isClosed, retarget } from "../network/endpoints.js";
 import { settingsOf, withoutComments } from "../settings.js";
 import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
-import { declaredPorts, isMisspelling, selectedPodSpecs, selectorOf } from "./services.js";
+import { declaredPorts, isMisspelling, selectedPodSpecs, selectedPods, selectorOf } from "./services.js";
 
 const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
   ports.some(
@@ -143,10 +143,11 @@ function checkClosedPort(
   servicePort: ServicePort,
 ): Pick<RawFinding, "severity" | "message" | "fix"> | undefined {
   const { port, targetPort = port, protocol = "TCP" } = servicePort;
+  const { namespace } = service.metadata;
   const selector = selectorOf(service);
   // The clients of a headless Service choose the pods' port themselves.
   if (!selector || protocol !== "TCP" || service.spec.clusterIP === "None") return undefined;
-  const pods = selectedPods(context.informers, service, selector).filter(isPodReady).slice(0, MAX_EXAMINED_PODS);
+  const pods = selectedPods(context.informers, namespace, selector).filter(isPodReady).slice(0, MAX_EXAMINED_PODS);
   // The add-ons serve only some of the real ones' ports.
   if (pods.some(isAddon)) return undefined;
   const results = pods.map(({ metadata: { name = "", uid = "" }, spec }) => {

@@ -2,16 +2,13 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { NODES } from "../../client/api.js";
+import { podRef } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
-import { findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
-import { buildDecisionChains } from "../chains.js";
-import type { CheckContext, CheckRule, ReadyVerdict } from "../context.js";
+import { findChains, findRootCauses, formatCause, formatEffects, type RootCause } from "../causes/index.js";
+import type { CheckContext, CheckRule, WaitVerdict } from "../context.js";
 import type { DecisionChain, PhraseTranslator } from "../sentence.js";
-import { type CheckSubject, childrenOf, podSpecField, podsOf, subjectOf, WORKLOADS } from "../workloads.js";
-
-const findWaitChains = ({ journal }: CheckContext, { ref }: CheckSubject): DecisionChain[] =>
-  buildDecisionChains(ref, (object) => journal.decisionsAbout(object));
+import { type CheckSubject, childrenOf, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
 
 /** A pod's status stays Ready after its Node is deleted, until the pod is collected. Its kubelet knows better. */
 function findOrphanChains(context: CheckContext, workload: CheckSubject): DecisionChain[] {
@@ -19,7 +16,7 @@ function findOrphanChains(context: CheckContext, workload: CheckSubject): Decisi
   const orphan = podsOf(context.informers, workload).find(
     (pod) => isPodReady(pod) && !nodes.get("", pod.spec.nodeName ?? ""),
   );
-  return orphan ? findWaitChains(context, subjectOf("Pod", orphan)) : [];
+  return orphan ? findChains(context, podRef(orphan)) : [];
 }
 
 /**
@@ -41,13 +38,13 @@ function workloadToCheck({ informers }: CheckContext, subject: CheckSubject): Ch
 const claimBlockers = (context: CheckContext, claim: CheckSubject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
     ? []
-    : findWaitChains(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
+    : findChains(context, claim.ref).filter(({ rule }) => rule !== "WaitForFirstConsumer");
 
 /**
  * Returns `true` if there is nothing to wait for. Otherwise returns the reason, with `isUnreachable` set if the failure
  * is permanent.
  */
-export function readinessOf(context: CheckContext, subject: CheckSubject): ReadyVerdict {
+export function readinessOf(context: CheckContext, subject: CheckSubject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 ? true : { because: "it is not bound" };
 
@@ -103,7 +100,7 @@ export const checkReadiness: CheckRule = (context, subject, translate) => {
   // A Deployment's verdict is "unreachable" once it exceeds its progress deadline. Unlike a failed Job or pod, it keeps
   // trying and may still become ready.
   const hasFailedPermanently = verdict.isUnreachable && ref.kind !== "Deployment";
-  const chains = findWaitChains(context, workload);
+  const chains = findChains(context, workload.ref);
   return causesToReport(context, chains.length > 0 ? chains : findOrphanChains(context, workload)).map((cause) => ({
     severity: "error",
     code: cause?.code ?? (hasFailedPermanently ? "Failed" : "NotReady"),

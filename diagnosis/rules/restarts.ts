@@ -1,14 +1,12 @@
 /** Containers that keep restarting, even if they are ready at the moment. */
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
-import type { Pod } from "../../client/api.js";
 import { say } from "../../client/component/phrase.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { activeContainersOf } from "../causes/advice.js";
 import { adviseOnExit } from "../causes/containers.js";
 import { withNetworkFailure } from "../causes/network.js";
-import { findContainer } from "../causes/pods.js";
 import type { CheckRule } from "../context.js";
-import { containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import { podSpecField } from "../workloads.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
@@ -20,7 +18,7 @@ const MIN_REPORTED_RESTARTS = 2;
  * exit a few times until their database is up. A container counts as recovered once it has run twice as long as its
  * previous run, plus a margin.
  */
-function isRecovering({ state, lastState }: ContainerStatus, now: number): boolean {
+export function isRecovering({ state, lastState }: ContainerStatus, now: number): boolean {
   const runningSince = parseTime(state?.running?.startedAt);
   const lastStartedAt = parseTime(lastState?.terminated?.startedAt);
   const lastFinishedAt = parseTime(lastState?.terminated?.finishedAt);
@@ -31,39 +29,26 @@ function isRecovering({ state, lastState }: ContainerStatus, now: number): boole
   return lastRunMs < BACKOFF_RESET_MS && now - runningSince < recoveryMs;
 }
 
-/** Lists the running containers that have restarted and not yet recovered. */
-export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
-  isPodActive(pod) ? containerStatusesOf(pod).filter((status) => isRecovering(status, now)) : [];
-
 export const checkRestarts: CheckRule = (context, subject) => {
-  const { informers, now } = context;
-  for (const pod of podsOf(informers, subject)) {
-    for (const { name, restartCount = 0, lastState, ready } of recentlyRestarted(pod, now())) {
-      if (restartCount < MIN_REPORTED_RESTARTS) continue;
-      const target = findContainer(pod, name);
-      if (!target || !lastState?.terminated) continue;
-      const exit = adviseOnExit(context, target, lastState.terminated);
-      const {
-        cause = exit.cause,
-        fix = exit.fix,
-        field,
+  for (const target of activeContainersOf(context, subject)) {
+    const { name, restartCount = 0, lastState, ready } = target.status;
+    if (restartCount < MIN_REPORTED_RESTARTS || !lastState?.terminated || !isRecovering(target.status, context.now()))
+      continue;
+    const exit = adviseOnExit(context, target, lastState.terminated);
+    const { cause, fix, field, failedContainer, causedBy } = withNetworkFailure(context, target, exit);
+    return [
+      {
+        severity: "error",
+        code: "Restarting",
+        object: subject.ref,
+        field: podSpecField(subject.ref, field),
+        message: say`container ${name} of pod ${target.pod.metadata.name} keeps restarting (${restartCount} restarts): ${cause}`,
+        fix,
         failedContainer,
         causedBy,
-      } = withNetworkFailure(context, target, exit);
-      return [
-        {
-          severity: "error",
-          code: "Restarting",
-          object: subject.ref,
-          field: podSpecField(subject.ref, field),
-          message: say`container ${name} of pod ${pod.metadata.name} keeps restarting (${restartCount} restarts): ${cause}`,
-          fix,
-          failedContainer,
-          causedBy,
-          repeatsReasons: !ready,
-        },
-      ];
-    }
+        repeatsReasons: !ready,
+      },
+    ];
   }
   return [];
 };

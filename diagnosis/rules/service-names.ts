@@ -83,20 +83,28 @@ function isVariantOf(a: string, b: string): boolean {
   return isMisspelling(a, b) || longer.startsWith(`${shorter}-`) || longer.endsWith(`-${shorter}`);
 }
 
-function findMissingService(context: CheckContext, ownNamespace: string, labels: readonly string[]): NameProblem {
+/** Finds the name that is nearest to one whose Service does not exist. `own` is the client's namespace. */
+export function findNearestName(
+  context: CheckContext,
+  own: string,
+  labels: readonly string[],
+): Omit<NameProblem, "cause"> {
   const { informers } = context;
-  const [namespace, name, ...hosts] = labels;
-  const cause = say`namespace ${namespace} has no Service ${name}`;
-  for (const candidate of hosts.length > 0 ? [namespace, ownNamespace] : []) {
-    const [subdomain] = subdomainsOf(informers, candidate, hosts[0]);
-    if (subdomain) return { cause, nearest: [candidate, subdomain, hosts[0]], isMistake: true };
+  const [namespace, name, host = name] = labels;
+  const services = informers.informer(SERVICES);
+  services.addIndex("name", ({ metadata }) => [metadata.name ?? ""]);
+  const similar = nearestService(context, namespace, name);
+  const isOwn = services.get(own, name) !== undefined;
+  const isMistake = isOwn || (similar !== undefined && isVariantOf(name, similar));
+  for (const candidate of [namespace, own]) {
+    const [subdomain] = subdomainsOf(informers, candidate, host);
+    if (subdomain) return { nearest: [candidate, subdomain, host], isMistake: isMistake || labels.length > 2 };
   }
-  if (informers.informer(SERVICES).get(ownNamespace, name))
-    return { cause, nearest: [ownNamespace, name], isMistake: true };
-
-  const nearest = nearestService(context, namespace, name);
-  if (!nearest) return { cause, nearest: undefined, isMistake: false };
-  return { cause, nearest: [namespace, nearest], isMistake: isVariantOf(name, nearest) };
+  if (isOwn) return { nearest: [own, name], isMistake };
+  const elsewhere = isMistake ? undefined : services.byIndex("name", name).at(0)?.metadata.namespace;
+  if (elsewhere) return { nearest: [elsewhere, ...labels.slice(1, 3)], isMistake };
+  const nearest = similar ?? nearestService(context, own, name);
+  return { nearest: nearest ? [similar ? namespace : own, nearest] : undefined, isMistake };
 }
 
 function findProblem(
@@ -116,7 +124,11 @@ function findProblem(
   const service = informers.informer(SERVICES).get(namespace, name);
   if (service) return findHostProblem(informers, service, labels);
   // A real cluster has Services in kube-system that mockube does not create.
-  return namespace === "kube-system" ? undefined : findMissingService(context, ownNamespace, labels);
+  if (namespace === "kube-system") return undefined;
+  return {
+    cause: say`namespace ${namespace} has no Service ${name}`,
+    ...findNearestName(context, ownNamespace, labels),
+  };
 }
 
 /** Lists each name once, with the first setting that has it. Secrets are not searched, because names are printed. */

@@ -2,7 +2,7 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
-import { selectorFromSet } from "../../api/kinds/labels.js";
+import { matchesLabelSet } from "../../api/kinds/labels.js";
 import { correctTypo } from "../../api/kinds/nearest.js";
 import type { DaemonSet, Deployment, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
 import type { ContainerPort, PodSpec, PodTemplateSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
@@ -17,10 +17,10 @@ import { formatList, type RawFinding } from "../finding.js";
 import { findSimilarNames } from "../similar-names.js";
 import { podsOf, templateOf } from "../workloads.js";
 
-type ServiceLabels = Readonly<Record<string, string>>;
+export type LabelValues = Readonly<Record<string, string>>;
 
 /** Returns a Service's selector, or undefined if Kubernetes does not manage its endpoints. */
-export const selectorOf = ({ spec }: Service): ServiceLabels | undefined =>
+export const selectorOf = ({ spec }: Service): LabelValues | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
 /**
@@ -31,7 +31,7 @@ export const declaredPorts = ({ containers, initContainers = [] }: PodSpec): Con
   [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
 
 /** Lists the pod templates of workloads that have the label with the fewest matches, or all if there is no label. */
-function listTemplates(informers: Informers, namespace: string, labels: ServiceLabels): PodTemplateSpec[] {
+function listTemplates(informers: Informers, namespace: string, labels: LabelValues): PodTemplateSpec[] {
   return [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS].flatMap((resource) => {
     const informer = informers.informer<Deployment | StatefulSet | DaemonSet>(resource);
     informer.addIndex("template-label", ({ metadata, spec }) =>
@@ -44,12 +44,18 @@ function listTemplates(informers: Informers, namespace: string, labels: ServiceL
   });
 }
 
+export function selectedPods(informers: Informers, namespace = "", labels: LabelValues = {}): Pod[] {
+  const isSelected = (pod: Pod): boolean => isPodActive(pod) && matchesLabelSet(labels, pod.metadata.labels);
+  return listByLabels(informers.informer<Pod>(PODS), namespace, labels, isSelected);
+}
+
 /** Finds the active pods with these labels, falling back to the pod templates of workloads. */
-function selectPods(informers: Informers, namespace = "", labels: ServiceLabels = {}): PodTemplateSpec[] {
-  const selector = selectorFromSet(labels);
-  const matches = ({ metadata }: PodTemplateSpec): boolean => selector.matches(metadata?.labels);
-  const pods = listByLabels(informers.informer<Pod>(PODS), namespace, labels, matches).filter(isPodActive);
-  return pods.length > 0 ? pods : listTemplates(informers, namespace, labels).filter(matches);
+function selectPods(informers: Informers, namespace = "", labels: LabelValues = {}): PodTemplateSpec[] {
+  const pods = selectedPods(informers, namespace, labels);
+  if (pods.length > 0) return pods;
+  return listTemplates(informers, namespace, labels).filter(({ metadata }) =>
+    matchesLabelSet(labels, metadata?.labels),
+  );
 }
 
 export function selectedPodSpecs(informers: Informers, service: Service): PodSpec[] {
@@ -88,7 +94,7 @@ export function nearestService(context: CheckContext, namespace: string, wanted:
 function findIntendedValue(
   context: CheckContext,
   namespace: string,
-  selector: ServiceLabels,
+  selector: LabelValues,
   key: string,
 ): string | undefined {
   const { informers } = context;
@@ -147,7 +153,7 @@ export const checkGoverningService: CheckRule = ({ informers }, subject) => {
   const pods = [templateOf(subject), ...podsOf(informers, subject)];
   const selectsPods = (service: Service): boolean => {
     const labels = selectorOf(service);
-    return labels !== undefined && pods.some((pod) => selectorFromSet(labels).matches(pod?.metadata?.labels));
+    return labels !== undefined && pods.some((pod) => matchesLabelSet(labels, pod?.metadata?.labels));
   };
   const services = informers.informer(SERVICES);
   const service = services.get(ref.namespace ?? "", name);

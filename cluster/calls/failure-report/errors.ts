@@ -1,25 +1,37 @@
 import { inEnglish } from "../../../client/component/phrase.js";
+import { isAddon } from "../../../client/helpers/addons.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
-import { formatFinding, type RawFinding } from "../../../diagnosis/finding.js";
+import { formatFinding, NOT_RUN, type RawFinding } from "../../../diagnosis/finding.js";
 import { listSubjects, runCheckRules } from "../../../diagnosis/inspect.js";
 import { completeFinding } from "../../../diagnosis/log-excerpt.js";
 import { readinessOf } from "../../../diagnosis/rules/readiness.js";
 import { withNameCache } from "../../../diagnosis/similar-names.js";
+import { type CheckSubject, podsOf } from "../../../diagnosis/workloads.js";
 import { findWriteLoops } from "../../../diagnosis/write-loop-findings.js";
 import type { CallContext } from "../context.js";
 
 const formatAll = (context: CheckContext, findings: readonly RawFinding[]): string[] =>
   findings.map((raw) => formatFinding(completeFinding(context, raw, inEnglish), inEnglish).join("\n"));
 
+/** The section on unready objects already has the findings of the others. */
+const listReady = (context: CheckContext): CheckSubject[] =>
+  listSubjects(context.informers).filter((subject) => readinessOf(context, subject) === true);
+
 /** Returns the errors that `mockube check` finds in objects that look ready. */
 export function describeOtherErrors({ checkContext }: CallContext): string[] {
   const context = withNameCache(checkContext);
-  const errors = listSubjects(context.informers)
-    .filter((subject) => readinessOf(context, subject) === true)
+  const errors = listReady(context)
     .flatMap((subject) => runCheckRules(context, subject, inEnglish))
     .filter(({ severity }) => severity === "error");
   return formatAll(context, errors);
 }
+
+/** Describes the container commands that were skipped because they cannot be simulated. */
+export const describeSkippedCommands = ({ checkContext: context }: CallContext): string[] =>
+  listReady(context)
+    .filter((subject) => !podsOf(context.informers, subject).some(isAddon))
+    .flatMap((subject) => runCheckRules(context, subject, inEnglish))
+    .flatMap((raw) => (raw.code === NOT_RUN ? completeFinding(context, raw, inEnglish).message : []));
 
 export const describeWriteLoops = async ({ checkContext }: CallContext, afterFailure: boolean): Promise<string[]> =>
   formatAll(checkContext, await findWriteLoops(checkContext, () => true, afterFailure));

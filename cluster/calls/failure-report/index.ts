@@ -4,9 +4,8 @@ import { text, validateCallOptions } from "../../options/rules.js";
 import type { CallContext } from "../context.js";
 import { describeCollectedObjects } from "./collected-objects.js";
 import { describeDroppedFields } from "./dropped-fields.js";
-import { describeOtherErrors, describeWriteLoops } from "./errors.js";
+import { describeOtherErrors, describeSkippedCommands, describeWriteLoops } from "./errors.js";
 import { describeRefusedRequests } from "./refused-requests.js";
-import { describeSkippedCommands } from "./skipped-commands.js";
 import { describeUnreadyObjects } from "./unready-objects.js";
 
 /** The options of `cluster.diagnose`. */

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
-import { createWaitCheck, type WaitVerdict } from "../../../cluster/calls/conditions.js";
+import { createWaitCheck } from "../../../cluster/calls/conditions.js";
 import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
+import type { WaitVerdict } from "../../../diagnosis/context.js";
 
 const POD = { containers: [{ name: "web", image: "nginx:1.27" }] };
 const workload = (name: string, spec: object = {}) => ({

@@ -47,7 +47,7 @@ describe("NetworkPolicy enforcement", () => {
     await cluster.apply(policy("deny", { podSelector: {}, policyTypes: ["Ingress", "Egress"] }));
     expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/client")).text).toMatch(
-      /^client cannot reach web on port 80: the policy deny does not allow this traffic from client \(NetworkPolicy\)\n/,
+      /^client cannot reach web: no NetworkPolicy allows egress to app=web on 80\/TCP \(deny allows nothing\) \(NetworkPolicy\)\n/,
     );
     // the kubelet's probes come from the pod's own node
     expect(await cluster.get("pod/web")).toMatchObject({
@@ -63,7 +63,7 @@ describe("NetworkPolicy enforcement", () => {
     );
     expect(await fetchFromPod(web)).toEqual(late);
     expect((await cluster.why("pod/web")).text).toMatch(
-      /^web cannot be reached by client on port 80: the policy deny does not allow this traffic to web/,
+      /^web cannot be reached by client: no NetworkPolicy allows ingress from app=client on 80\/TCP \(deny allows nothing\)/,
     );
 
     await cluster.apply(
@@ -75,7 +75,7 @@ describe("NetworkPolicy enforcement", () => {
     // DNS queries go to kube-system, which no policy allows yet
     expect(await fetchFromPod("web")).toEqual({ ...late, stderr: "wget: bad address 'web'\n" });
     expect((await cluster.why("pod/client")).text).toMatch(
-      /^client cannot reach coredns in namespace kube-system on port 53 \(UDP\): none of the policies deny and out allows/,
+      /^client cannot reach coredns: .* in namespace kube-system on 53\/UDP \(deny allows nothing, out allows only/,
     );
     const names = [
       {

@@ -317,11 +317,13 @@ const OTHERS: readonly Situation[] = [
     },
     says: {
       "svc/unready": [
-        "service unready has no endpoints: its only pod is not Ready: a (only pods that are Ready are endpoints). a's container has not passed its readiness probe",
+        "service unready has no endpoints: a is not Ready. a's container has not passed its readiness probe",
       ],
-      "svc/lonely": ["service lonely has no endpoints: no pod matches its selector: app=b,tier=c (spec.selector)"],
+      "svc/lonely": [
+        "service lonely has no endpoints: service lonely selects app=b,tier=c, but a has app=a (spec.selector)",
+      ],
       "svc/bare": [
-        "service bare has no endpoints: it has no selector, and no endpoints were created for it (spec.selector)",
+        "service bare has no endpoints: service bare has no selector, and had no ready endpoint (spec.selector)",
       ],
     },
   },
