@@ -115,8 +115,9 @@ function adviseOnPendingClaim(
   const lacksClass = reason.rule === "storageClassName" && className !== "" && !classes.get("", className);
   // A class name without an object also serves to pair claims with volumes that are made by hand.
   const create = say`create StorageClass ${className}, or a PersistentVolume with that storageClassName`;
-  // A provisioner's error has no rule.
-  const retry = set && !reason.rule && reason.fix && say`${reason.fix}; for the claim, ${recreate(say`that change`)}`;
+  // A provisioner's error has no rule, unless it is about the access modes.
+  const isRefused = !reason.rule || reason.rule === "spec.accessModes";
+  const retry = set && isRefused && reason.fix && say`${reason.fix}; for the claim, ${recreate(say`that change`)}`;
   const fix = lacksClass ? create : retry || reason.fix;
   if (!fix) return {};
   return {

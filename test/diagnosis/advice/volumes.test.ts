@@ -64,7 +64,7 @@ const FAILURES: Failure[] = [
     breakWith: [apply(claim({ accessModes: ["ReadOnlyMany"] }), deployment(MOUNT, USES_CLAIM))],
     object: "deployment/shop",
     cause: /NodePath only supports ReadWriteOnce/,
-    follow: [says("correct what the message names in the claim"), remove("pvc/data"), apply(claim())],
+    follow: [says("create the claim again with other accessModes"), remove("pvc/data"), apply(claim())],
   },
   {
     name: "a volume on a lost node",
