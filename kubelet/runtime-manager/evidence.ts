@@ -4,7 +4,7 @@
  */
 import type { StalePassword } from "../../containers/container.js";
 
-export type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
+type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
 
 /** The last error of a probe. A success clears it. */
 export interface ProbeFailure {

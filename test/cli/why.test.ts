@@ -79,7 +79,7 @@ describe("mockube why", () => {
     expect(stdout.split("\n")).toEqual([
       "container nginx of web-0 exited with code 1 (Error)",
       expect.stringMatching(
-        /^ {2}fix: correct the error .*`kubectl --kubeconfig \S+ logs pod\/web-0 -n default -c nginx`/,
+        /^ {2}fix: remove the annotation .*`kubectl --kubeconfig \S+ delete pod\/web-0 -n default`/,
       ),
       "  effect: web-1 is not created: web-0 is not Ready (OrderedReady)",
       "  effect: web-0 is not Ready: its container is in CrashLoopBackOff, next try in 5 s (restartPolicy Always)",
