@@ -93,8 +93,9 @@ function recordExpansionEvents(events: EventRecorder, pod: Pod, claim: Persisten
 export function runExpansion(ctx: ControllerContext, options: ExpansionOptions): NodeExpansion {
   const claims = ctx.informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(PERSISTENT_VOLUMES);
-  /** The time at which each claim's expansion started. */
-  const startedAt = new Map<string, number>();
+  const nodes = ctx.informers.informer(NODES);
+  /** When each claim's expansion started, and for which pod. */
+  const started = new Map<string, { readonly at: number; readonly pod: Pod }>();
 
   const pendingSizeOf = (claim: PersistentVolumeClaim | undefined): string | undefined => {
     const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
@@ -109,25 +110,28 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);
     const size = pendingSizeOf(claim);
-    const pod = claim && size && options.podsUsingClaim(namespace, name).find((pod) => mountsWritable(pod, name));
-    if (!claim || !size || !pod) {
-      startedAt.delete(key);
-      return undefined;
+    // A started expansion outlasts its pod: the operation executor unmounts a volume only after its pending operation.
+    const running = started.get(key);
+    const pod = running?.pod ?? options.podsUsingClaim(namespace, name).find((pod) => mountsWritable(pod, name));
+    const node = pod?.spec.nodeName ?? "";
+    if (!claim || !size || !pod || !nodes.get("", node)) {
+      started.delete(key);
+      // Another node may have taken over from a deleted one.
+      return running ? expand(key) : undefined;
     }
 
-    const node = pod.spec.nodeName as string;
-    const since = startedAt.get(key);
-    if (since === undefined) {
-      startedAt.set(key, ctx.clock.now());
+    const since = running?.at ?? ctx.clock.now();
+    if (!running) {
+      started.set(key, { at: since, pod });
       if (resizeState(claim) === "NodeResizePending")
         await updateClaimStatus(options.client(node), claim, markNodeResizeInProgress);
     }
-    const remainingMs = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
+    const remainingMs = since + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
     if (remainingMs > 0) return { requeueAfterMs: remainingMs };
 
     recordExpansionEvents(options.recorder(node), pod, claim);
     await updateClaimStatus(options.client(node), claim, (current) => markResizeFinished(current, size));
-    startedAt.delete(key);
+    started.delete(key);
     return undefined;
   };
 
@@ -150,11 +154,11 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     canWait: true,
     add: enqueue,
     update: enqueue,
-    delete: (claim) => void startedAt.delete(keyOf(claim)),
+    delete: (claim) => void started.delete(keyOf(claim)),
   });
   // Nothing expands while a pod's Node is deleted, so catch up when it registers again.
   const podsOn = indexByNode(ctx.informers.informer<Pod>(PODS));
-  const stopWatchingNodes = ctx.informers.informer(NODES).handle(
+  const stopWatchingNodes = nodes.handle(
     {
       add({ metadata: { name: node = "" } }) {
         for (const pod of podsOn(node)) {

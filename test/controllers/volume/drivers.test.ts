@@ -124,6 +124,22 @@ it("an expansion beyond the limit of the disk's type fails until the request is 
   expect([status?.capacity, status?.conditions]).toEqual([{ storage: "5Gi" }, undefined]);
 });
 
+it("an expansion that the node has started finishes although its pod is deleted", async () => {
+  const at = await VolumeScenario.start({ pace: "real" });
+  await at.apply(classOf("s", EBS, EXPANDABLE), claimOf("c", "s"), podOf("c"));
+  await at.cluster.patch("pvc/c", { spec: sized("2Gi") });
+  const status = async () => (await at.cluster.get("pvc/c")).status;
+  for (let i = 0; i < 100 && (await status()).allocatedResourceStatuses?.storage !== "NodeResizeInProgress"; i++)
+    await at.cluster.time.advance(100);
+  expect((await status()).allocatedResourceStatuses).toEqual({ storage: "NodeResizeInProgress" });
+  await at.cluster.client
+    .resource({ group: "", version: "v1", resource: "pods" })
+    .delete("default", "c", { gracePeriodSeconds: 0 });
+  await at.cluster.time.advance(5000);
+  const { capacity, allocatedResourceStatuses } = await status();
+  expect([capacity, allocatedResourceStatuses]).toEqual([{ storage: "2Gi" }, undefined]);
+});
+
 describe("the kubelet", () => {
   const nodeSelectorTerms = [
     { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node-0"] }] },
