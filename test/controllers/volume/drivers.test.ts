@@ -128,7 +128,7 @@ it("an expansion that the node has started finishes although its pod is deleted"
   const at = await VolumeScenario.start({ pace: "real" });
   await at.apply(classOf("s", EBS, EXPANDABLE), claimOf("c", "s"), podOf("c"));
   await at.cluster.patch("pvc/c", { spec: sized("2Gi") });
-  const status = async () => (await at.cluster.get("pvc/c")).status;
+  const status = async () => (await at.cluster.get("pvc/c")).status ?? {};
   for (let i = 0; i < 100 && (await status()).allocatedResourceStatuses?.storage !== "NodeResizeInProgress"; i++)
     await at.cluster.time.advance(100);
   expect((await status()).allocatedResourceStatuses).toEqual({ storage: "NodeResizeInProgress" });
