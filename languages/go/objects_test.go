@@ -62,7 +62,7 @@ func TestAFailedTestSaysWhatIsWrongInItsCluster(t *testing.T) {
 		cluster.Apply(`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"web"},"spec":{"nodeSelector":{"disk":"none"},"containers":[{"name":"web","image":"nginx"}]}}`)
 		cluster.WithTimeout(30*time.Second).Wait("pod/web", "condition=PodScheduled=False")
 	})
-	if !strings.HasPrefix(log, "Not ready in this test's cluster:\n  web is not scheduled") {
+	if !strings.HasPrefix(log, "Not ready in this test's cluster:\n  web fits no node: nodeSelector disk=none") {
 		t.Fatal(log)
 	}
 }
