@@ -20,6 +20,8 @@ export interface Actions {
   checkStep(): void;
   /** Shows the step's next hint. */
   showHint(): void;
+  /** Shows the causes that a step about finding a fault hides. Counts as a hint. */
+  revealCause(): void;
   /** Shows the step's solution. */
   showSolution(): void;
   /** Goes to the next step. */

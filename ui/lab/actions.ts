@@ -16,7 +16,7 @@ const POLL_MS = 3000;
 interface LabActions
   extends Pick<
     Actions,
-    "checkStep" | "showHint" | "showSolution" | "nextStep" | "goToTask" | "resetStep" | "finishExam"
+    "checkStep" | "showHint" | "revealCause" | "showSolution" | "nextStep" | "goToTask" | "resetStep" | "finishExam"
   > {
   /**
    * Loads the lab, if one is running. `onFound` receives the lab in the server's default language, and may then choose
@@ -150,6 +150,7 @@ export function createLabActions(
     },
     checkStep: () => panel.runExclusively(() => panel.checkStep()),
     showHint: () => panel.runExclusively(() => panel.showHint()),
+    revealCause: () => panel.runExclusively(() => panel.moveToStep("/lab/reveal")),
     showSolution: () => panel.runExclusively(() => panel.showSolution()),
     nextStep: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
     goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),

@@ -19,7 +19,7 @@ import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
 import { findUnsupported } from "./unsupported.js";
 
-interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
+interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig" | "close"> {
   /** The terminals shown on the learner's page. */
   readonly terminals: TerminalSocketHandler;
   readonly home: LearnerHome;
@@ -36,13 +36,15 @@ export interface Laptops {
 const MAX_TERMINALS = 10;
 
 /**
- * Gives a lab access to a learner's files. `unsupported` is a cache that all learners share. It maps each script to the
- * reason why the simulated shell cannot run it, if any.
+ * Gives a lab access to a learner's files. `unsupported` is a cache that all learners share. It maps each lab's script
+ * to the reason why the simulated shell cannot run it, if any.
  */
 const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefined>>): LearnerHome => ({
   findUnsupported(script) {
-    const reason = unsupported.get(script) ?? findUnsupported(script, laptop.owner.labFilesFolder);
-    unsupported.set(script, reason);
+    const { labFilesFolder } = laptop.owner;
+    const key = `${labFilesFolder}\n${script}`;
+    const reason = unsupported.get(key) ?? findUnsupported(script, labFilesFolder);
+    unsupported.set(key, reason);
     return reason;
   },
   async runCheck(script) {
@@ -87,6 +89,7 @@ const laptopAddress = (number: number): string => `10.0.${number >> 8}.${number 
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
   const laptops = new Map<string, Laptop>();
   const unsupported = new Map<string, Promise<string | undefined>>();
+  const addresses = new Map<string, string>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
   // All learners share one runtime, so that their programs are scheduled fairly.
   const containers = createContainers({
@@ -106,7 +109,9 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   });
   return {
     open(owner) {
-      const address = laptopAddress(laptops.size + 1);
+      // A learner's next machine replaces the last one, at the same address.
+      const address = addresses.get(owner.learner.id) ?? laptopAddress(addresses.size + 1);
+      addresses.set(owner.learner.id, address);
       const laptop = createLaptop(owner, {
         folder: path.join(folder, owner.learner.id),
         address,
@@ -117,6 +122,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
       return {
         terminals: createTerminals(laptop),
         restoreKubeconfig: laptop.restoreKubeconfig,
+        close: laptop.close,
         home: homeOf(laptop, unsupported),
         run: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),
       };
