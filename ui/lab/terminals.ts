@@ -29,23 +29,32 @@ export function createTerminalActions(
    * terminal.
    */
   let untouchedId: number | undefined;
+  let untouchedCommands = "";
   let lastId = FIRST_TAB.activeId;
 
   function addTerminal(commands = ""): void {
+    const { ids: oldIds } = getState().terminals;
+    // After a double click, a replacement would look like the old terminal, and lose the keys typed in the meantime.
+    if (untouchedId !== undefined && commands === untouchedCommands && oldIds.includes(untouchedId)) {
+      showTerminal(untouchedId);
+      return;
+    }
     // A terminal that is opened for pasted commands replaces the last one opened that way, unless the user has typed
     // there.
     const replacedId = commands ? untouchedId : undefined;
-    const ids = getState().terminals.ids.filter((id) => id !== replacedId);
+    const ids = oldIds.filter((id) => id !== replacedId);
     const id = ++lastId;
-    if (commands) untouchedId = id;
+    if (commands) [untouchedId, untouchedCommands] = [id, commands];
     pendingCommands.set(id, commands.trim());
     setState({ terminals: { ids: [...ids, id], activeId: id } });
   }
 
   function showTerminal(id: number, ids = getState().terminals.ids): void {
     setState({ terminals: { ids, activeId: id } });
-    // Wait until the terminal has rendered.
-    requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
+    const focus = (): void => void screens.get(id)?.then((screen) => screen.focus());
+    // A visible terminal takes the next key. A hidden one can be focused only after it has rendered.
+    focus();
+    requestAnimationFrame(focus);
   }
 
   return {

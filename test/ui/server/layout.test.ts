@@ -263,12 +263,15 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     await onScreen(page, "in-web");
 
     // a terminal that was not used is replaced
-    await press(page, "Edit");
+    await press(page, "Shell");
+    await onScreen(page, /~\$ kubectl exec.*-- sh\s*$/);
     await press(page, "Edit");
     await onScreen(page, "~$ kubectl edit pod/web");
-    expect(await page.locator(".screen").count()).toBe(3);
+    // unless it has the same command: then Enter must reach what is already on the screen
+    await press(page, "Edit");
     await page.keyboard.press("Enter");
     await onScreen(page, "Please edit the object below");
+    expect(await page.locator(".screen").count()).toBe(3);
     await page.keyboard.press("Escape");
     await page.locator(".use").nth(1).click();
     await onScreen(page, "~$ echo in-");
