@@ -1,11 +1,13 @@
 /** Builds the status and the summary that `mockube up` prints when a cluster is ready. */
 
 import path from "node:path";
-import { NODES } from "../../api/kinds/resources.js";
+import { NODES, STORAGE_CLASSES } from "../../api/kinds/resources.js";
+import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { kubeconfigDestinations } from "../../cluster/identity/kubeconfig-file.js";
 import type { Cluster } from "../../cluster/index.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
+import { defaultClassCommand } from "../../controllers/volume/default-class.js";
 import { sqliteDriverName } from "../../storage/index.js";
 import { quoteForHostShell, setVariableCommands } from "../../testing/process/shell-quote.js";
 import type { ClusterPage } from "../../ui/server/index.js";
@@ -61,7 +63,17 @@ export async function formatSummary(
   const resumed = formatFlags(plan.resumedFlags);
   if (resumed) lines.push(line("", `with its saved options: ${resumed}`));
   if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
-  return [...lines, ...kubeconfigLines(cluster, flags)];
+  return [...lines, ...(await defaultClassLines(cluster)), ...kubeconfigLines(cluster, flags)];
+}
+
+/** Says if the cluster has no default StorageClass, which the claims of most tutorials and charts rely on. */
+async function defaultClassLines(cluster: Cluster): Promise<string[]> {
+  const { items } = await cluster.client.resource(STORAGE_CLASSES).list("");
+  if (items.some(isDefaultClass)) return [];
+  return [
+    line("storage", "no default StorageClass, so claims that name no class are not provisioned. To get one:"),
+    line("", defaultClassCommand(items)),
+  ];
 }
 
 /** Lists the addresses that the cluster listens on. */

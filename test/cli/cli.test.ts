@@ -243,8 +243,9 @@ describe("CLI: up", () => {
       /^mockube is ready \(Kubernetes 1\.36, \d\.\d\d s\)\n {2}API +https:\/\/127\.0\.0\.1:\d+\n {2}page +http:\/\/127\.0\.0\.1:\d+\/#\S+\n {2}DNS +127\.0\.0\.1:\d+ \(UDP and TCP\)\n/,
     );
     expect(first.output()).toContain(
-      `  state       ${state}\n  cluster     3 nodes, storage classes of eks, pace brisk\n  kubeconfig  ${state}/kubeconfig\n`,
+      `  state       ${state}\n  cluster     3 nodes, storage classes of eks, pace brisk\n`,
     );
+    expect(first.output()).toContain(`\n  kubeconfig  ${state}/kubeconfig\n`);
     const config = readFileSync(path.join(state, "kubeconfig"), "utf8");
     expect(parse(config).clusters[0].cluster.server).toBe(api(first));
     expect(statSync(path.join(state, "kubeconfig")).mode & 0o777).toBe(0o600);
