@@ -110,8 +110,8 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     // values in the titles of table tests are cut at 40 characters by default
     chaiConfig: { truncateThreshold: 120 },
-    // also reaches the programs from the docs, which run unchanged in child processes
-    env: { MOCKUBE_WAIT_TIMEOUT_MS: "60000" },
+    // also reaches the programs from the docs, which run unchanged in child processes; no test writes to ~/.cache
+    env: { MOCKUBE_WAIT_TIMEOUT_MS: "60000", MOCKUBE_CODE_CACHE: "off" },
     // a new worker for each file would load all sources again
     isolate: false,
     // the default is one worker on two cores, but many tests only wait for a child process

@@ -30,6 +30,7 @@ import { describeUnsavedData } from "./copies/unsaved-data.js";
 import { createDeferred } from "./deferred.js";
 import { listen } from "./http-server.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
+import { reportMilestone } from "./milestones.js";
 import { publishNodePorts } from "./network/node-ports.js";
 import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
@@ -78,7 +79,10 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
 async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<Cluster> {
   const settings = resolveSettings(options);
   const startObjects = await readStartObjects(options.from);
-  return new ClusterStartup(options, settings, startObjects, shutdown).run();
+  const cluster = await new ClusterStartup(options, settings, startObjects, shutdown).run();
+  shutdown.add(() => reportMilestone("stopping"));
+  reportMilestone("started");
+  return cluster;
 }
 
 /** The store, folders and clock of a cluster that is starting. */

@@ -10,11 +10,13 @@ export interface Bundle {
   runClusterThread(): void;
   /** Runs an API server replica in the current worker thread. */
   runReplicaThread(): void;
+  onMilestone: typeof import("../cluster/milestones.js").onMilestone;
 }
 
-export const { cli, library, runClusterThread, runReplicaThread }: Bundle = {
+export const { cli, library, runClusterThread, runReplicaThread, onMilestone }: Bundle = {
   cli: () => require("../cli/main.js"),
   library: () => require("../cluster/index.js"),
   runClusterThread: () => require("../cluster/worker/main.js"),
   runReplicaThread: () => require("../server/replica/main.js"),
+  onMilestone: (listener) => require("../cluster/milestones.js").onMilestone(listener),
 };

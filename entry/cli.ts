@@ -9,4 +9,4 @@ if (isNodeTooOld(process.versions.node)) {
   process.exit(1);
 }
 
-load().cli();
+load(process.argv[2]).cli();

@@ -1,4 +1,4 @@
 /** dist/cluster/thread.js, the entry point of a worker thread that runs clusters. */
 import { load } from "./load.js";
 
-load().runClusterThread();
+load("thread").runClusterThread();

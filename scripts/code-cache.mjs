@@ -8,6 +8,8 @@ import os from "node:os";
 import path from "node:path";
 import { setFlagsFromString } from "node:v8";
 
+// The build must neither depend on the user's cache nor write to it.
+process.env.MOCKUBE_CODE_CACHE = "off";
 const { load, saveCodeCache } = createRequire(import.meta.url)(path.resolve(process.argv[2], "bundle/load.cjs"));
 function save() {
   // V8 accepts a cache only under the flags that it was saved with, and `up` has changed this one (cluster/gc-tuning.ts).

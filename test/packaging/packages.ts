@@ -44,6 +44,7 @@ export function surroundings(): NodeJS.ProcessEnv {
     ...Object.fromEntries(others),
     PATH: PATH.split(path.delimiter).map(withoutMockube).join(path.delimiter),
     MOCKUBE_WAIT_TIMEOUT_MS: env.MOCKUBE_WAIT_TIMEOUT_MS,
+    MOCKUBE_CODE_CACHE: env.MOCKUBE_CODE_CACHE,
     // npm treats FOLDER/FILE as a GitHub repository: only ./FOLDER/FILE is a file
     GIT_ALLOW_PROTOCOL: "file",
     npm_config_offline: "true",

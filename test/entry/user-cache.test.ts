@@ -1,0 +1,230 @@
+import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { openUserCache, userCacheFolder } from "../../entry/user-cache.js";
+import { failEachWrite } from "../support/full-disk.js";
+
+describe("userCacheFolder", () => {
+  it.each([
+    [{ HOME: "/home/a" }, "linux", "/home/a/.cache/mockube"],
+    [{ HOME: "/home/a" }, "darwin", "/home/a/Library/Caches/mockube"],
+    [{ HOME: "/home/a", XDG_CACHE_HOME: "/cache" }, "linux", "/cache/mockube"],
+    [{ HOME: "/home/a", XDG_CACHE_HOME: "cache" }, "linux", "/home/a/.cache/mockube"],
+    [{ HOME: "/home/a", MOCKUBE_CODE_CACHE: "off" }, "linux", undefined],
+    [{ HOME: "/home/a" }, "win32", undefined],
+    [{ HOME: "" }, "linux", undefined],
+    [{}, "linux", undefined],
+  ] as const)("maps %j on %s to %s", (env, platform, folder) => {
+    expect(userCacheFolder(env, platform)).toBe(folder && path.normalize(folder));
+  });
+});
+
+describe.skipIf(process.platform === "win32")("the user's code cache", () => {
+  const DATA = Buffer.from("compiled\ncode");
+  const ENTRY = { milestones: ["up started"], data: DATA };
+  const OTHER_USER = 54321;
+  const isRoot = process.geteuid?.() === 0;
+  let root: string;
+  let home: string;
+  let folder: string;
+
+  beforeEach(() => {
+    root = fs.mkdtempSync(path.join(os.tmpdir(), "mockube-user-cache-"));
+    home = path.join(root, "home");
+    fs.mkdirSync(home, { mode: 0o755 });
+    folder = path.join(home, ".cache/mockube");
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+    fs.rmSync(root, { recursive: true, force: true });
+  });
+
+  const open = (source = "bundle") => openUserCache(folder, Buffer.from(source));
+  const names = (): string[] => fs.readdirSync(folder);
+  /** Writes an entry, and returns its file. */
+  function save(source?: string): string {
+    const before = fs.existsSync(folder) ? names() : [];
+    open(source).write(ENTRY.milestones, () => DATA);
+    return path.join(folder, names().find((name) => !before.includes(name)) ?? "");
+  }
+  function expectUnused(): void {
+    const createData = vi.fn(() => DATA);
+    expect(open().read()).toBeUndefined();
+    open().write([], createData);
+    expect(createData).not.toHaveBeenCalled();
+  }
+  function expectRepaired(): void {
+    expect(open().read()).toBeUndefined();
+    save();
+    expect(open().read()).toEqual(ENTRY);
+  }
+
+  it("creates nothing when it reads a missing entry", () => {
+    expect(open().read()).toBeUndefined();
+    expect(fs.readdirSync(home)).toEqual([]);
+  });
+
+  it("stores an entry for its owner only, whatever the umask", () => {
+    const umask = process.umask(0);
+    try {
+      const modes = [save(), folder, path.dirname(folder)].map((file) => fs.statSync(file).mode & 0o777);
+      expect(modes).toEqual([0o600, 0o700, 0o700]);
+    } finally {
+      process.umask(umask);
+    }
+    expect(open().read()).toEqual(ENTRY);
+  });
+
+  it("ignores the entry of another bundle, even under its own name", () => {
+    const old = save("bundlf");
+    expect(open().read()).toBeUndefined();
+    fs.copyFileSync(old, save());
+    expectRepaired();
+  });
+
+  it("ignores the entry of another Node build", () => {
+    save();
+    vi.spyOn(process, "versions", "get").mockReturnValue({ ...process.versions, v8: "1.0" });
+    expectRepaired();
+    expect(names()).toHaveLength(2);
+  });
+
+  it("rejects an entry with any byte changed, and any part of it", () => {
+    const file = save();
+    const bytes = fs.readFileSync(file);
+    for (const [at, byte] of bytes.entries()) {
+      for (const damaged of [bytes.subarray(0, at), Buffer.from(bytes).fill(byte ^ 1, at, at + 1)]) {
+        fs.writeFileSync(file, damaged);
+        expect(open().read()).toBeUndefined();
+      }
+    }
+    expectRepaired();
+  });
+
+  it.each<[string, (file: string) => unknown]>([
+    ["group-writable", (file) => fs.chmodSync(file, 0o620)],
+    ["world-writable", (file) => fs.chmodSync(file, 0o602)],
+    ["huge", (file) => fs.truncateSync(file, 2 ** 30)],
+    ["a named pipe", (file) => [fs.rmSync(file), execFileSync("mkfifo", [file])]],
+  ])("replaces an entry that is %s", (_, change) => {
+    change(save());
+    expectRepaired();
+  });
+
+  it("neither reads nor writes through a link in place of an entry", () => {
+    const file = save();
+    const target = path.join(root, "target");
+    fs.renameSync(file, target);
+    fs.symlinkSync(target, file);
+    expect(open().read()).toBeUndefined();
+    fs.writeFileSync(target, "mine");
+    expectRepaired();
+    expect(fs.readFileSync(target, "utf8")).toBe("mine");
+  });
+
+  const FOLDERS = ["home/.cache/mockube", "home/.cache", "home", "."];
+  it.each(FOLDERS.flatMap((name) => ["775", "757"].map((mode) => [name, mode])))(
+    "is not used if %s has mode %s",
+    (name, mode) => {
+      save();
+      fs.chmodSync(path.join(root, name), mode);
+      expectUnused();
+    },
+  );
+
+  it("accepts a sticky folder such as /tmp above its own, but not as its own", () => {
+    save();
+    fs.chmodSync(path.dirname(folder), 0o1777);
+    expect(open().read()).toEqual(ENTRY);
+    fs.chmodSync(folder, 0o1777);
+    expectUnused();
+  });
+
+  // Only root can give a file away. The next test covers other users.
+  if (isRoot) {
+    it.each(FOLDERS)("is not used if another user owns %s", (name) => {
+      save();
+      fs.chownSync(path.join(root, name), OTHER_USER, OTHER_USER);
+      expectUnused();
+    });
+
+    it("replaces an entry that another user owns", () => {
+      fs.chownSync(save(), OTHER_USER, OTHER_USER);
+      expectRepaired();
+    });
+
+    it("creates nothing in another user's home, as under sudo", () => {
+      fs.chownSync(home, OTHER_USER, OTHER_USER);
+      expectUnused();
+      expect(fs.readdirSync(home)).toEqual([]);
+    });
+  }
+
+  it("is not used by another user than its owner", () => {
+    save();
+    vi.spyOn(process as { geteuid(): number }, "geteuid").mockReturnValue(OTHER_USER);
+    expectUnused();
+  });
+
+  it.each(FOLDERS.slice(0, 3))("checks the folders above the target if %s is a link", (name) => {
+    save();
+    const disk = path.join(root, "disk");
+    fs.mkdirSync(disk, { mode: 0o755 });
+    fs.renameSync(path.join(root, name), path.join(disk, "moved"));
+    fs.symlinkSync(path.join(disk, "moved"), path.join(root, name));
+    expect(open().read()).toEqual(ENTRY);
+    fs.chmodSync(disk, 0o777);
+    expectUnused();
+  });
+
+  it.each<[string, () => unknown]>([
+    ["the home folder is missing", () => fs.rmdirSync(home)],
+    ["a file is in the way", () => fs.writeFileSync(path.dirname(folder), "")],
+    ["a link leads nowhere", () => fs.symlinkSync(path.join(root, "missing"), path.dirname(folder))],
+    ["the home folder is world-writable", () => fs.chmodSync(home, 0o777)],
+  ])("creates nothing if %s", (_, prepare) => {
+    prepare();
+    const before = fs.readdirSync(root, { recursive: true });
+    expectUnused();
+    expect(fs.readdirSync(root, { recursive: true })).toEqual(before);
+  });
+
+  it("keeps the old entry and leaves no file behind on a full disk", async () => {
+    const file = save();
+    await failEachWrite((fill) => {
+      save();
+      const disk = fill(fs.realpathSync(root));
+      open().write(["new"], () => DATA);
+      expect(open().read()?.milestones).toEqual(disk.free() ? ENTRY.milestones : ["new"]);
+      expect(names()).toEqual([path.basename(file)]);
+    });
+  });
+
+  it("shows a whole entry while another process writes it", () => {
+    save();
+    open().write(["first"], () => {
+      expect(open().read()).toEqual(ENTRY);
+      open().write(["second"], () => Buffer.from("other code"));
+      return DATA;
+    });
+    expect(open().read()).toEqual({ milestones: ["first"], data: DATA });
+    expect(names()).toHaveLength(1);
+  });
+
+  it("keeps the eight newest entries, and removes only its own files", () => {
+    const first = save("0");
+    const [abandoned, inProgress, foreign] = [`${first}.${randomUUID()}`, `${first}.${randomUUID()}`, `${first}.txt`];
+    for (const file of [abandoned, inProgress, foreign]) fs.writeFileSync(file, "");
+    for (const file of [first, abandoned, foreign]) fs.utimesSync(file, 0, 0);
+    const entries = Array.from({ length: 11 }, (_, index) => {
+      const file = save(`bundle ${index}`);
+      fs.utimesSync(file, index + 1, index + 1);
+      return file;
+    });
+    const kept = [...entries.slice(-8), inProgress, foreign];
+    expect(names().sort()).toEqual(kept.map((file) => path.basename(file)).sort());
+  });
+});
