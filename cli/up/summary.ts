@@ -7,6 +7,7 @@ import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { kubeconfigDestinations } from "../../cluster/identity/kubeconfig-file.js";
 import type { Cluster } from "../../cluster/index.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
+import type { StorageClass } from "../../controllers/volume/api.js";
 import { defaultClassCommand } from "../../controllers/volume/default-class.js";
 import { sqliteDriverName } from "../../storage/index.js";
 import { quoteForHostShell, setVariableCommands } from "../../testing/process/shell-quote.js";
@@ -72,7 +73,7 @@ async function defaultClassLines(cluster: Cluster): Promise<string[]> {
   if (items.some(isDefaultClass)) return [];
   return [
     line("storage", "no default StorageClass, so claims that name no class are not provisioned. To get one:"),
-    line("", defaultClassCommand(items)),
+    line("", defaultClassCommand(items as readonly StorageClass[])),
   ];
 }
 
