@@ -18,6 +18,8 @@ export const SYSTEM_TESTS = [
   "test/labs/engine/labs.test.ts",
   "test/labs/engine/exam.test.ts",
   "test/labs/play.test.ts",
+  "test/labs/course/course.test.ts",
+  "test/labs/course/browser.test.ts",
   "test/cli/class.test.ts",
   "test/labs/class/board.test.ts",
   "test/labs/class/class.test.ts",

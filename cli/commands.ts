@@ -48,6 +48,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = 
     load: async () => (await import("./load/index.js")).loadCommand(),
   },
   "Teaching commands:": {
+    course: async () => (await import("./lab/index.js")).courseCommand(),
     lab: async () => (await import("./lab/index.js")).labCommand(),
     class: async () => (await import("./class/index.js")).classCommand(),
   },

@@ -23,7 +23,7 @@ export function uiCommand(): Command {
 }
 
 /** Opens a URL in the default browser. Failures are ignored, because the command also prints the URL. */
-function openInBrowser(url: string): void {
+export function openInBrowser(url: string): void {
   const [program = "", ...args] = [...(OPENERS[process.platform] ?? ["xdg-open"]), url];
   const child = spawn(program, args, { detached: true, stdio: "ignore" });
   child.on("error", () => {});

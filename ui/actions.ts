@@ -32,6 +32,8 @@ export interface Actions {
   resetStep(): void;
   /** Ends an exam. */
   finishExam(): void;
+  /** Leaves this lab for another one. */
+  startLab(id: string): void;
   setLanguage(language: string): void;
 
   /** Renders the terminal of tab `id` inside `container`. Returns a function that closes the terminal. */

@@ -8,6 +8,7 @@ import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
 import type { Kit } from "./class/state.js";
 import { hasKit } from "./class/tokens.js";
+import { splitRunToken } from "./course/tokens.js";
 import { type HistoryListener, subscribe, whileVisible } from "./follow.js";
 import { ClusterHistory } from "./history/history.js";
 import { createPlayer } from "./history/player.js";
@@ -72,12 +73,8 @@ class PageStateStore {
     this.state = { ...old, ...change };
 
     const { lab } = this.state;
-    if (lab && lab.course.name !== old.lab?.course.name) {
-      // Reset the view when the class moves to another lab, which has different objects and files.
-      if (old.lab) this.state = { ...this.state, namespace: "", details: undefined };
-      // The kit is the kubeconfig and lab files that a learner in a class can download.
-      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => this.setState({ kit }), ignore);
-    }
+    // The kit is the kubeconfig and lab files that a learner in a class can download.
+    if (lab && !old.lab && hasKit(token)) server.request<Kit>("/kit").then((kit) => this.setState({ kit }), ignore);
 
     const { namespace, details } = this.state;
     if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
@@ -175,7 +172,7 @@ function addSelectionListeners(root: HTMLElement, store: PageStateStore, actions
   });
 }
 
-function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher): HistoryListener {
+function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher, token: string): HistoryListener {
   return {
     onConnect(history) {
       store.isTokenRejected = false;
@@ -190,6 +187,8 @@ function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher
     },
     onDisconnect: () => store.setState({ isConnected: false }),
     onUnauthorized() {
+      // The lab has been replaced by another, so start afresh.
+      if (splitRunToken(token).run) return location.reload();
       store.isTokenRejected = true;
       store.scheduleRender();
     },
@@ -239,7 +238,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   };
 
   addSelectionListeners(root, store, actions);
-  const listener = createHistoryListener(store, refresher);
+  const listener = createHistoryListener(store, refresher, token);
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
   labActions
     .loadLab((course) => {

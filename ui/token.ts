@@ -12,7 +12,7 @@ export function takeToken(): string {
   try {
     if (fragment) {
       sessionStorage.setItem(STORAGE_KEY, fragment);
-      history.replaceState(null, "", location.pathname);
+      history.replaceState(null, "", location.pathname + location.search);
     }
     return sessionStorage.getItem(STORAGE_KEY) ?? "";
   } catch {

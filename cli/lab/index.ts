@@ -2,6 +2,7 @@ import { Command, Option } from "commander";
 import { integerParser } from "../flags.js";
 import { languageOption } from "../language.js";
 import { addTargetFlags, type ListFlags, type TargetFlags } from "../target.js";
+import type { CourseFlags } from "./course.js";
 import type { StartFlags } from "./start.js";
 import type { LabTestFlags } from "./test.js";
 
@@ -77,6 +78,22 @@ const testCommand = (): Command =>
     .option("--solutions", "test only the solutions, not alternative answers, near misses or half-finished steps")
     .option("--no-class", "do not test under the conditions of a class")
     .action(async (names: string[], flags: LabTestFlags) => (await import("./test.js")).testLabs(names, flags));
+
+export const courseCommand = (): Command =>
+  new Command("course")
+    .summary("take the labs in your browser")
+    .description("open a page that lists the labs and runs them, with a terminal and an editor. Stop with Ctrl-C")
+    .addOption(
+      new Option("--port <port>", "port of the page (default: 6480, or a free port)").argParser(integerParser(65535)),
+    )
+    .option("--no-open", "print the URL without opening a browser")
+    .addOption(languageOption())
+    .action(async (flags: CourseFlags, self: Command) =>
+      (await import("./course.js")).startCourse({
+        ...flags,
+        isLanguageSet: self.getOptionValueSource("language") === "cli",
+      }),
+    );
 
 export function labCommand(): Command {
   const command = new Command("lab").description("learn Kubernetes offline, with self-checking exercises");

@@ -9,6 +9,7 @@ import { runInTerminal } from "../exec.js";
 import { findProgram } from "../find-program.js";
 import { print, warn } from "../print.js";
 import { renderMarkdown } from "./markdown.js";
+import { assertOutsideLab } from "./nesting.js";
 import { recapText, resultText, stepText } from "./text.js";
 
 export type StartFlags = Omit<LabOptions, "executable">;
@@ -24,6 +25,7 @@ async function progressText(lab: Lab, progress: Progress): Promise<readonly stri
 /** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */
 export async function startLab(name: string, command: readonly string[], flags: StartFlags): Promise<void> {
   requirePosixShell("mockube lab start");
+  await assertOutsideLab(flags);
   const running = await openLab(name, {
     ...flags,
     executable: process.argv[1] ?? "",

@@ -7,6 +7,7 @@ import type { Progress } from "../../labs/engine/progress.js";
 import type { CheckMessage } from "../../ui/lab/state.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { renderMarkdown } from "./markdown.js";
+import { isOnCoursePage } from "./nesting.js";
 
 const COMMANDS = "mockube lab check | hint | solution | next | reset";
 const COMMANDS_IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
@@ -24,8 +25,7 @@ export function recapText(lab: Lab, progress: Progress, nextLab?: Lab): readonly
     `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
     ...steps.map((step, i) => `  ${i + 1}. ${step.title}`),
     "",
-    ...next,
-    ...renderMarkdown(phrases.again(labReference(lab))),
+    ...(isOnCoursePage() ? [phrases.goOnInCourse] : [...next, ...renderMarkdown(phrases.again(labReference(lab)))]),
   ];
 }
 
@@ -65,7 +65,11 @@ function suggestLessons(steps: ExamResult["steps"], { practise }: LabPhrases): r
   const lessons = new Set(steps.flatMap(({ lesson }) => lesson ?? []));
   return lessons.size === 0
     ? []
-    : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
+    : [
+        "",
+        practise,
+        ...[...lessons].map((name) => `    ${cyan(isOnCoursePage() ? name : `mockube lab start ${name}`)}`),
+      ];
 }
 
 function taskResultText(task: ExamResult["steps"][number], phrases: LabPhrases): readonly string[] {
@@ -86,7 +90,9 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
     "",
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, totalPoints, took, minutes, pass)}`,
     "",
-    ...renderMarkdown(`${phrases.over}\n${phrases.examAgain(labReference(lab))}`),
+    ...renderMarkdown(
+      `${phrases.over}\n${isOnCoursePage() ? phrases.goOnInCourse : phrases.examAgain(labReference(lab))}`,
+    ),
   ];
 }
 

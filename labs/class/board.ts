@@ -5,15 +5,19 @@ import { type ControlRoutes, requiredParameter } from "../../server/http/control
 import type { Board, ResultsFile } from "../../ui/class/state.js";
 import { textsFor } from "../../ui/class/texts.js";
 import { teacherVisitToken } from "../../ui/class/tokens.js";
-import { builtInLabs, findByReference, type Lab, labReference, textsInLanguage } from "../engine/format.js";
+import { findListedLab } from "../course/routes.js";
+import { labReference, textsInLanguage } from "../engine/format.js";
 import type { Classroom } from "./classroom.js";
 import type { Enrollment } from "./enrollment.js";
+import type { ClassCourse } from "./learner.js";
+import { recordsOf } from "./notes.js";
 import { resultsCsv } from "./results.js";
 
 interface BoardParts {
   /** The token for the board. */
   readonly token: string;
   readonly classroom: Classroom;
+  readonly course: ClassCourse;
   readonly learners: readonly Enrollment[];
   /** All learners, including those whose cluster never started, because they may have earlier results. */
   readonly allLearners: readonly Enrollment[];
@@ -23,23 +27,19 @@ interface BoardParts {
   url(): string;
 }
 
-export function boardRoutes({ token, classroom, learners, allLearners, codes, url }: BoardParts): ControlRoutes {
-  const { lab: initialLab, language } = classroom.round.lesson;
-  let offeredLabs: Promise<readonly Lab[]> | undefined;
+export function boardRoutes({
+  token,
+  classroom,
+  course,
+  learners,
+  allLearners,
+  codes,
+  url,
+}: BoardParts): ControlRoutes {
+  const { language } = classroom.round.lesson;
+  const choices = course.labs.map((lab) => ({ id: labReference(lab), title: textsInLanguage(lab, language).title }));
 
-  /** Lists the built-in labs in course order, preceded by the teacher's custom lab if the class started with one. */
-  function listOfferedLabs(): Promise<readonly Lab[]> {
-    offeredLabs ??= builtInLabs().then((builtIn) =>
-      builtIn.some(({ folder }) => folder === initialLab.folder) ? builtIn : [initialLab, ...builtIn],
-    );
-    return offeredLabs;
-  }
-
-  async function buildBoard(): Promise<Board> {
-    const choices = (await listOfferedLabs()).map((lab) => ({
-      id: labReference(lab),
-      title: textsInLanguage(lab, language).title,
-    }));
+  function buildBoard(): Board {
     const { lab } = classroom.round.lesson;
     return {
       title: textsInLanguage(lab, language).title,
@@ -50,10 +50,11 @@ export function boardRoutes({ token, classroom, learners, allLearners, codes, ur
       round: classroom.round.number,
       labs: choices,
       isStarting: classroom.isStarting,
+      isSelfPaced: course.isSelfPaced,
       language,
       url: url(),
       learners: learners.map((learner, i) => ({
-        ...learner.boardRow(),
+        ...learner.boardRow(classroom.round),
         code: codes[i],
         page: `/#${teacherVisitToken(token, learner.id)}`,
       })),
@@ -64,7 +65,7 @@ export function boardRoutes({ token, classroom, learners, allLearners, codes, ur
     "GET board": buildBoard,
     "GET board/results": (): ResultsFile => ({
       csv: resultsCsv(
-        allLearners.map(({ name, records }) => ({ name, records: records() })),
+        allLearners.map(({ name, notes }) => ({ name, records: recordsOf(notes()) })),
         textsFor(language),
       ),
     }),
@@ -75,12 +76,11 @@ export function boardRoutes({ token, classroom, learners, allLearners, codes, ur
       return {};
     },
     async "POST board/start"(query) {
-      const requestedLab = requiredParameter(query, "lab");
-      const round = requiredParameter(query, "round");
-      // Accept only the offered labs, because a lab runs commands on this machine.
-      if (!(await listOfferedLabs()).some((lab) => labReference(lab) === requestedLab))
-        throw new UserError("there is no such lab");
-      await classroom.startLab(await findByReference(requestedLab), Number(round));
+      await classroom.startLab(findListedLab(course.labs, query), Number(requiredParameter(query, "round")));
+      return buildBoard();
+    },
+    async "POST board/pace"(query) {
+      await classroom.setSelfPaced(requiredParameter(query, "own") === "true");
       return buildBoard();
     },
     async "POST board/retry"() {

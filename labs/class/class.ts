@@ -18,6 +18,7 @@ import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
 import { deriveJoinCodes } from "./codes.js";
 import { type ClassRound, type Enrollment, enroll, type LearnerAccess } from "./enrollment.js";
+import type { ClassCourse, LearnerSeat } from "./learner.js";
 import { createCheckLimiter } from "./limits.js";
 import { assignLearnerIds, type LearnerName } from "./names.js";
 import { assignPorts } from "./ports.js";
@@ -87,6 +88,13 @@ async function chooseLab(wanted: string | undefined, roster: Roster | undefined,
   );
 }
 
+/** Lists the built-in labs in course order, preceded by the teacher's own lab if the class opens with one. */
+async function createCourse(lab: Lab, roster: Roster | undefined): Promise<ClassCourse> {
+  const builtIn = await builtInLabs();
+  const labs = builtIn.some(({ folder }) => folder === lab.folder) ? builtIn : [lab, ...builtIn];
+  return { labs, isSelfPaced: roster?.isSelfPaced ?? false };
+}
+
 const homesFolderOf = (folder: string): string => path.join(folder, "homes");
 
 /** Returns a function that creates rounds. All rounds share the limits on concurrent checks and setups. */
@@ -105,13 +113,13 @@ function createRoundFactory({
   });
 }
 
-/** Enrolls the learners and starts their clusters. `link` returns the URL of the page that a token opens. */
+/** Enrolls the learners and starts their clusters. */
 function enrollAll(
   { folder, address, pace, again = false, onProgress }: ClassSettings,
   learnerNames: readonly LearnerName[],
   clusterPorts: readonly (number | undefined)[],
   firstRound: ClassRound,
-  link: (token: string) => string | undefined,
+  shared: Pick<LearnerSeat, "link" | "course">,
 ): Promise<Enrollment[]> {
   const homesFolder = homesFolderOf(folder);
   const startLimiter = createLimiter(MAX_CONCURRENT_STARTS);
@@ -119,7 +127,7 @@ function enrollAll(
   return Promise.all(
     learnerNames.map(async (learner, i) => {
       const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homesFolder, learner.id) };
-      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, link };
+      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, ...shared };
       const enrollment = await enroll(seat, firstRound.number);
       await startLimiter(() => enrollment.join(firstRound, again));
       if (!enrollment.error) {
@@ -151,7 +159,8 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   let pageServer: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
   const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
-  const allLearners = await enrollAll(settings, learnerNames, ports.clusters, firstRound, link);
+  const course = await createCourse(lab, roster);
+  const allLearners = await enrollAll(settings, learnerNames, ports.clusters, firstRound, { link, course });
   // `allLearners` has everyone. `started` and `learners` have only those whose cluster is running.
   const started = allLearners.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
@@ -160,16 +169,17 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const teacherToken = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
   // Learners who are not running this time keep their ports in the roster.
   const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
-  const saveRoster = (lab: Lab, round: number): Promise<void> =>
+  const saveRoster = (lab: Lab, round: number, isSelfPaced: boolean): Promise<void> =>
     writeRoster(folder, {
       token: teacherToken,
       port: pageServer?.port ?? ports.pages,
       lab: labReference(lab),
       round,
+      isSelfPaced,
       names,
       ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
-  const classroom = createClassroom({ learners, firstRound, createRound, commit: saveRoster });
+  const classroom = createClassroom({ course, learners, firstRound, createRound, commit: saveRoster });
   const stop = (): Promise<void> => {
     pageServer?.close();
     return classroom.stop();
@@ -178,15 +188,22 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   try {
     if (learners.length === 0) throw failed[0]?.error;
     const codes = deriveJoinCodes(started.map((entry) => entry.token));
-    const routes = boardRoutes({ token: teacherToken, classroom, learners, allLearners, codes, url });
+    const routes = boardRoutes({ token: teacherToken, classroom, course, learners, allLearners, codes, url });
     const tokensByCode = new Map(codes.map((code, i) => [code, started[i].token]));
     // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     pageServer = await startPageServer(
       address.bindAddress,
       ports.pages,
-      createSiteFinder({ token: teacherToken, board: { routes }, learners: started, codes: tokensByCode }),
+      createSiteFinder({
+        token: teacherToken,
+        board: { routes },
+        classroom,
+        course,
+        learners: started,
+        codes: tokensByCode,
+      }),
     );
-    await saveRoster(lab, firstRound.number);
+    await saveRoster(lab, firstRound.number, course.isSelfPaced);
     return {
       lab,
       url: url(),

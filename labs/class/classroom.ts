@@ -3,6 +3,8 @@ import { createLimiter } from "../../client/limiter.js";
 import { UserError } from "../../client/user-error.js";
 import type { Lab } from "../engine/format.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";
+import type { ClassCourse } from "./learner.js";
+import { refusalToStart } from "./pace.js";
 
 export interface Classroom {
   /** The current lab and its round number. Each lab that the teacher starts begins a new round. */
@@ -16,21 +18,30 @@ export interface Classroom {
   startLab(lab: Lab, expectedRound: number): Promise<void>;
   /** Starts the lab again for the learners who have an `error`. */
   retry(): Promise<void>;
+  /** Starts a lab for one learner, who has chosen it. Throws if the learner may not start it. */
+  moveLearner(learner: Enrollment, lab: Lab): Promise<void>;
+  /** Lets learners start labs themselves, or stops them. Everyone stays in their current lab. */
+  setSelfPaced(isSelfPaced: boolean): Promise<void>;
   stop(): Promise<void>;
 }
 
 interface ClassroomParts {
+  readonly course: ClassCourse;
   readonly learners: readonly Enrollment[];
   readonly firstRound: ClassRound;
   createRound(lab: Lab, number: number): ClassRound;
-  /** Saves the new lab and round number to disk, so that a restart continues with them. */
-  commit(lab: Lab, number: number): Promise<void>;
+  /** Saves the class's settings to disk, so that a restart continues with them. */
+  commit(lab: Lab, number: number, isSelfPaced: boolean): Promise<void>;
 }
 
-export function createClassroom({ learners, firstRound, createRound, commit }: ClassroomParts): Classroom {
+export function createClassroom({ course, learners, firstRound, createRound, commit }: ClassroomParts): Classroom {
   let round = firstRound;
   let isStarting = false;
-  const runSerially = createLimiter();
+  let isStopped = false;
+  /** The learners who are moving to a lab of their own. Moves run side by side, and everything else waits for them. */
+  const moves = new Map<Enrollment, Promise<void>>();
+  const limiter = createLimiter();
+  const runSerially = (work: () => Promise<void>) => limiter(() => Promise.allSettled(moves.values()).then(work));
   const forEachLearner = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
 
   /** Runs `work` with `isStarting` set. Throws if a lab is already starting. */
@@ -54,7 +65,7 @@ export function createClassroom({ learners, firstRound, createRound, commit }: C
         if (expectedRound !== round.number) throw new UserError("another lab was started in the meantime");
         await forEachLearner((learner) => learner.saveResults());
         // Save the new round before deleting any work. From here on, a restart continues with the new lab.
-        await commit(lab, expectedRound + 1);
+        await commit(lab, expectedRound + 1, course.isSelfPaced);
         const { laptops } = round;
         round = createRound(lab, expectedRound + 1);
         await forEachLearner((learner) => learner.leave());
@@ -62,10 +73,25 @@ export function createClassroom({ learners, firstRound, createRound, commit }: C
         await forEachLearner((learner) => learner.join(round));
       }),
     retry: () => whileStarting(() => forEachLearner((learner) => learner.error && learner.join(round))),
-    stop: () =>
-      runSerially(async () => {
+    async moveLearner(learner, lab) {
+      if (isStarting || isStopped || moves.has(learner)) throw new UserError("a lab is already starting");
+      const refusal = refusalToStart(learner.notes(), lab, course.isSelfPaced);
+      if (refusal) throw new UserError(refusal);
+      const move = learner.moveTo(lab, round).finally(() => moves.delete(learner));
+      moves.set(learner, move);
+      await move;
+    },
+    setSelfPaced: (isSelfPaced) =>
+      limiter(async () => {
+        await commit(round.lesson.lab, round.number, isSelfPaced);
+        course.isSelfPaced = isSelfPaced;
+      }),
+    stop() {
+      isStopped = true;
+      return runSerially(async () => {
         await round.laptops?.close();
         await forEachLearner((learner) => learner.stop());
-      }),
+      });
+    },
   };
 }

@@ -4,19 +4,13 @@ import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LearnerRow } from "../../ui/class/state.js";
+import type { LabRun } from "../../ui/course/state.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { clearClusterState } from "../engine/forget.js";
+import { findByReference, type Lab, labReference, textsInLanguage } from "../engine/format.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
-import {
-  countHelp,
-  type LabRecord,
-  type Notebook,
-  openNotebook,
-  recordRound,
-  recordsOf,
-  recordVisit,
-} from "./notes.js";
+import { countHelp, type LearnerNotes, type Notebook, openNotebook, recordRound, recordVisit } from "./notes.js";
 
 /** One run of a lab by the whole class, with the state that all learners share. */
 export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
@@ -35,6 +29,8 @@ export interface Enrollment extends LearnerName {
    * Failures are stored in `error` instead of being thrown.
    */
   join(round: ClassRound, again?: boolean): Promise<void>;
+  /** Takes the learner to another lab than the class's, for the rest of the round. Keeps the results. */
+  moveTo(lab: Lab, round: ClassRound): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   saveResults(): Promise<void>;
   /**
@@ -47,8 +43,9 @@ export interface Enrollment extends LearnerName {
    */
   site(isTeacher: boolean): PageSite;
   /** Returns the learner's row on the teacher's board. */
-  boardRow(): Omit<LearnerRow, "page" | "code">;
-  records(): readonly LabRecord[];
+  boardRow(round: ClassRound): Omit<LearnerRow, "page" | "code">;
+  notes(): LearnerNotes;
+  run(): LabRun;
   /** Brings the cluster back to the beginning of the step. */
   reset(): Promise<void>;
   stop(): Promise<void>;
@@ -70,11 +67,13 @@ const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
 async function startForRound(
   seat: EnrollmentSeat,
   notebook: Notebook,
-  { number: roundNumber, lesson, laptops }: ClassRound,
+  { number: roundNumber, lesson: classLesson, laptops }: ClassRound,
   again: boolean,
 ): Promise<Learner> {
   const { folder, home } = seat;
-  const { round: savedRound, lab, hasCome: hasOpenedPage, isPreparing } = notebook.current;
+  const { round: savedRound, lab, hasCome: hasOpenedPage, isPreparing, chosenLab } = notebook.current;
+  const hasChosen = chosenLab !== undefined && savedRound === roundNumber;
+  const lesson = hasChosen ? { ...classLesson, lab: await findByReference(chosenLab) } : classLesson;
   // After an interrupted start, the cluster may be half prepared, or prepared for another lab.
   const isForOtherLab =
     savedRound === roundNumber && !hasOpenedPage && lab !== undefined && lab.name !== lesson.lab.name;
@@ -96,11 +95,20 @@ function rowWithoutCluster(learner: LearnerName, error: Error | undefined): Retu
   return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
 }
 
-function rowWithProgress(learner: LearnerName, notebook: Notebook): ReturnType<Enrollment["boardRow"]> {
+function rowWithProgress(
+  learner: LearnerName,
+  notebook: Notebook,
+  lab: Lab,
+  { lesson }: ClassRound,
+): ReturnType<Enrollment["boardRow"]> {
   const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.current;
+  const { title, steps } = textsInLanguage(lab, lesson.language);
+  const ownLab = { title, steps: lab.steps.length, minutes: lab.minutes, isExam: lab.exam !== undefined };
   return {
     ...learner,
+    ...(lab.folder === lesson.lab.folder ? {} : { ownLab }),
     step,
+    stepTitle: steps[step]?.title,
     passedSteps,
     missing,
     vain,
@@ -118,8 +126,8 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let runningLearner: Learner | undefined;
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
-  /** The page's routes. They are kept between labs, so that requests can wait for the next lab. */
-  let routeNames: readonly string[] = [];
+  /** The routes of the two pages. They are kept between labs, so that requests can wait for the next lab. */
+  let routeNames = { learner: [] as readonly string[], teacher: [] as readonly string[] };
   /** Exists while the learner is between labs. `leave` creates it, and the next `join` resolves it. */
   let transition: Promise<void> | undefined;
   let endTransition = (): void => {};
@@ -140,7 +148,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       return withLearner(({ site }) => site(isTeacher).routes[name](query, body));
     };
 
-  return {
+  const enrollment: Enrollment = {
     ...learner,
     get access() {
       return access;
@@ -155,12 +163,26 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         const port = access?.port ?? seat.port;
         runningLearner = await startForRound({ ...seat, port }, notebook, round, again);
         access = { token: runningLearner.token, port: runningLearner.port, kubeconfig: runningLearner.kubeconfig };
-        routeNames = Object.keys(runningLearner.site(false).routes);
+        const { site } = runningLearner;
+        routeNames = { learner: Object.keys(site(false).routes), teacher: Object.keys(site(true).routes) };
       } catch (failure) {
         error = failure as Error;
       }
       transition = undefined;
       endTransition();
+    },
+    async moveTo(lab, round) {
+      // Save the choice before deleting any work. From here on, a restart continues with the new lab.
+      const { chosenLab, isPreparing } = notebook.current;
+      try {
+        await notebook.save((notes) => ({ ...notes, chosenLab: labReference(lab), isPreparing: true }));
+      } catch (failure) {
+        // Otherwise a later write would save the choice, and the next start would delete the learner's work.
+        await notebook.change((notes) => ({ ...notes, chosenLab, isPreparing }));
+        throw failure;
+      }
+      await enrollment.leave();
+      await enrollment.join(round);
     },
     async saveResults() {
       // Ignore errors from grading, so that one learner's broken cluster does not block the whole class.
@@ -179,15 +201,26 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     },
     site(isTeacher) {
       if (runningLearner && !isTeacher) void notebook.change(recordVisit);
-      const routes = Object.fromEntries(routeNames.map((name) => [name, routeFor(name, isTeacher)]));
+      const routes = Object.fromEntries(
+        routeNames[isTeacher ? "teacher" : "learner"].map((name) => [name, routeFor(name, isTeacher)]),
+      );
       return { ...runningLearner?.site(isTeacher), routes };
     },
-    boardRow: () => (runningLearner ? rowWithProgress(learner, notebook) : rowWithoutCluster(learner, error)),
-    records: () => recordsOf(notebook.current),
+    boardRow: (round) =>
+      runningLearner
+        ? rowWithProgress(learner, notebook, runningLearner.lab, round)
+        : rowWithoutCluster(learner, error),
+    notes: () => notebook.current,
+    run() {
+      const { round, earlier } = notebook.current;
+      if (runningLearner) return { id: `${round}.${earlier.length}` };
+      return error ? { error: describeError(error) } : { isStarting: true };
+    },
     reset: () => withLearner(({ reset }) => reset()),
     async stop() {
       await runningLearner?.stop();
       await notebook.flush();
     },
   };
+  return enrollment;
 }

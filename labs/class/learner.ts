@@ -1,6 +1,5 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
 import path from "node:path";
-import { CONFIG_MAPS } from "../../api/kinds/resources.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
@@ -10,14 +9,17 @@ import { learnerToken } from "../../ui/class/tokens.js";
 import { createClusterSite, pageToken } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { finishExam, recordPass, restartStep } from "../engine/course.js";
-import { parseStep, type StepProgress } from "../engine/progress.js";
+import type { Lab } from "../engine/format.js";
+import { type StepProgress, watchProgress } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";
 import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
 import { LEARNER_LIMITS } from "./limits.js";
+import { createTerminalMirror } from "./mirror.js";
 import type { LearnerName } from "./names.js";
 import { type Notebook, recordCheck, recordExam, recordPassedSteps, recordStep } from "./notes.js";
+import { nextLabInClass } from "./pace.js";
 import { withExamRecording, withHelpRecording, withLanguageRecording } from "./recording.js";
 import { withTeacherHints } from "./teacher-hints.js";
 import type { Laptops } from "./terminal/laptops.js";
@@ -27,6 +29,7 @@ export interface Learner {
   readonly token: string;
   readonly port: number;
   readonly kubeconfig: string;
+  readonly lab: Lab;
   /**
    * Returns the learner's page. Hints and solutions that the teacher opens are neither counted nor shown to the
    * learner.
@@ -37,6 +40,12 @@ export interface Learner {
   /** Brings the cluster back to the beginning of the step. */
   reset(): Promise<void>;
   stop(): Promise<void>;
+}
+
+/** The labs that a class offers, and whether learners may start them. The teacher can change that at any time. */
+export interface ClassCourse {
+  readonly labs: readonly Lab[];
+  isSelfPaced: boolean;
 }
 
 /** The settings for starting one learner's cluster and lab. */
@@ -54,6 +63,7 @@ export interface LearnerSeat {
   readonly notebook: Notebook;
   /** The simulated machines behind the terminals. Undefined if learners have no terminals. */
   readonly laptops: Laptops | undefined;
+  readonly course: ClassCourse;
   /** Returns the URL of the page that a token opens; undefined before the pages are served. */
   link(token: string): string | undefined;
 }
@@ -83,17 +93,6 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   }
 }
 
-/**
- * Calls `onProgress` whenever the ConfigMap with the lab's progress changes. Returns a function that stops watching.
- */
-function watchProgress(cluster: Cluster, onProgress: (progress: StepProgress) => void): () => void {
-  const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
-    const progress = parseStep(object);
-    if (progress) onProgress(progress);
-  };
-  return cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
-}
-
 function recordProgress(notebook: Notebook, { step, passedSteps, begun }: StepProgress, stepCount: number): void {
   void notebook.change((notes, now) => {
     const atStep = recordStep(notes, { step: clampCount(step, stepCount), begun: clampCount(begun) }, now);
@@ -108,7 +107,7 @@ function recordProgress(notebook: Notebook, { step, passedSteps, begun }: StepPr
 async function attachLab(
   cluster: Cluster,
   token: string,
-  { learner, folder, address, lesson, round, notebook, laptops }: LearnerSeat,
+  { learner, folder, address, lesson, round, notebook, laptops, course }: LearnerSeat,
 ): Promise<Learner> {
   // The terminal follows the language that the learner chooses on the page.
   let { language } = lesson;
@@ -155,6 +154,8 @@ async function attachLab(
       loadSession,
       reset: restartSessionStep,
       isLanguageSet: lesson.isLanguageSet,
+      startedBy: () => (course.isSelfPaced ? "classPage" : undefined),
+      findNextLab: async () => nextLabInClass(notebook.current, course.labs),
       hasTerminal: laptop !== undefined,
       onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
     }),
@@ -174,19 +175,32 @@ async function attachLab(
   const learnerRoutes = withLanguageRecording(withHelpRecording(site.routes, notebook, loadSession), (chosen) => {
     language = chosen;
   });
-  const learnerSite = { ...site, routes: learnerRoutes };
-  const teacherSite = { ...site, routes: withTeacherHints(site.routes, loadSession) };
+  const mirror = createTerminalMirror();
+  const learnerSite: PageSite = {
+    ...site,
+    routes: learnerRoutes,
+    terminals: laptop && ((socket) => laptop.terminals(socket, mirror.observe())),
+  };
+  const teacherSite: PageSite = {
+    ...site,
+    routes: {
+      ...withTeacherHints(site.routes, loadSession),
+      "GET mirror": (query) => mirror.read(Number(query.get("terminal")), Number(query.get("from"))),
+    },
+  };
 
   return {
     token,
     port: cluster.port,
     kubeconfig,
+    lab: lesson.lab,
     site: (isTeacher) => (isTeacher ? teacherSite : learnerSite),
     finishExam: finishAndRecordExam,
     reset: resetStep,
     async stop() {
       unsubscribe();
       site.stop();
+      await laptop?.close();
       await cluster.stop();
     },
   };

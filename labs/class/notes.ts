@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { createLimiter } from "../../client/limiter.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerRow } from "../../ui/class/state.js";
+import { completionOf } from "../../ui/lab/completion.js";
 
 /** A hint that was opened, or the step's solution if `hint` is absent. */
 interface HelpUsed {
@@ -35,9 +36,11 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly round: number;
   /**
    * Set while the first step's setup runs. If it is still set when the learner's cluster next starts, the setup was
-   * interrupted or failed.
+   * interrupted or failed. It is also set when the learner chooses another lab, so that the cluster is emptied.
    */
   readonly isPreparing?: boolean;
+  /** The lab that the learner has moved on to during this round. Absent if it is the class's lab. */
+  readonly chosenLab?: string;
   /** The results of previous labs. */
   readonly earlier: readonly LabRecord[];
 }
@@ -65,6 +68,13 @@ export const recordsOf = ({
 }: LearnerNotes): readonly LabRecord[] =>
   lab ? [...earlier, { lab, step, passedSteps, hasCome, help, exam }] : earlier;
 
+export function statusOf(record: LabRecord): "finished" | "unfinished" | "notStarted" {
+  const { lab, hasCome, exam } = record;
+  const { stepsDone, isFinished } = completionOf(record, lab.steps);
+  if (lab.isExam ? exam !== undefined : isFinished) return "finished";
+  return hasCome || stepsDone > 0 ? "unfinished" : "notStarted";
+}
+
 export function countHelp({ help }: Pick<LabRecord, "help">): Pick<LearnerRow, "hints" | "solutions"> {
   const hints = help.filter(({ hint }) => hint !== undefined).length;
   return { hints, solutions: help.length - hints };
@@ -74,6 +84,7 @@ export function countHelp({ help }: Pick<LabRecord, "help">): Pick<LearnerRow, "
 export const recordRound = (notes: LearnerNotes, round: number, now: number): LearnerNotes => ({
   ...emptyNotes(round, now),
   earlier: recordsOf(notes),
+  ...(notes.round === round && notes.chosenLab ? { chosenLab: notes.chosenLab } : {}),
 });
 
 /** Records that the learner has opened the page. */

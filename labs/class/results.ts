@@ -2,7 +2,7 @@
 import { stringify } from "csv-stringify/sync";
 import type { BoardTexts } from "../../ui/class/texts.js";
 import { completionOf } from "../../ui/lab/completion.js";
-import { countHelp, type LabRecord } from "./notes.js";
+import { countHelp, type LabRecord, statusOf } from "./notes.js";
 
 const MONTH =
   "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?";
@@ -27,13 +27,6 @@ function escapeCell(text: string): string {
   // NFKC turns full-width signs and digits into ASCII.
   const normalized = text.normalize("NFKC");
   return NOT_TEXT.some((pattern) => pattern.test(normalized)) ? `'${text}` : text;
-}
-
-function statusOf(record: LabRecord): "finished" | "unfinished" | "notStarted" {
-  const { lab, hasCome, exam } = record;
-  const { stepsDone, isFinished } = completionOf(record, lab.steps);
-  if (lab.isExam ? exam !== undefined : isFinished) return "finished";
-  return hasCome || stepsDone > 0 ? "unfinished" : "notStarted";
 }
 
 function cellsOf(record: LabRecord, { csv }: BoardTexts): readonly (string | number | undefined)[] {

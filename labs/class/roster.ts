@@ -18,6 +18,8 @@ export interface Roster {
    * emptied. Absent in files from earlier releases.
    */
   readonly round?: number;
+  /** Whether learners may start other labs themselves. */
+  readonly isSelfPaced?: boolean;
   /** The learners of the previous run. */
   readonly names: readonly string[];
   /** The cluster ports of all learners that the class has ever had. */

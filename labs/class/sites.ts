@@ -7,27 +7,46 @@ import type { JoinResponse } from "../../ui/class/state.js";
 import { teacherVisitToken } from "../../ui/class/tokens.js";
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
+import { type CourseHost, withCourse, withRunTokens } from "../course/routes.js";
+import type { Classroom } from "./classroom.js";
 import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";
+import type { ClassCourse } from "./learner.js";
+import { standingInClass } from "./pace.js";
 
 interface ClassSites {
   /** The teacher's token, which opens the board that shows all learners' progress. */
   readonly token: string;
   readonly board: PageSite;
+  readonly classroom: Classroom;
+  readonly course: ClassCourse;
   readonly learners: readonly { readonly learner: Enrollment; readonly token: string }[];
   /** Maps each join code to the learner's page token. */
   readonly codes: ReadonlyMap<string, string>;
 }
 
-export function createSiteFinder({ token, board, learners, codes }: ClassSites): SiteFinder {
+export function createSiteFinder({ token, board, classroom, course, learners, codes }: ClassSites): SiteFinder {
+  const { language, isLanguageSet } = classroom.round.lesson;
+  const courseOf = (learner: Enrollment): CourseHost => ({
+    labs: course.labs,
+    keepsWork: false,
+    language,
+    isLanguageSet,
+    standingOf: (lab) => standingInClass(learner.notes(), lab, course.isSelfPaced),
+    run: learner.run,
+    async start(lab, { again }) {
+      const isRunning = learner.notes().lab?.name === lab.name && learner.run().id !== undefined;
+      if (again || !isRunning) await classroom.moveLearner(learner, lab);
+    },
+  });
   const guard = createCodeGuard();
   const findSiteByToken = createSiteLookup([
     [token, () => board],
     ...learners.flatMap(({ learner, token: learnerToken }) => [
       // The argument of `site` tells whether the visitor is the teacher.
-      [learnerToken, () => learner.site(false)] as const,
-      [teacherVisitToken(token, learner.id), () => learner.site(true)] as const,
+      [learnerToken, () => withCourse(learner.site(false), courseOf(learner))] as const,
+      [teacherVisitToken(token, learner.id), () => withCourse(learner.site(true), courseOf(learner))] as const,
     ]),
   ]);
 
@@ -45,5 +64,5 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
       },
     },
   });
-  return (presentedToken, address) => (presentedToken === "" ? joinSiteFor(address) : findSiteByToken(presentedToken));
+  return withRunTokens((presented, address) => (presented === "" ? joinSiteFor(address) : findSiteByToken(presented)));
 }

@@ -1,19 +1,48 @@
-/** Tracks finished labs with a marker file in each lab's state folder. */
+/** Tracks the progress in each lab with files in its state folder, which can be read without starting its cluster. */
 
 import { existsSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
-import { homedir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { createLimiter } from "../../client/limiter.js";
+import { mockubeHome } from "../../client/named-clusters.js";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import type { LabStanding } from "../../ui/course/state.js";
+import { completionOf } from "../../ui/lab/completion.js";
 import type { Lab } from "./format.js";
-import type { Progress } from "./progress.js";
+import type { Progress, StepProgress } from "./progress.js";
 
 const FILE = "done";
+/** A copy of the progress that the cluster stores. Release 1.0.0 did not write it. */
+const PROGRESS_FILE = "progress.json";
+
+export const labsFolder = (): string => path.join(mockubeHome(), "labs");
 
 /** Returns the default state folder of a lab. */
-export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir(), ".mockube", "labs", lab.name);
+export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(labsFolder(), lab.name);
 
 /** Marks a lab as finished. `desk` is the folder with the learner's files, and its parent is the lab's state folder. */
 export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
   writeFile(path.join(path.dirname(desk), FILE), "");
 
 export const isLabDone = (lab: Pick<Lab, "name">): boolean => existsSync(path.join(stateFolder(lab), FILE));
+
+/** Creates a writer of the lab's progress file. Write errors are ignored, because only the list of labs reads it. */
+export function createProgressCopy(lab: Lab): { save(progress: StepProgress): void; flush(): Promise<void> } {
+  const file = path.join(stateFolder(lab), PROGRESS_FILE);
+  const schedule = createLimiter();
+  return {
+    save: (progress) => void schedule(() => writeFileAtomic(file, JSON.stringify(progress))).catch(() => {}),
+    flush: () => schedule(async () => {}),
+  };
+}
+
+export async function readStanding(lab: Lab): Promise<Pick<LabStanding, "status" | "stepsDone" | "canResume">> {
+  const canResume = existsSync(path.join(stateFolder(lab), "files"));
+  const progress = await readFile(path.join(stateFolder(lab), PROGRESS_FILE), "utf8")
+    .then((text) => JSON.parse(text) as StepProgress)
+    .catch(() => undefined);
+  const stepsDone = progress && !lab.exam ? completionOf(progress, lab.steps.length).stepsDone : undefined;
+  if (isLabDone(lab)) return { status: "finished", stepsDone, canResume };
+  if (!canResume) return { status: "notStarted", canResume };
+  return { status: progress?.isExamOver ? "notPassed" : "started", stepsDone, canResume };
+}

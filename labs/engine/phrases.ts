@@ -18,6 +18,12 @@ const en = {
   nextLab: (name: string, title: string) =>
     `The next lab is "${title}". Press Ctrl-D to exit this one, then run \`mockube lab start ${name}\`.`,
   again: (name: string) => `To restart this lab: \`mockube lab start ${name} --again\``,
+  goOnInCourse: 'To start another lab or repeat this one, choose "All labs" at the top of the page.',
+  insideCourse: 'this terminal belongs to a running lab: to start another, choose "All labs" at the top of the page',
+  insideLab:
+    "this terminal belongs to a running lab: first exit it with Ctrl-D in the terminal where you ran `mockube lab start`",
+  courseIsAt: (url: string) => `The course is at ${url}`,
+  stopCourse: "Keep the link private: it opens a shell on this machine. Press Ctrl-C to stop; your progress is saved.",
   stepRestarted: "The step was reset.",
   isReset: "The step was reset. All containers have restarted, so files written outside volumes are gone.",
   noTasks: "the steps of a lab build on each other: continue with `mockube lab next`",
@@ -59,6 +65,12 @@ const ko: LabPhrases = {
   nextLab: (name, title) =>
     `다음 실습은 "${title}"입니다. Ctrl-D로 이 실습을 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
   again: (name) => `이 실습을 처음부터 다시 하려면: \`mockube lab start ${name} --again\``,
+  goOnInCourse: '다른 실습을 시작하거나 이 실습을 다시 하려면 페이지 위쪽의 "모든 실습"을 누르세요.',
+  insideCourse: '이 터미널은 실행 중인 실습의 것입니다. 다른 실습을 시작하려면 페이지 위쪽의 "모든 실습"을 누르세요',
+  insideLab:
+    "이 터미널은 실행 중인 실습의 것입니다. 먼저 `mockube lab start`를 실행한 터미널에서 Ctrl-D로 그 실습을 끝내세요",
+  courseIsAt: (url) => `과정 페이지: ${url}`,
+  stopCourse: "이 링크는 이 컴퓨터의 셸을 열므로 공유하지 마세요. Ctrl-C로 끝내도 진행 상황은 저장됩니다.",
   stepRestarted: "단계를 처음부터 다시 시작합니다.",
   isReset:
     "단계를 처음부터 다시 시작합니다. 모든 컨테이너도 새로 시작했으므로, 볼륨이 아니라 컨테이너 안에 쓴 파일은 없어졌습니다.",

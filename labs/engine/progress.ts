@@ -96,16 +96,23 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   };
 }
 
-export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun">;
+export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun"> & { readonly isExamOver?: boolean };
 
 const isProgressConfigMap = ({ metadata }: ConfigMap): boolean =>
   metadata.namespace === "kube-system" && metadata.name === CONFIG_MAP_NAME;
 
-/** Returns the step in the progress ConfigMap, or undefined for any other object. */
-export function parseStep(configMap: ConfigMap): StepProgress | undefined {
-  if (!isProgressConfigMap(configMap)) return undefined;
-  const { data } = configMap;
-  return { step: Number(data?.step), passedSteps: Number(data?.passedSteps), begun: Number(data?.begun) };
+/** Calls `onProgress` with the progress, and again whenever it changes. Returns a function that stops watching. */
+export function watchProgress(
+  { informers }: Pick<Cluster, "informers">,
+  onProgress: (progress: StepProgress) => void,
+): () => void {
+  const onConfigMap = (configMap: ConfigMap): void => {
+    if (!isProgressConfigMap(configMap)) return;
+    const { step, passedSteps = 0, begun, score } = configMap.data ?? {};
+    const isExamOver = score !== undefined;
+    onProgress({ step: Number(step), passedSteps: Number(passedSteps), begun: Number(begun), isExamOver });
+  };
+  return informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
 }
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {

@@ -19,7 +19,8 @@ interface LabRouteOptions {
   readonly isLanguageSet?: boolean;
   /** Whether the page offers a shell on this machine. */
   readonly hasTerminal: boolean;
-  /** Finds the next lab. Absent in a class, where the teacher starts labs. */
+  /** Returns how the next lab is started. Default: by the teacher. */
+  readonly startedBy?: () => LabCourse["startedBy"];
   readonly findNextLab?: () => Promise<Lab | undefined>;
   /** Called after each check, with the messages of its failures. */
   readonly onChecked?: (missing: readonly string[]) => void;
@@ -29,14 +30,15 @@ interface LabRouteOptions {
 
 async function describeCourse(
   session: LabSession,
-  { hasTerminal, findNextLab, isLanguageSet }: LabRouteOptions,
+  { hasTerminal, startedBy: getStartedBy, findNextLab, isLanguageSet }: LabRouteOptions,
 ): Promise<LabCourse> {
   const { lab } = session;
   const progress = localizedProgress(session);
   const { title, intro, steps } = textsInLanguage(lab, progress.language);
   const texts = textsAt(lab, progress);
   const isFinished = hasPassedAll(session);
-  const next = isFinished ? await findNextLab?.() : undefined;
+  const startedBy = getStartedBy?.();
+  const next = startedBy && isFinished ? await findNextLab?.() : undefined;
   const hints = texts?.hints.slice(0, progress.hints) ?? [];
   const currentStep = texts && {
     title: texts.title,
@@ -61,7 +63,8 @@ async function describeCourse(
     ...(isFinished ? { recap: steps.map((step) => ({ title: step.title, why: step.why })) } : {}),
     ...(exam ? { exam } : {}),
     ...(next ? { next: { name: next.name, title: textsInLanguage(next, progress.language).title } } : {}),
-    ...(findNextLab ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
+    ...(startedBy ? { startedBy } : {}),
+    ...(startedBy === "command" ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
     terminal: hasTerminal,
     language: progress.language,
     languages: [...lab.texts.keys()],

@@ -9,12 +9,21 @@ import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
-import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";
+import { assertPortFree, createClusterSite, pageToken, startOnDefaultPort } from "../../ui/server/index.js";
+import { createSiteLookup } from "../../ui/server/server.js";
+import type { PageSite } from "../../ui/server/site.js";
 import { createTerminalHandler, type ShellInvocation } from "../../ui/server/terminal.js";
 import { loadSession, nextUnfinishedLab } from "./course.js";
-import { stateFolder } from "./done.js";
+import { createProgressCopy, stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
-import { initialProgress, loadProgress, type Progress, restoreProgressOnDelete, saveProgress } from "./progress.js";
+import {
+  initialProgress,
+  loadProgress,
+  type Progress,
+  restoreProgressOnDelete,
+  saveProgress,
+  watchProgress,
+} from "./progress.js";
 import { labRoutes } from "./routes.js";
 import { prepareShell } from "./shell.js";
 import { beginStep, type LabSession } from "./steps.js";
@@ -33,7 +42,7 @@ export interface LabOptions {
   onStateLost?(error: Error): void;
 }
 
-export interface RunningLab {
+export interface StartedLab {
   readonly lab: Lab;
   readonly progress: Progress;
   /** False if the learner is resuming the lab. */
@@ -42,8 +51,21 @@ export interface RunningLab {
   readonly env: NodeJS.ProcessEnv;
   /** The learner's own shell, set up for the lab. */
   readonly shell: ShellInvocation;
-  readonly pageUrl: string;
+  readonly site: PageSite;
+  /** The token for a page that shows only this lab. */
+  readonly token: string;
   stop(): Promise<void>;
+}
+
+export interface RunningLab extends StartedLab {
+  readonly pageUrl: string;
+}
+
+/** The page that shows a lab. */
+interface LabPage {
+  /** Whether it is the course page, which also starts other labs. */
+  readonly isCourse: boolean;
+  url(): string | undefined;
 }
 
 /** Creates a folder with a `mockube` script, because the command may not be on the user's PATH. */
@@ -89,15 +111,35 @@ async function resumeProgress(
   return progress;
 }
 
-/** Starts the lab's cluster and page. A returning learner resumes at the same step. */
-export async function openLab(
-  name: string,
-  { language, isLanguageChosen, again, state, pagePort, executable, onStateLost }: LabOptions,
-): Promise<RunningLab> {
+/** Starts a lab with a page of its own. */
+export async function openLab(name: string, options: LabOptions): Promise<RunningLab> {
   const lab = await findLab(name);
-  const folder = path.resolve(state ?? stateFolder(lab));
+  const port = options.pagePort;
   // Check the port before discarding any progress.
-  if (pagePort !== undefined) await assertPortFree({ port: pagePort });
+  if (port !== undefined) await assertPortFree({ port });
+  let pageUrl: string | undefined;
+  const started = await runLab(lab, options, { isCourse: false, url: () => pageUrl });
+  try {
+    const pages = await startOnDefaultPort({ port }, createSiteLookup([[started.token, () => started.site]]));
+    pageUrl = pages.urlFor(started.token);
+    const stop = (): Promise<void> => {
+      pages.close();
+      return started.stop();
+    };
+    return { ...started, pageUrl, stop };
+  } catch (error) {
+    await started.stop();
+    throw error;
+  }
+}
+
+/** Starts the lab's cluster, and creates its site. A returning learner resumes at the same step. */
+export async function runLab(
+  lab: Lab,
+  { language, isLanguageChosen, again, state, executable, onStateLost }: LabOptions,
+  { isCourse, url }: LabPage,
+): Promise<StartedLab> {
+  const folder = path.resolve(state ?? stateFolder(lab));
   if (again) await discardProgress(folder);
   await makeFolder(folder);
   // The learner's working folder. It is stored as `desk` in the session and in the saved progress.
@@ -106,19 +148,21 @@ export async function openLab(
 
   const { startCluster } = await import("../../cluster/index.js");
   const kubeconfig = path.join(folder, "kubeconfig");
-  let page: ClusterPage | undefined;
   const cluster = await startCluster({
     state: folder,
     pace: "brisk",
     environment: "kind",
     shortestStopMs: SHORTEST_STOP_MS,
     requests: false,
-    page: () => page?.url,
+    page: url,
     onStateLost,
   });
+  const stopped = new AbortController();
+  const progressCopy = createProgressCopy(lab);
   const stop = async (): Promise<void> => {
-    page?.close();
+    stopped.abort();
     await cluster.stop();
+    await progressCopy.flush();
   };
 
   try {
@@ -141,23 +185,30 @@ export async function openLab(
       ? await resumeProgress(initialSession, saved, chosenLanguage)
       : (await beginStep(initialSession, 0)).progress;
     const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
+    if (state === undefined) watchProgress(cluster, progressCopy.save);
 
-    const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
+    const shellEnv = {
+      ...env,
+      MOCKUBE_LANGUAGE: progress.language,
+      MOCKUBE_LAB_KUBECONFIG: kubeconfig,
+      MOCKUBE_COURSE: isCourse ? "1" : undefined,
+    };
     const shell = await prepareShell(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
-    const terminals = await createTerminalHandler(shell, workDir);
-    page = await serveClusterPage(cluster, {
-      port: pagePort,
-      extraRoutes: labRoutes({
+    const terminals = await createTerminalHandler(shell, workDir, stopped.signal);
+    const site = createClusterSite(cluster, {
+      ...labRoutes({
         loadSession: () => waitUntilProgressSaved().then(() => loadSession(api, env)),
         // A saved language that differs from the default also counts as set, because it may have been chosen in an
-        // earlier run.
-        isLanguageSet: isLanguageChosen || progress.language !== language,
+        // earlier run. The course page passes on its own language.
+        isLanguageSet: !isCourse && (isLanguageChosen || progress.language !== language),
         hasTerminal: terminals !== undefined,
+        startedBy: () => (isCourse ? "page" : "command"),
         findNextLab: () => nextUnfinishedLab(lab),
       }),
-      terminals,
     });
-    return { lab, progress, isNew, env: shellEnv, shell, pageUrl: page.url, stop };
+    stopped.signal.addEventListener("abort", site.stop);
+    const token = pageToken(cluster);
+    return { lab, progress, isNew, env: shellEnv, shell, site: { ...site, terminals }, token, stop };
   } catch (error) {
     await stop();
     throw error;

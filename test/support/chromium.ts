@@ -12,6 +12,9 @@ export interface TestBrowser {
   allowErrors(pattern: RegExp): void;
 }
 
+/** A page learns that its lab was replaced from a refused request, which Chromium logs. */
+export const ENDED_RUN = /status of 401|WebSocket.* 403/;
+
 /** The page asks for objects that may not exist, and Chromium logs each such response. */
 const isMissingObject = (message: ConsoleMessage): boolean =>
   message.text().includes("status of 404") && !/\.(js|css)$/.test(message.location().url);

@@ -52,12 +52,17 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     },
     start({ id, title }) {
       const board = state.board as Board;
-      const unfinishedCount = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
-      if (!confirm(state.texts.sureToStart(title, unfinishedCount, board.isExam))) return;
+      const unfinished = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board));
+      const endsExams = unfinished.some(({ ownLab }) => (ownLab ?? board).isExam);
+      if (!confirm(state.texts.sureToStart(title, unfinished.length, endsExams))) return;
       setState({ board: { ...board, isStarting: true } });
       void runAction(
         server.request(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}),
       );
+    },
+    setSelfPaced(isSelfPaced) {
+      setState({ board: { ...(state.board as Board), isSelfPaced } });
+      void runAction(server.request(`/board/pace?own=${isSelfPaced}`, {}));
     },
     retry: () => void runAction(server.request("/board/retry", {})),
     download: () =>

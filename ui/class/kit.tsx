@@ -19,7 +19,7 @@ export function KitView({ of: { learner, kubeconfig, files, language, terminal }
   const [isOpen, setOpen] = useState(!isKnown && !terminal);
   return (
     <details class="kit" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>{texts.kit(learner)}</summary>
+      <summary>{texts.kit(learner, terminal)}</summary>
       <ol>
         <li>
           {texts.save}{" "}

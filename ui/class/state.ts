@@ -6,8 +6,11 @@ export interface LearnerRow {
   readonly page: string;
   /** The learner's join code. */
   readonly code: string;
+  /** The lab that the learner has moved on to, if it is not the class's lab. */
+  readonly ownLab?: Pick<Board, "title" | "steps" | "minutes" | "isExam">;
   /** The 0-based index of the current step. */
   readonly step: number;
+  readonly stepTitle?: string;
   /** The number of steps whose check has passed; see `completionOf`. */
   readonly passedSteps?: number;
   /** The failure messages from this step's last check. Undefined before the first check. */
@@ -47,6 +50,8 @@ export interface Board {
   readonly labs: readonly { readonly id: string; readonly title: string }[];
   /** Whether a lab is being started. */
   readonly isStarting: boolean;
+  /** Whether learners may start other labs themselves. */
+  readonly isSelfPaced?: boolean;
   readonly language: string;
   /** The URL of the join page. */
   readonly url: string;
@@ -56,6 +61,19 @@ export interface Board {
 /** The response to `GET board/results`. */
 export interface ResultsFile {
   readonly csv: string;
+}
+
+/** The response to `GET mirror`: the output of the terminal in which a learner typed last. */
+export interface MirroredOutput {
+  /** The terminal's ID, or 0 if the learner has not opened one. */
+  readonly terminal: number;
+  readonly columns: number;
+  readonly rows: number;
+  readonly text: string;
+  /** The position after `text` in all of the terminal's output. */
+  readonly end: number;
+  /** Whether `text` starts at the requested position. Otherwise it replaces the screen. */
+  readonly isContinued: boolean;
 }
 
 /** The response to `POST door`. Contains a token only if the join code is valid. */

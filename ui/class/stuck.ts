@@ -5,14 +5,15 @@ const MAX_FAILED_CHECKS = 3;
 const STEP_TIME_FACTOR = 2;
 const MINUTE_MS = 60_000;
 
-export const isFinished = (learner: LearnerRow, { steps }: Pick<Board, "steps">): boolean =>
-  completionOf(learner, steps).isFinished || learner.exam !== undefined;
+export const isFinished = (learner: LearnerRow, board: Pick<Board, "steps">): boolean =>
+  completionOf(learner, (learner.ownLab ?? board).steps).isFinished || learner.exam !== undefined;
 
 /**
  * Whether a learner has failed three checks, or made no progress for twice the average step time. Always false for
  * learners who have not joined or have finished.
  */
-export function isStuck(learner: LearnerRow, { steps, minutes }: Pick<Board, "steps" | "minutes">): boolean {
+export function isStuck(learner: LearnerRow, board: Pick<Board, "steps" | "minutes">): boolean {
+  const { steps, minutes } = learner.ownLab ?? board;
   const { missing, vain: failedChecks, quietMs, hasCome } = learner;
   const hasPassedStep = missing?.length === 0;
   if (!hasCome || isFinished(learner, { steps }) || hasPassedStep) return false;

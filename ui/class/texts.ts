@@ -43,6 +43,13 @@ const en = {
       .join(" "),
   notStarted: (names: readonly string[]) => `The lab did not start for ${names.join(", ")}.`,
   retry: "Retry",
+  askToRetry: (error: string) => `The lab did not start, so ask your teacher to retry: ${error}`,
+  selfPaced: "Learners may go on at their own pace",
+
+  // A learner's terminal, as the teacher sees it.
+  mirror: (name: string) => `${name}'s terminal (read-only)`,
+  noTerminal: "No terminal is open yet.",
+  isMirrored: "Your teacher can see your terminal.",
 
   // The results file.
   download: "Download results (CSV)",
@@ -67,7 +74,8 @@ const en = {
   refused: "This page needs the link that `mockube class` prints.",
 
   // The instructions for the kit: the kubeconfig and lab files that a learner can download.
-  kit: (name: string) => `${name}: work with kubectl on your own machine`,
+  kit: (name: string, isOptional: boolean) =>
+    `${name} · ${isOptional ? "Optional: how" : "How"} to use kubectl on your own machine`,
   save: "Save these files into a new folder:",
   terminal: "Open a terminal in this folder, and tell kubectl where your cluster is:",
   windows: "On Windows, in PowerShell:",
@@ -116,6 +124,11 @@ const ko: BoardTexts = {
       .join(" "),
   notStarted: (names) => `다음 학습자의 실습을 시작하지 못했습니다: ${names.join(", ")}`,
   retry: "다시 시도",
+  askToRetry: (error) => `실습을 시작하지 못했습니다. 선생님에게 다시 시도해 달라고 하세요: ${error}`,
+  selfPaced: "학습자가 자기 속도로 진행할 수 있음",
+  mirror: (name) => `${name} 님의 터미널(읽기 전용)`,
+  noTerminal: "아직 열린 터미널이 없습니다.",
+  isMirrored: "선생님이 이 터미널을 볼 수 있습니다.",
   download: "결과 내려받기(CSV)",
   csv: {
     headings: ["이름", "실습", "상태", "마친 단계", "전체 단계", "힌트", "정답 보기", "점수", "만점", "합격 여부"],
@@ -133,7 +146,7 @@ const ko: BoardTexts = {
   manyCodes: "잘못된 코드가 너무 많이 입력되었습니다. 잠시 후 자동으로 다시 시도합니다.",
   join: "학습자는 이 주소를 열고 자기 코드를 입력하세요.",
   refused: "이 페이지는 `mockube class`가 보여 주는 링크로 열어야 합니다.",
-  kit: (name) => `${name}: 내 컴퓨터에서 kubectl로 실습하기`,
+  kit: (name, isOptional) => `${name} · ${isOptional ? "선택 사항: " : ""}내 컴퓨터에서 kubectl을 쓰는 방법`,
   save: "새 폴더에 다음 파일을 저장하세요.",
   terminal: "그 폴더에서 터미널을 열고, 클러스터가 어디에 있는지 kubectl에 알려 주세요.",
   windows: "Windows의 PowerShell에서는 다음과 같이 합니다.",

@@ -12,11 +12,12 @@ export const teacherVisitToken = (board: string, id: string): string => `${board
  * instead.
  */
 export const isBoardToken = (token: string): boolean => token.startsWith(BOARD_PREFIX) && !token.includes("/");
+/** Whether a token opens a learner's page for the teacher. */
+export const isTeacherVisit = (token: string): boolean => token.startsWith(BOARD_PREFIX) && token.includes("/");
 /** Whether a token belongs to a learner. */
 export const isLearnerToken = (token: string): boolean => token.startsWith(LEARNER_PREFIX);
 /**
  * Whether the token opens a learner's page in a class, for the learner or the teacher. Such a page offers the files for
  * using kubectl on one's own machine.
  */
-export const hasKit = (token: string): boolean =>
-  isLearnerToken(token) || (token.startsWith(BOARD_PREFIX) && token.includes("/"));
+export const hasKit = (token: string): boolean => isLearnerToken(token) || isTeacherVisit(token);

@@ -13,6 +13,8 @@ export interface BoardActions {
   reset(learner: LearnerRow): void;
   /** Starts a lab for the whole class. */
   start(lab: Board["labs"][number]): void;
+  /** Lets learners start other labs themselves, or stops them. */
+  setSelfPaced(isSelfPaced: boolean): void;
   /** Tries again to start the lab for the learners for whom it failed. */
   retry(): void;
   /** Downloads the results. */
@@ -27,14 +29,22 @@ interface LearnerProps {
 }
 
 function Step({ learner, board, texts }: Omit<LearnerProps, "actions">) {
-  const { step, exam, isStarting, error } = learner;
+  const { step, stepTitle, ownLab, exam, isStarting, error } = learner;
   if (isStarting || error) return <td class="quiet">{isStarting && texts.starting}</td>;
-  if (exam)
-    return <td class={exam.passed ? "step done" : "step"}>{texts.score(exam.points, exam.all, exam.passed)}</td>;
+  const { steps } = ownLab ?? board;
+  const isDone = isFinished(learner, board);
   return (
-    <td class="step">
-      <progress max={board.steps} value={completionOf(learner, board.steps).stepsDone} aria-hidden="true" />{" "}
-      {isFinished(learner, board) ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, board.steps)}
+    <td>
+      {ownLab && <p class="own-lab">{renderInline(ownLab.title)}</p>}
+      {exam ? (
+        <p class={exam.passed ? "step done" : "step"}>{texts.score(exam.points, exam.all, exam.passed)}</p>
+      ) : (
+        <p class="step">
+          <progress max={steps} value={completionOf(learner, steps).stepsDone} aria-hidden="true" />{" "}
+          {isDone ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, steps)}
+        </p>
+      )}
+      {stepTitle && !isDone && <p class="quiet">{renderInline(stepTitle)}</p>}
     </td>
   );
 }
@@ -56,6 +66,9 @@ function LastCheck({ learner, board, texts }: Omit<LearnerProps, "actions">) {
   );
 }
 
+/** Whether any learner is in a lab with hints and solutions. */
+const offersHelp = (board: Board): boolean => board.learners.some(({ ownLab }) => !(ownLab ?? board).isExam);
+
 function rowClassOf(learner: LearnerRow, board: Board): string | undefined {
   if (isStuck(learner, board)) return "stuck";
   return isFinished(learner, board) ? "finished" : undefined;
@@ -73,7 +86,7 @@ function Learner({ learner, board, texts, actions }: LearnerProps) {
       </th>
       <Step learner={learner} board={board} texts={texts} />
       <LastCheck learner={learner} board={board} texts={texts} />
-      {!board.isExam && <td class="short">{help.join(", ") || undefined}</td>}
+      {offersHelp(board) && <td class="short">{help.join(", ") || undefined}</td>}
       <td class="short quiet" data-label={texts.quiet}>
         {!isDone && hasJoined && texts.minutes(Math.floor(idleMs / MINUTE_MS))}
       </td>
@@ -142,7 +155,13 @@ function Failures({ board, texts, actions }: Omit<LearnerProps, "learner">) {
 }
 
 function LearnerTable({ board, texts, actions }: Omit<LearnerProps, "learner">) {
-  const columnTitles = [texts.learner, texts.step, texts.lastCheck, ...(board.isExam ? [] : [texts.help]), texts.quiet];
+  const columnTitles = [
+    texts.learner,
+    texts.step,
+    texts.lastCheck,
+    ...(offersHelp(board) ? [texts.help] : []),
+    texts.quiet,
+  ];
   return (
     <table aria-label={texts.board}>
       <thead>
@@ -195,6 +214,14 @@ export function BoardPage({ texts, board, problem, actions }: BoardState & Pick<
             <p>
               {texts.join} <strong class="address">{board.url}</strong>
             </p>
+            <label class="pace">
+              <input
+                type="checkbox"
+                checked={board.isSelfPaced}
+                onChange={({ currentTarget }) => actions.setSelfPaced(currentTarget.checked)}
+              />{" "}
+              {texts.selfPaced}
+            </label>
             <ClassControls key={board.round} board={board} texts={texts} actions={actions} />
           </div>
         )}

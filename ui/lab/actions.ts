@@ -16,7 +16,15 @@ const POLL_MS = 3000;
 interface LabActions
   extends Pick<
     Actions,
-    "checkStep" | "showHint" | "revealCause" | "showSolution" | "nextStep" | "goToTask" | "resetStep" | "finishExam"
+    | "checkStep"
+    | "showHint"
+    | "revealCause"
+    | "showSolution"
+    | "nextStep"
+    | "goToTask"
+    | "resetStep"
+    | "finishExam"
+    | "startLab"
   > {
   /**
    * Loads the lab, if one is running. `onFound` receives the lab in the server's default language, and may then choose
@@ -158,6 +166,11 @@ export function createLabActions(
       if (!getState().lab?.isBusy && confirm(getState().texts.sureToReset))
         panel.runExclusively(() => panel.moveToStep("/lab/reset"));
     },
+    startLab: (id) =>
+      panel.runExclusively(async () => {
+        await panel.request("/course/start", {}, { lab: id });
+        location.reload();
+      }),
     finishExam() {
       if (confirm(getState().texts.sureToFinish)) panel.runExclusively(() => panel.showResult());
     },

@@ -33,7 +33,12 @@ export interface LabCourse {
   readonly recap?: readonly { readonly title: string; readonly why?: string }[];
   /** The next lab, once this one is finished. */
   readonly next?: { readonly name: string; readonly title: string };
-  /** The command that begins the lab again. Absent in a class, where the teacher does that. */
+  /**
+   * How the learner starts another lab: with a command, on the page, or on the page of a class, where that deletes the
+   * work in this lab. Absent if only the teacher starts labs.
+   */
+  readonly startedBy?: "command" | "page" | "classPage";
+  /** The command that begins the lab again, if labs are started with a command. */
   readonly again?: string;
   /** Whether the page has a terminal. */
   readonly terminal: boolean;

@@ -5,7 +5,7 @@ import type { Actions } from "../actions.js";
 import type { Texts } from "../texts/index.js";
 import { completionOf } from "./completion.js";
 import { Code, Markdown, renderInline } from "./markdown.js";
-import { Recap } from "./recap.js";
+import { AllLabs, Recap } from "./recap.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";
 
@@ -194,12 +194,13 @@ export function Lab({ state, texts, actions }: LabProps) {
         <StepFeedback state={state} texts={texts} renderCodeButton={renderCodeButton} />
         {isFinished && !exam && (
           <ScrollIntoView>
-            <Recap course={course} texts={texts} />
+            <Recap course={course} texts={texts} actions={actions} />
           </ScrollIntoView>
         )}
         {result && (
           <ScrollIntoView>
             <Result summary={result} restartCommand={restartCommand} texts={texts} />
+            <AllLabs course={course} texts={texts} />
           </ScrollIntoView>
         )}
       </div>

@@ -5,9 +5,8 @@ import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";
-import { createSiteLookup, startPageServer } from "./server.js";
-import type { PageSite } from "./site.js";
-import type { TerminalSocketHandler } from "./terminal.js";
+import { createSiteLookup, type PageServer, startPageServer } from "./server.js";
+import type { PageSite, SiteFinder } from "./site.js";
 
 /** The web UI's default port. If it is taken, any free port is used. */
 const DEFAULT_PORT = 6480;
@@ -48,31 +47,29 @@ export function createClusterSite(cluster: Cluster, extraRoutes: ControlRoutes =
   };
 }
 
-interface PageSettings {
+interface PageAddress {
   readonly host?: string;
   readonly port?: number;
-  /** Routes in addition to those of the cluster. */
-  readonly extraRoutes?: ControlRoutes;
-  readonly terminals?: TerminalSocketHandler;
 }
 
 /** Throws if the port is in use. Call it before starting the cluster, to fail early. */
-export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
+export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageAddress): Promise<void> {
   const listener = await listenTcp(host, port, (socket) => socket.destroy());
   listener.close();
 }
 
-export async function serveClusterPage(
-  cluster: Cluster,
-  { host = "127.0.0.1", port, extraRoutes, terminals }: PageSettings = {},
-): Promise<ClusterPage> {
-  const token = pageToken(cluster);
-  const site = { ...createClusterSite(cluster, extraRoutes), terminals };
-  const open = (portToTry: number) => startPageServer(host, portToTry, createSiteLookup([[token, () => site]]));
-  const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
+/** Starts the page server on the given port. Without one, it uses the default port, or else any free port. */
+export function startOnDefaultPort({ host = "127.0.0.1", port }: PageAddress, siteOf: SiteFinder): Promise<PageServer> {
+  return startPageServer(host, port ?? DEFAULT_PORT, siteOf).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
-    return open(0);
+    return startPageServer(host, 0, siteOf);
   });
+}
+
+export async function serveClusterPage(cluster: Cluster, address: PageAddress = {}): Promise<ClusterPage> {
+  const token = pageToken(cluster);
+  const site = createClusterSite(cluster);
+  const pages = await startOnDefaultPort(address, createSiteLookup([[token, () => site]]));
   return {
     url: pages.urlFor(token),
     close() {

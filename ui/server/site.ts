@@ -10,6 +10,8 @@ export interface PageSite {
   readonly cluster?: Pick<Cluster, "app" | "token">;
   /** Connects a WebSocket to a new shell. Absent if the page has no terminal. */
   readonly terminals?: TerminalSocketHandler;
+  /** The ID of the lab's current run, if the page moves from lab to lab. */
+  readonly run?: string;
 }
 
 /** Finds the site for a token. `address` is the client's IP address. */

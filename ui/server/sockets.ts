@@ -29,7 +29,7 @@ export function acceptSockets(server: Server, host: string, siteOf: SiteFinder):
       maxPayload: MAX_MESSAGE_BYTES,
       handleProtocols: () => SOCKET_PROTOCOL,
     });
-    sockets.handleUpgrade(request, connection, head, terminals);
+    sockets.handleUpgrade(request, connection, head, (socket) => terminals(socket));
   });
   return () => {
     for (const socket of sockets?.clients ?? []) socket.terminate();

@@ -2,8 +2,15 @@
 import type { WebSocket } from "ws";
 import type { TerminalMessage } from "../terminal/protocol.js";
 
+/** Learns what a terminal shows. It is not told which keys are typed. */
+export interface TerminalObserver {
+  onOutput(text: string): void;
+  onInput(): void;
+  onResize(columns: number, rows: number): void;
+}
+
 /** Connects a browser's WebSocket to a new shell. */
-export type TerminalSocketHandler = (socket: WebSocket) => void;
+export type TerminalSocketHandler = (socket: WebSocket, observer?: TerminalObserver) => void;
 
 /**
  * The shell's output is paused when the browser has not yet acknowledged this many characters. Limiting the backlog
@@ -25,20 +32,26 @@ export interface TerminalShell {
 }
 
 /** Relays input and output between a browser's WebSocket and a shell, until either of them closes. */
-export function attachShell(socket: WebSocket, shell: TerminalShell): void {
+export function attachShell(socket: WebSocket, shell: TerminalShell, observer?: TerminalObserver): void {
   let unacknowledged = 0;
   shell.onData((text) => {
     socket.send(text);
+    observer?.onOutput(text);
     unacknowledged += text.length;
     if (unacknowledged > MAX_UNACKNOWLEDGED) shell.pause();
   });
   shell.onExit(() => socket.close());
   const handle = (message: TerminalMessage): void => {
-    if ("keys" in message) shell.write(message.keys);
-    else if ("read" in message) {
+    if ("keys" in message) {
+      observer?.onInput();
+      shell.write(message.keys);
+    } else if ("read" in message) {
       unacknowledged -= message.read;
       if (unacknowledged <= MAX_UNACKNOWLEDGED) shell.resume();
-    } else shell.resize(message.columns, message.rows);
+    } else {
+      shell.resize(message.columns, message.rows);
+      observer?.onResize(message.columns, message.rows);
+    }
   };
   socket.on("error", () => {});
   socket.on("message", (message) => {
@@ -61,13 +74,22 @@ export interface ShellInvocation {
 
 /**
  * Returns a handler that opens a local shell for each WebSocket, or undefined if node-pty does not support this
- * platform.
+ * platform. The shells end when the signal is aborted.
  */
 export async function createTerminalHandler(
   { argv: [command = "", ...args], env }: ShellInvocation,
   folder: string,
+  signal?: AbortSignal,
 ): Promise<TerminalSocketHandler | undefined> {
   const library = await import("@lydell/node-pty").catch(() => undefined);
   if (!library) return undefined;
-  return (socket) => attachShell(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));
+  const sockets = new Set<WebSocket>();
+  signal?.addEventListener("abort", () => {
+    for (const socket of sockets) socket.terminate();
+  });
+  return (socket) => {
+    if (signal?.aborted) return socket.terminate();
+    sockets.add(socket.on("close", () => sockets.delete(socket)));
+    attachShell(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));
+  };
 }

@@ -182,16 +182,21 @@ export const en = {
   solutionAfterReset: "If your own changes get in the way, restart this step first.",
   recap: "What you did",
   whatNext: "What to do next",
-  labAgain: (command: string) => `To repeat this lab, exit its shell and run \`${command}\`.`,
+  labAgain: (command: string) =>
+    `To repeat this lab, run \`${command}\` instead. \`mockube course\` lets you change labs on the page.`,
+  allLabs: "All labs",
+  startNextLab: (title: string) => `Next lab: ${title}`,
+  nextLabDeletes: "Starting another lab deletes this cluster and your files. Your result is saved.",
+  labIsStarting: "The lab is starting…",
   waitForTeacher:
     "Your teacher can see that you have finished. The next lab appears here when your teacher starts it. Until then, you can experiment with the cluster: your result is saved.",
   nextLab: ({ name, title }: { readonly name: string; readonly title: string }) =>
-    `The next lab is "${title}". Press Ctrl-D in this lab's shell to exit, then run \`mockube lab start ${name}\`.`,
+    `The next lab is "${title}". Press Ctrl-D in the terminal where you started this one, then run \`mockube lab start ${name}\`.`,
   nextTask: "Next task",
   examOver: "the exam is over",
   resultStays: "The exam is over, and this result is final.",
   examAgain: (command: string) =>
-    `To retake it, press Ctrl-D in this lab's shell, then run \`${command}\`. This deletes the result and your files.`,
+    `To retake it, press Ctrl-D in the terminal where you started it, then run \`${command}\`. This deletes the result and your files.`,
   notBegun: "not started",
   minutesLeft: (minutes: number) => `${minutes} min left`,
   terminal: "Terminal",

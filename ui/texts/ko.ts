@@ -179,16 +179,21 @@ export const ko: PageTexts = {
   solutionAfterReset: "직접 바꾼 내용 때문에 정답이 동작하지 않으면 이 단계를 처음부터 다시 시작하세요.",
   recap: "지금까지 한 일",
   whatNext: "다음에 할 일",
-  labAgain: (command) => `이 실습을 다시 하려면 셸을 끝내고 \`${command}\` 명령을 실행하세요.`,
+  labAgain: (command) =>
+    `이 실습을 다시 하려면 대신 \`${command}\` 명령을 실행하세요. \`mockube course\`에서는 페이지에서 실습을 바꿀 수 있습니다.`,
+  allLabs: "모든 실습",
+  startNextLab: (title) => `다음 실습: ${title}`,
+  nextLabDeletes: "다른 실습을 시작하면 이 클러스터와 파일은 삭제됩니다. 결과는 보관됩니다.",
+  labIsStarting: "실습을 시작하는 중…",
   waitForTeacher:
     "선생님 화면에 완료로 표시됩니다. 선생님이 다음 실습을 시작하면 여기에 나타납니다. 결과는 저장되었으니 그때까지 클러스터를 자유롭게 써 보세요.",
   nextLab: ({ name, title }) =>
-    `다음 실습은 "${title}"입니다. 이 실습의 셸을 Ctrl-D로 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
+    `다음 실습은 "${title}"입니다. 이 실습을 시작한 터미널에서 Ctrl-D를 누르고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
   nextTask: "다음 문제",
   examOver: "시험 끝남",
   resultStays: "시험이 끝났습니다. 이 결과는 바뀌지 않습니다.",
   examAgain: (command) =>
-    `다시 보려면 이 실습의 셸을 Ctrl-D로 끝내고 \`${command}\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
+    `다시 보려면 시험을 시작한 터미널에서 Ctrl-D를 누르고 \`${command}\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
   notBegun: "시작하지 않음",
   minutesLeft: (minutes) => `${minutes}분 남음`,
   terminal: "터미널",

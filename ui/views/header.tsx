@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import { AllLabs } from "../lab/recap.js";
 import { offeredLanguages } from "../language.js";
 import type { PageState } from "../state.js";
 import { ThemeButton } from "./theme.js";
@@ -21,15 +22,21 @@ interface HeaderProps {
 /** Returns the name of a language in that language. */
 const languageName = (code: string): string => new Intl.DisplayNames(code, { type: "language" }).of(code) ?? code;
 
-function LanguageSelect({ state: { texts, language, lab }, actions }: HeaderProps) {
-  const codes = offeredLanguages(lab?.course);
+interface LanguageSelectProps {
+  readonly codes: readonly string[];
+  readonly language: string;
+  readonly label: string;
+  readonly onChoose: (language: string) => void;
+}
+
+export function LanguageSelect({ codes, language, label, onChoose }: LanguageSelectProps) {
   const names = useMemo(() => codes.map(languageName), [codes.join()]);
   return (
     <select
       class="language"
-      aria-label={texts.chooseLanguage}
+      aria-label={label}
       value={language}
-      onChange={(event) => actions.setLanguage(event.currentTarget.value)}
+      onChange={(event) => onChoose(event.currentTarget.value)}
     >
       {codes.map((code, i) => (
         <option key={code} value={code} lang={code}>
@@ -41,10 +48,11 @@ function LanguageSelect({ state: { texts, language, lab }, actions }: HeaderProp
 }
 
 export function Header({ state, actions }: HeaderProps) {
-  const { texts, namespace, isConnected } = state;
+  const { texts, namespace, isConnected, language, lab } = state;
   return (
     <header>
       <h1>mockube</h1>
+      {lab && <AllLabs course={lab.course} texts={texts} />}
       <label class="namespace">
         <span>{texts.namespace}</span>
         <select value={namespace} onChange={(event) => actions.showNamespace(event.currentTarget.value)}>
@@ -57,7 +65,12 @@ export function Header({ state, actions }: HeaderProps) {
         </select>
       </label>
       <TimeLine state={state} actions={actions} />
-      <LanguageSelect state={state} actions={actions} />
+      <LanguageSelect
+        codes={offeredLanguages(lab?.course)}
+        language={language}
+        label={texts.chooseLanguage}
+        onChoose={actions.setLanguage}
+      />
       <ThemeButton label={texts.theme} />
       <p role="status" class="trouble">
         {isConnected ? "" : texts.lost}

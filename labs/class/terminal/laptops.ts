@@ -61,7 +61,7 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
 /** Creates the handler that opens a shell on the laptop for each WebSocket connection from the learner's page. */
 function createTerminals(laptop: Laptop): TerminalSocketHandler {
   let terminalCount = 0;
-  return (socket) => {
+  return (socket, observer) => {
     if (terminalCount === MAX_TERMINALS) {
       socket.send(`You already have ${terminalCount} terminals open: close one first.\r\n`);
       return socket.close();
@@ -73,7 +73,7 @@ function createTerminals(laptop: Laptop): TerminalSocketHandler {
     socket.pause();
     laptop
       .container()
-      .then((container) => attachShell(socket, openShell(container, ["bash"])))
+      .then((container) => attachShell(socket, openShell(container, ["bash"]), observer))
       .catch(({ message }: Error) => {
         socket.send(`${message}\r\n`);
         socket.close();
@@ -118,6 +118,8 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         containers,
         openSandbox,
       });
+      // The last one is still open if its lab failed to start.
+      void laptops.get(address)?.close();
       laptops.set(address, laptop);
       return {
         terminals: createTerminals(laptop),

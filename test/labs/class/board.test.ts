@@ -1,15 +1,17 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
 import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, ResultsFile } from "../../../ui/class/state.js";
+import type { Course, LabRun } from "../../../ui/course/state.js";
+import { tokenForRun } from "../../../ui/course/tokens.js";
 import type { LabCourse } from "../../../ui/lab/state.js";
 import { buildOnce } from "../../cli/mockube.js";
-import { accessibilityViolations, useChromium } from "../../support/chromium.js";
+import { accessibilityViolations, ENDED_RUN, useChromium } from "../../support/chromium.js";
 import { SANDBOX } from "./terminal/sandbox.js";
 
 /** The lab does not start for a learner while there is a file `learners/ID.blocked`. */
@@ -230,6 +232,125 @@ describe("the teacher's board", () => {
   });
 });
 
+describe("learners who go on at their own pace", () => {
+  const setPace = (own: boolean): Promise<Board> => at(opened.boardLink).request(`/board/pace?own=${own}`, {});
+  const move = (lab: string, query = "", index = 0): Promise<LabRun> =>
+    pageOf(index).request(`/course/start?lab=${encodeURIComponent(lab)}${query}`, {});
+  const lesson = (index = 0): Promise<LabCourse> => pageOf(index).request("/lab");
+  async function finishMaps(): Promise<void> {
+    await createMap("ana");
+    await pageOf(0).request("/lab/next", {});
+    await createMap("ana", "second");
+    await pageOf(0).request("/lab/check", {});
+  }
+
+  it("cannot start a lab or change that setting unless the teacher allows it", async () => {
+    await open("maps", ["ana"]);
+    await finishMaps();
+    expect((await board()).isSelfPaced).toBe(false);
+    expect(await lesson()).not.toHaveProperty("next");
+    await expect(move("first-pod")).rejects.toThrow("your teacher starts the labs");
+    await expect(move(path.join(folder, "maps"), "&again=true")).rejects.toThrow("your teacher starts the labs");
+    await expect(pageOf(0).request("/board/pace?own=true", {})).rejects.toMatchObject({ code: 404 });
+
+    await setPace(true);
+    expect(await lesson()).toMatchObject({ startedBy: "classPage", next: { name: "first-pod" } });
+    await expect(move(path.join(folder, "quiz"))).rejects.toThrow("there is no such lab");
+    await setPace(false);
+    await expect(move("first-pod")).rejects.toThrow("your teacher starts the labs");
+  });
+
+  it("are followed by the board and the CSV, also after a restart, until the teacher starts a lab", async () => {
+    await open("maps", ["ana", "ben"]);
+    await setPace(true);
+    await finishMaps();
+    const { id } = await pageOf(0).request<LabRun>("/run");
+    await move("first-pod");
+    const [origin, token] = opened.learners[0].link.split("/#");
+    await expect(createPageApi(tokenForRun(token, id as string), origin).request("/lab")).rejects.toMatchObject({
+      code: 401,
+    });
+    expect(await createMap("ana")).toBe(201);
+    await lesson();
+
+    await restart();
+    expect([(await lesson(0)).name, (await lesson(1)).name]).toEqual(["first-pod", "maps"]);
+    expect(await createMap("ana")).toBe(409);
+    const { learners, isSelfPaced } = await board();
+    expect(isSelfPaced).toBe(true);
+    expect(learners[0]).toMatchObject({ ownLab: { title: "Your first pod" }, step: 0 });
+    expect(learners[1]).toMatchObject({ stepTitle: "One" });
+    expect(learners[1]).not.toHaveProperty("ownLab");
+    expect((await results()).map((row) => row.split(",").slice(0, 4).join())).toEqual([
+      "ana,maps,finished,2",
+      "ana,first-pod,unfinished,0",
+      "ben,maps,unfinished,0",
+    ]);
+    expect((await pageOf(0).request<Course>("/course")).labs.slice(0, 3)).toMatchObject([
+      { status: "finished", canResume: false },
+      { status: "started", isCurrent: true },
+      { status: "notStarted" },
+    ]);
+
+    await start(path.join(folder, "maps"), 0);
+    await restart();
+    expect((await lesson()).name).toBe("maps");
+  });
+
+  it("cannot restart an exam, nor leave it before it ends", async () => {
+    const quiz = path.join(folder, "quiz");
+    await open("quiz", ["ana"]);
+    await setPace(true);
+    await expect(move(quiz, "&again=true")).rejects.toThrow("finish the exam first");
+    await expect(move("first-pod")).rejects.toThrow("finish the exam first");
+    await pageOf(0).request("/lab/finish", {});
+    await expect(move(quiz, "&again=true")).rejects.toThrow("only your teacher can restart an exam");
+    await move("first-pod");
+    await restart();
+    await expect(move(quiz)).rejects.toThrow("only your teacher can restart an exam");
+    expect((await pageOf(0).request<Course>("/course")).labs[0]).toMatchObject({
+      status: "notPassed",
+      canStart: false,
+    });
+  });
+
+  it("end up in the teacher's lab if both start one at the same time", async () => {
+    await open("maps", ["ana"]);
+    await setPace(true);
+    await Promise.allSettled([move("first-pod"), start("first-deployment", 0)]);
+    expect((await lesson()).name).toBe("first-deployment");
+    expect((await board()).learners[0].error).toBeUndefined();
+  });
+
+  it("keep the result of the last lab if the chosen one fails, and get it after the teacher's retry", async () => {
+    await open("maps", ["ana"]);
+    await setPace(true);
+    await finishMaps();
+    writeFileSync(learnerFile("ana.blocked"), "");
+    expect((await move(path.join(folder, "maps"), "&again=true")).error).toContain("could not be prepared");
+    rmSync(learnerFile("ana.blocked"));
+    await at(opened.boardLink).request("/board/retry", {});
+    expect(await lesson()).toMatchObject({ name: "maps", step: 0 });
+    expect((await results()).map((row) => row.split(",")[2])).toEqual(["finished", "unfinished"]);
+  });
+
+  it("keep their work if the choice cannot be saved", async () => {
+    await open("maps", ["ana"]);
+    await setPace(true);
+    await createMap("ana");
+    await lesson();
+    // a folder in the place of the temporary file makes each write of the notes fail
+    const obstacle = learnerFile("ana", `notes.json.${process.pid}`);
+    await vi.waitFor(() => mkdirSync(obstacle));
+    await expect(move("first-pod")).rejects.toThrow();
+    rmSync(obstacle, { recursive: true });
+    await pageOf(0).request("/lab/hint", {});
+    await restart();
+    expect((await lesson()).name).toBe("maps");
+    expect(await createMap("ana")).toBe(409);
+  });
+});
+
 describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
   const browser = useChromium();
   beforeAll(() => void buildOnce());
@@ -268,6 +389,7 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
       await learner.locator(".xterm-rows", { hasText: "Write Out" }).waitFor();
     }
     const questions: string[] = [];
+    browser.allowErrors(ENDED_RUN);
     teacher.on("dialog", (dialog) => (questions.push(dialog.message()) === 1 ? dialog.dismiss() : dialog.accept()));
     await teacher.getByLabel("Next lab").selectOption("first-pod");
     await teacher.getByRole("button", { name: "Start for everyone" }).click();
@@ -279,10 +401,9 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
     await learner.getByText(title).first().waitFor();
     expect(existsSync(oldFile)).toBe(false);
     if (SANDBOX) {
-      // the old shell has ended with its editor, and the first key of a command starts a new one
-      await learner.locator(".xterm-helper-textarea").press("k");
-      await learner.locator(".xterm-rows", { hasText: /~\$ nano[\s\S]+~\$ k/ }).waitFor();
-      await learner.keyboard.type("ubectl get namespace default -o name\n");
+      // the old shell has ended with its editor, and the page has a new one
+      await learner.locator(".xterm-rows", { hasText: /~\$\s*$/ }).waitFor();
+      await learner.locator(".xterm-helper-textarea").pressSequentially("kubectl get namespace default -o name\n");
       await learner.locator(".xterm-rows", { hasText: "namespace/default" }).waitFor();
     }
     expect(await teacher.getByLabel("Next lab").inputValue()).not.toBe("first-pod");

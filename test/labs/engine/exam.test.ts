@@ -58,7 +58,7 @@ describe("an exam", () => {
     );
 
     const later = await play(
-      'mockube lab start "$LAB" --again --state "$STATE" -- true; kubectl get namespaces -o name'
+      'MOCKUBE_LAB_KUBECONFIG= mockube lab start "$LAB" --again --state "$STATE" -- true; kubectl get namespaces -o name'
         .replace("$LAB", lab)
         .replace("$STATE", state[1]),
     );
@@ -76,6 +76,28 @@ describe("an exam", () => {
     expect(stdout).toMatch(
       /3\/3, 5 min The third[\s\S]*This was the last task\.[^\n]*\nTasks you have not started: 2\n$/,
     );
+  });
+});
+
+describe("a lab's terminal", () => {
+  it("refuses to start another lab or the course, but only while its own lab runs", async () => {
+    const home = mkdtempSync(path.join(os.tmpdir(), "nested-"));
+    const inLab = (name: string, script: string, env = {}) =>
+      mockube(["lab", "start", name, "--page-port", "0", "--language", "en", "--", "sh", "-c", script], {
+        env: { HOME: home, ...env },
+      }).ended;
+    try {
+      const script =
+        'mockube lab start yaml -- echo in-$((6 * 7)); mockube course --no-open; echo "$MOCKUBE_LAB_KUBECONFIG"';
+      const { stdout, stderr } = await inLab("first-pod", script);
+      expect(stdout).not.toContain("in-42");
+      expect(stderr.match(/this terminal belongs to a running lab/g)).toHaveLength(2);
+
+      const leftOver = { MOCKUBE_LAB_KUBECONFIG: stdout.trim().split("\n").at(-1) };
+      expect((await inLab("yaml", "echo started", leftOver)).stdout).toMatch(/started\n$/);
+    } finally {
+      rmSync(home, { recursive: true, force: true });
+    }
   });
 });
 

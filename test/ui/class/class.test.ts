@@ -50,7 +50,13 @@ describe("the board", () => {
         texts: textsFor(language),
         board,
         problem: undefined,
-        actions: { reset: ({ id }: LearnerRow) => reset.push(id), start() {}, retry() {}, download() {} },
+        actions: {
+          reset: ({ id }: LearnerRow) => reset.push(id),
+          start() {},
+          setSelfPaced() {},
+          retry() {},
+          download() {},
+        },
       }),
     );
 

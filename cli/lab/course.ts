@@ -1,0 +1,36 @@
+/** Implements `mockube course`. Loaded on demand, to keep other commands fast. */
+import { openCourse } from "../../labs/course/index.js";
+import { phrasesFor } from "../../labs/engine/phrases.js";
+import { requirePosixShell } from "../../testing/process/posix-shell.js";
+import { findProgram } from "../find-program.js";
+import { print, warn } from "../print.js";
+import { untilSignal } from "../signals.js";
+import { openInBrowser } from "../ui.js";
+import { assertOutsideLab } from "./nesting.js";
+
+export interface CourseFlags {
+  readonly port?: number;
+  readonly open: boolean;
+  readonly language: string;
+  readonly isLanguageSet: boolean;
+}
+
+export async function startCourse({ open, ...flags }: CourseFlags): Promise<void> {
+  requirePosixShell("mockube course");
+  await assertOutsideLab(flags);
+  const signalled = untilSignal();
+  const course = await openCourse({
+    ...flags,
+    executable: process.argv[1] ?? "",
+    onStateLost: ({ message }) => warn(message),
+  });
+  try {
+    const phrases = phrasesFor(flags);
+    print(phrases.courseIsAt(course.url), phrases.stopCourse);
+    if (!(await findProgram("kubectl"))) warn(phrases.noKubectl);
+    if (open) openInBrowser(course.url);
+    await signalled;
+  } finally {
+    await course.stop();
+  }
+}

@@ -1,0 +1,93 @@
+/** Serves the course page for one learner on this machine, and runs the lab that the learner chooses there. */
+import { randomBytes } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { describeError, UserError } from "../../client/user-error.js";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { hasStorageCode } from "../../storage/index.js";
+import { courseToken, isCourseToken } from "../../ui/course/tokens.js";
+import { startOnDefaultPort } from "../../ui/server/index.js";
+import { createSiteLookup } from "../../ui/server/server.js";
+import { labsFolder, readStanding } from "../engine/done.js";
+import { builtInLabs, type Lab } from "../engine/format.js";
+import { type LabOptions, runLab, type StartedLab } from "../engine/start.js";
+import { type CourseHost, withCourse, withRunTokens } from "./routes.js";
+
+interface CourseOptions extends Pick<LabOptions, "language" | "executable" | "onStateLost"> {
+  readonly isLanguageSet?: boolean;
+  readonly port?: number;
+}
+
+export interface OpenCourse {
+  /** The link to the list of labs. */
+  readonly url: string;
+  stop(): Promise<void>;
+}
+
+/** Returns the course's token. It is saved, so that an open page survives a restart. */
+async function loadToken(): Promise<string> {
+  const file = path.join(labsFolder(), "course-token");
+  const saved = await readFile(file, "utf8").catch(() => "");
+  if (isCourseToken(saved)) return saved;
+  const token = courseToken(randomBytes(24).toString("base64url"));
+  await writeFileAtomic(file, token);
+  return token;
+}
+
+export async function openCourse({ port, isLanguageSet, ...options }: CourseOptions): Promise<OpenCourse> {
+  const token = await loadToken();
+  let running: StartedLab | undefined;
+  /** Exists while the page moves to another lab. It never rejects. */
+  let moving: Promise<void> | undefined;
+  let error: string | undefined;
+
+  async function stopLab(): Promise<void> {
+    const previous = running;
+    running = undefined;
+    await previous?.stop();
+  }
+
+  async function moveTo(lab: Lab, { again, language }: Pick<LabOptions, "again" | "language">): Promise<void> {
+    error = undefined;
+    try {
+      await stopLab();
+      const settings = { ...options, again, language, isLanguageChosen: true };
+      running = await runLab(lab, settings, { isCourse: true, url: () => pages.urlFor(token) });
+    } catch (failure) {
+      const isElsewhere = hasStorageCode(failure, "locked");
+      error = isElsewhere
+        ? "this lab is already running in another mockube: stop that one first"
+        : describeError(failure);
+    }
+    moving = undefined;
+  }
+
+  const host: CourseHost = {
+    labs: await builtInLabs(),
+    keepsWork: true,
+    language: options.language,
+    isLanguageSet,
+    standingOf: async (lab) => ({ ...(await readStanding(lab)), isCurrent: running?.lab === lab, canStart: true }),
+    run: () => ({
+      id: running && `${running.lab.name}.${running.progress.started}`,
+      isStarting: moving !== undefined,
+      error,
+    }),
+    async start(lab, choice) {
+      if (moving) throw new UserError("a lab is already starting");
+      if (running?.lab === lab && !choice.again) return;
+      moving = moveTo(lab, choice);
+      await moving;
+    },
+  };
+  const findSite = createSiteLookup([[token, () => withCourse(running?.site, host)]]);
+  const pages = await startOnDefaultPort({ port }, withRunTokens(findSite));
+  return {
+    url: pages.urlFor(token).replace("#", "?course#"),
+    async stop() {
+      pages.close();
+      await moving;
+      await stopLab();
+    },
+  };
+}

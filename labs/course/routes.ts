@@ -1,0 +1,66 @@
+/** The routes with which a page lists the labs and moves between them, for one learner or for a learner in a class. */
+import { UserError } from "../../client/user-error.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
+import type { Course, LabRun, LabStanding } from "../../ui/course/state.js";
+import { splitRunToken } from "../../ui/course/tokens.js";
+import type { PageSite, SiteFinder } from "../../ui/server/site.js";
+import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
+import { requestedLanguage } from "../engine/routes.js";
+
+export interface CourseHost extends Pick<Course, "keepsWork" | "language" | "isLanguageSet"> {
+  /** The labs in course order. */
+  readonly labs: readonly Lab[];
+  standingOf(lab: Lab): LabStanding | Promise<LabStanding>;
+  run(): LabRun;
+  /** Stops the running lab and starts this one. `again` discards the earlier work in it. */
+  start(lab: Lab, options: { readonly again: boolean; readonly language: string }): Promise<void>;
+}
+
+/** Finds a lab among those that a page offers. No other lab may be started, because labs run commands on this machine. */
+export function findListedLab(labs: readonly Lab[], query: URLSearchParams): Lab {
+  const id = requiredParameter(query, "lab");
+  const lab = labs.find((listed) => labReference(listed) === id);
+  if (!lab) throw new UserError("there is no such lab");
+  return lab;
+}
+
+function courseRoutes(host: CourseHost): ControlRoutes {
+  const languageOf = (query: URLSearchParams): string => requestedLanguage(query) ?? host.language;
+  return {
+    "GET run": () => host.run(),
+    async "GET course"(query): Promise<Course> {
+      const language = languageOf(query);
+      const listed = host.labs.map(async (lab) => ({
+        id: labReference(lab),
+        title: textsInLanguage(lab, language).title,
+        level: lab.level,
+        minutes: lab.minutes,
+        steps: lab.steps.length,
+        isExam: lab.exam !== undefined,
+        ...(await host.standingOf(lab)),
+      }));
+      const { keepsWork, isLanguageSet } = host;
+      return { labs: await Promise.all(listed), run: host.run(), keepsWork, language, isLanguageSet };
+    },
+    async "POST course/start"(query) {
+      await host.start(findListedLab(host.labs, query), { again: query.has("again"), language: languageOf(query) });
+      return host.run();
+    },
+  };
+}
+
+/** Adds the course's routes to the site of the running lab, if there is one. */
+export const withCourse = (site: PageSite | undefined, host: CourseHost): PageSite => ({
+  ...site,
+  routes: { ...site?.routes, ...courseRoutes(host) },
+  run: host.run().id,
+});
+
+/** Makes a site finder accept the tokens of `tokenForRun`, as long as their run lasts. */
+export const withRunTokens =
+  (findSite: SiteFinder): SiteFinder =>
+  (text, address) => {
+    const { token, run } = splitRunToken(text);
+    const site = findSite(token, address);
+    return run === undefined || run === site?.run ? site : undefined;
+  };

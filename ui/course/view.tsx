@@ -1,0 +1,120 @@
+/** The course page: the labs in order, with the learner's progress. */
+import { renderInline } from "../lab/markdown.js";
+import { offeredLanguages } from "../language.js";
+import { textsFor as pageTextsFor } from "../texts/index.js";
+import { LanguageSelect } from "../views/header.js";
+import { ThemeButton } from "../views/theme.js";
+import type { Course, ListedLab } from "./state.js";
+import type { CourseTexts } from "./texts.js";
+
+export interface CourseActions {
+  /** Opens a lab. `again` starts it from its first step. */
+  open(lab: ListedLab, again: boolean): void;
+  setLanguage(language: string): void;
+}
+
+export interface CourseState {
+  readonly texts: CourseTexts;
+  /** Undefined until the first response arrives. */
+  readonly course?: Course;
+  /** The ID of the lab that this page is starting. */
+  readonly startingId?: string;
+  readonly problem?: string;
+}
+
+type CourseProps = CourseState & { readonly actions: CourseActions };
+
+function LabProgress({ lab, texts }: Pick<CourseProps, "texts"> & { readonly lab: ListedLab }) {
+  const { status, steps, stepsDone } = lab;
+  // A finished lab stays finished while it is repeated.
+  const isUnderWay = stepsDone !== undefined && stepsDone < steps;
+  return (
+    <p class="standing">
+      {status === "finished" && <span class="done">✓ {texts.status.finished}</span>}
+      {status !== "finished" && isUnderWay && <progress max={steps} value={stepsDone} aria-hidden="true" />}
+      {isUnderWay ? <span>{texts.stepsDone(stepsDone, steps)}</span> : status !== "finished" && texts.status[status]}
+    </p>
+  );
+}
+
+function LabRow({
+  lab,
+  isSuggested,
+  ...props
+}: CourseProps & { readonly lab: ListedLab; readonly isSuggested: boolean }) {
+  const { texts, course, startingId, actions } = props;
+  const { id, title, minutes, status, isCurrent, canResume, canStart } = lab;
+  const isBusy = startingId !== undefined || course?.run.isStarting;
+  const button = (label: string, again: boolean, isMain: boolean) => (
+    <button
+      type="button"
+      class={isMain ? "main" : undefined}
+      aria-label={`${label}: ${title.replaceAll("`", "")}`}
+      aria-disabled={isBusy || undefined}
+      onClick={() => isBusy || actions.open(lab, again)}
+    >
+      {label}
+    </button>
+  );
+  return (
+    <li aria-current={isCurrent || undefined}>
+      <h3>
+        {renderInline(title)}{" "}
+        <small>
+          {id} · {texts.minutes(minutes)}
+          {isCurrent && ` · ${texts.running}`}
+        </small>
+      </h3>
+      {startingId === id ? <p class="standing">{texts.starting}</p> : <LabProgress lab={lab} texts={texts} />}
+      <p class="buttons">
+        {canStart &&
+          button(status === "notStarted" ? texts.start : texts.restart, canResume, isSuggested && !canResume)}
+        {canResume && button(texts.resume, false, isSuggested)}
+      </p>
+    </li>
+  );
+}
+
+export function CoursePage(props: CourseProps) {
+  const { texts, course, startingId, problem, actions } = props;
+  const { chooseLanguage, theme } = pageTextsFor(texts.language);
+  const labs = course?.labs ?? [];
+  const unfinished = labs.filter(({ status }) => status !== "finished");
+  const suggested = unfinished.find(({ isCurrent }) => isCurrent) ?? unfinished[0];
+  const error = startingId === undefined && course?.run.error;
+  return (
+    <>
+      <header class="course-header">
+        <h1>mockube</h1>
+        <span>{texts.title}</span>
+        <LanguageSelect
+          codes={offeredLanguages()}
+          language={texts.language}
+          label={chooseLanguage}
+          onChoose={actions.setLanguage}
+        />
+        <ThemeButton label={theme} />
+        <p role="alert" class="trouble">
+          {problem ?? (error && texts.notStarted(error))}
+        </p>
+      </header>
+      <main class="lab-list">
+        <p role="status">
+          {course && (startingId ? texts.starting : texts.summary(labs.length - unfinished.length, labs.length))}
+        </p>
+        {[...new Set(labs.map(({ level }) => level))].map((level) => (
+          <section key={level}>
+            <h2>{texts.levels[level] ?? level}</h2>
+            <ol>
+              {labs
+                .filter((lab) => lab.level === level)
+                .map((lab) => (
+                  <LabRow key={lab.id} lab={lab} isSuggested={lab === suggested} {...props} />
+                ))}
+            </ol>
+          </section>
+        ))}
+      </main>
+    </>
+  );
+}
