@@ -71,6 +71,8 @@ interface DnsOptions {
   readonly upstream?: string;
   /** Ports for additional responders, each with a different `pods` mode. */
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
+  /** Called when the ConfigMap's Corefile is rejected, and without a message when it is then corrected or removed. */
+  readonly onCorefileError?: (message: string | undefined) => void;
   /** Injected faults. */
   readonly faults?: NameFaults;
   /**
@@ -220,6 +222,7 @@ async function startServers(
   };
   let corefileError: string | undefined;
   const setError = (message: string | undefined): void => {
+    if (message !== undefined || corefileError !== undefined) options.onCorefileError?.(message);
     corefileError = message;
   };
   cleanups.push(await applyAndWatchCorefile(options, applyBlocks, setError));
@@ -354,7 +357,9 @@ async function applyAndWatchCorefile(
   // Apply changes one at a time, in order.
   let pendingChange: Promise<unknown> = Promise.resolve();
   const configMapWatch = watchCorefile(informers, (text) => {
-    pendingChange = pendingChange.then(() => tryApplyCorefile(text));
+    pendingChange = pendingChange.then<unknown>(() =>
+      text === undefined ? setConfigMapError(undefined) : tryApplyCorefile(text),
+    );
   });
   const isConfigMapApplied = configMapWatch.text !== undefined && (await tryApplyCorefile(configMapWatch.text));
   if (!isConfigMapApplied) await applyBlocks(parseBlocks(defaultCorefile(domain)));

@@ -59,19 +59,23 @@ interface CorefileMap {
   stop(): void;
 }
 
-/** Watches the ConfigMap, and calls `onChange` with each new Corefile. Deleting the ConfigMap has no effect. */
-export function watchCorefile(informers: Informers, onChange: (text: string) => void): CorefileMap {
+/** Watches the ConfigMap, and calls `onChange` with each new Corefile, or with undefined if it is removed. */
+export function watchCorefile(informers: Informers, onChange: (text: string | undefined) => void): CorefileMap {
   let text: string | undefined;
   let isInitialized = false;
-  const onConfigMap = (object: ConfigMap): void => {
+  const onConfigMap = (object: ConfigMap, isDeleted: boolean): void => {
     if (object.metadata.namespace !== COREFILE.namespace || object.metadata.name !== COREFILE.name) return;
-    const latest = (object.data as Readonly<Record<string, string>> | undefined)?.[COREFILE.key];
-    if (latest === undefined || latest === text) return;
+    const latest = isDeleted
+      ? undefined
+      : (object.data as Readonly<Record<string, string>> | undefined)?.[COREFILE.key];
+    if (latest === text) return;
     text = latest;
     if (isInitialized) onChange(latest);
   };
+  const put = (object: ConfigMap): void => onConfigMap(object, false);
+  const handlers = { add: put, update: put, delete: (object: ConfigMap) => onConfigMap(object, true) };
   // `handle` reports the existing ConfigMaps before it returns. That initial Corefile is not a change.
-  const stop = informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap }, [COREFILE.key]);
+  const stop = informers.informer(CONFIG_MAPS).handle(handlers, [COREFILE.key]);
   isInitialized = true;
   return { text, stop };
 }

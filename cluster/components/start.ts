@@ -11,6 +11,7 @@ import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";
 import type { ControlPlane } from "../types.js";
 import { apiServerControllers, createControllers } from "./controllers.js";
+import { createCorefileReporter } from "./corefile-event.js";
 
 /** DNS uses a separate random sequence, so that queries do not affect generated pod names. */
 const DNS_SEED = 0x646e73;
@@ -121,6 +122,7 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
     log,
     random: seededRandom(plane.seed ^ DNS_SEED),
     faults: plane.faults.dns,
+    onCorefileError: createCorefileReporter(plane),
     deferSyncUntil: plane.deferredStart && plane.ensureStarted?.(),
   });
   shutdown.add(() => dns.stop());

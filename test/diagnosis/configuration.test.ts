@@ -270,4 +270,22 @@ describe("InvalidCorefile", () => {
     await setCorefile("kubernetes cluster.local");
     await expect.poll(() => problems(cluster)).toEqual([]);
   });
+
+  const coredns = (data: object) => manifest("v1", "ConfigMap", "coredns", { data });
+  const inSystem = { namespace: "kube-system" };
+  it.each<[string, (cluster: Awaited<ReturnType<typeof start>>) => Promise<unknown>]>([
+    ["it is corrected", (cluster) => cluster.apply(coredns({ Corefile: ".:53 {\nerrors\n}\n" }), inSystem)],
+    ["its key is removed", (cluster) => cluster.apply(coredns({ other: "" }), inSystem)],
+    ["its ConfigMap is deleted", (cluster) => cluster.delete("configmap/coredns", inSystem)],
+  ])("has a Warning Event for a rejected Corefile until %s", async (_, repair) => {
+    const cluster = await start({ dnsPort: 0 });
+    const events = () => cluster.events("configmap/coredns", inSystem);
+    for (let round = 0; round < 2; round++) {
+      await cluster.apply(coredns({ Corefile: ".:53 {\nerrors\n" }), inSystem);
+      await expect.poll(events).toMatchObject([{ type: "Warning", reason: "InvalidCorefile" }]);
+      await repair(cluster);
+      await expect.poll(events).toEqual([]);
+      expect(await problems(cluster)).toEqual([]);
+    }
+  });
 });
