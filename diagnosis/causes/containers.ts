@@ -9,7 +9,7 @@ import { quoteOutput } from "../log-excerpt.js";
 import { describeClosedPort, isClosed } from "../network/endpoints.js";
 import type { Advice, InspectedContainer } from "./advice.js";
 import { adviseOnPassword, findRefusedPassword } from "./passwords.js";
-import { changePodSpec } from "./spec-change.js";
+import { changePodSpec, hasReadySiblings } from "./spec-change.js";
 
 type ContainerAdvice = Advice & Required<Pick<Advice, "cause" | "fix" | "field">>;
 
@@ -84,11 +84,16 @@ export function adviseOnProbe(
   }
   const output = quoteOutput(context, pod, failure.output);
   const error = hasKilled ? output : withOpenPorts(context, target, output);
+  // If the template works for other pods, replacing this one would only risk its data.
+  const isOnlyThisPod =
+    failure.probe === "readinessProbe" && !failure.isAnnotated && hasReadySiblings(context.informers, pod);
   return {
     field: `${field}.${failure.probe}`,
     failedContainer: logOf(target, { isOfServer: true }),
     cause: output ? say`${fails}: ${error}` : say`${fails}, which prints nothing`,
-    ...changePodSpec(context.informers, pod, changeForProbe(target, failure)),
+    ...(isOnlyThisPod
+      ? { fix: say`correct what the probe checks in this pod: other pods from the same template are ready` }
+      : changePodSpec(context.informers, pod, changeForProbe(target, failure))),
   };
 }
 

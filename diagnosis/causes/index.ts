@@ -2,6 +2,7 @@
  * Finds the root causes in chains of reasons, each with its fix. A component states a fix itself if it knows enough.
  * The other files in this folder find those that depend on several objects, such as a pod, its volume and a node.
  */
+
 import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS, type Pod, SERVICES } from "../../client/api.js";
 import { type ControllerDecision, MAX_STATEMENTS, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
@@ -14,6 +15,7 @@ import { podsOf, subjectOf } from "../workloads.js";
 import { type Advice, containersOf } from "./advice.js";
 import { adviseOnClaim } from "./claims.js";
 import { withNetworkFailure } from "./network.js";
+import { adviseOnLostPod } from "./nodes.js";
 import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
 import { adviseOnScheduling } from "./scheduling.js";
 import { adviseOnMount, adviseOnMultiAttach } from "./volumes.js";
@@ -85,7 +87,7 @@ function causesOf(context: CheckContext, reason: DecisionChain, above: readonly 
   const deeper = reason.below.flatMap((child) => causesOf(context, child, path));
   const fixable = deeper.filter(({ fix }) => fix);
   if (fixable.length > 0) return fixable;
-  const advice = advise(context, reason);
+  const advice = adviseOnLostPod(context, reason, above.at(-1)) ?? advise(context, reason);
   const own = { ...advice, cause: advice?.cause ?? reason.cause, fix: advice?.fix ?? reason.fix, reason, path };
   return own.fix || deeper.length === 0 ? [own] : deeper;
 }

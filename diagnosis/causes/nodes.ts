@@ -1,11 +1,13 @@
-import type { Node, Pod } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
+import { type Node, PODS, type Pod } from "../../client/api.js";
+import { command, kubectl } from "../../client/component/commands.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Shortfall } from "../../client/component/refusals.js";
 import { amountOf, formatAmount, podRequests } from "../../controllers/scheduler/resources.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { allocatableOf, isStopped } from "../../kubelet/node/status.js";
 import type { CheckContext } from "../context.js";
+import type { DecisionChain } from "../sentence.js";
+import { type Advice, anyOf } from "./advice.js";
 
 /** Says how to make a node accept pods again. */
 export function restoreNode(node: Node): Phrase {
@@ -13,6 +15,19 @@ export function restoreNode(node: Node): Phrase {
   if (isStopped(node)) return say`start node ${name}: ${command("mockube", "node", "start", name)}`;
   if (node.spec?.unschedulable) return say`uncordon node ${name}: ${command("kubectl", "uncordon", name)}`;
   return say`make node ${name} Ready again`;
+}
+
+/** Adds the other way out for a terminating pod that waits for a stopped node. `waiting` is the reason above. */
+export function adviseOnLostPod(
+  { informers }: CheckContext,
+  reason: DecisionChain,
+  waiting?: DecisionChain,
+): Advice | undefined {
+  if (reason.about.kind !== "Node" || !reason.fix || waiting?.about.kind !== "Pod") return undefined;
+  const { namespace = "", name } = waiting.about;
+  if (!informers.informer(PODS).get(namespace, name)?.metadata.deletionTimestamp) return undefined;
+  const forceDelete = kubectl("delete", waiting.about, "--force", "--grace-period=0");
+  return { fix: anyOf(reason.fix, say`if the node is off for good, force the deletion: ${forceDelete}`) };
 }
 
 /** Returns a command that adds a node, if the scheduler's filters accept the node that it would create. */

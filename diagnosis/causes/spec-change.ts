@@ -49,6 +49,14 @@ function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, cha
   return { fix: say`${choice}; then delete the pod, which may block its own update: ${deletePod}` };
 }
 
+/** Whether the pod belongs to a StatefulSet that has ready pods from the same template. */
+export function hasReadySiblings(informers: Informers, pod: Pod): boolean {
+  const { ref, object: set } = topWorkloadOf(informers, pod);
+  if (!isKind(set, "StatefulSet", ref.kind) || !set.status?.readyReplicas) return false;
+  const { updateRevision, updatedReplicas, replicas } = set.status;
+  return revisionOf(pod) === updateRevision && updatedReplicas === replicas;
+}
+
 /** Returns the number of an earlier revision of the pod's Deployment that still has ready pods. */
 function findWorkingRevision(informers: Informers, deployment: CheckSubject, pod: Pod): string | undefined {
   const numberOf = (set: CheckSubject | undefined): string | undefined =>

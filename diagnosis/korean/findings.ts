@@ -33,7 +33,7 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
   "no pod may be unavailable": "어떤 파드도 중단될 수 없습니다",
   "set maxUnavailable to 1 or more": "maxUnavailable을 1 이상으로 설정하세요",
   "{0} of {1} pods must stay available": "파드 {1}개 중 {0}개가 항상 사용 가능해야 합니다",
-  "lower minAvailable, or run more replicas": "minAvailable을 낮추거나 레플리카를 늘리세요",
+  "run more replicas, or lower minAvailable": "레플리카를 늘리거나 minAvailable을 낮추세요",
   "use minAvailable with an absolute number": "minAvailable을 정수로 지정하세요",
   "the budget {0} selects the same pods": "PodDisruptionBudget {0}도 같은 파드를 선택합니다",
   "select each pod with only one budget": "각 파드를 하나의 PodDisruptionBudget으로만 선택하세요",
@@ -91,8 +91,8 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
   "recreate the pods": "파드를 다시 만드세요",
   "Secret {0} has changed (keys: {1}), but pod {2} still has the old value in its environment":
     "시크릿 {0}이(가) 변경되었지만(키: {1}) 파드 {2}의 환경 변수에는 이전 값이 남아 있습니다",
-  "restore the old value, and keep it across upgrades, because stored data may depend on it; if the change is intended, {0}":
-    "저장된 데이터가 이전 값에 의존할 수 있으므로 이전 값을 복원하고 업그레이드할 때도 유지하세요. 의도한 변경이라면 {0}",
+  "restore the old value, and keep it across upgrades, because stored data may depend on it; if the change is intended, make it in the stored data too, such as a database's account, and then {0}":
+    "저장된 데이터가 이전 값에 의존할 수 있으므로 이전 값을 복원하고 업그레이드할 때도 유지하세요. 의도한 변경이라면 데이터베이스 계정 등 저장된 데이터에도 반영한 다음 {0}",
   "no pod has the host name {0} and the subdomain {1}": "호스트네임이 {0}이고 서브도메인이 {1}인 파드가 없습니다",
   "namespace {0} has no Service {1}": "네임스페이스 {0}에 서비스 {1}이(가) 없습니다",
   "container {0} runs {1}, but the volume of ConfigMap {2} has no such file":

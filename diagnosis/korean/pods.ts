@@ -101,6 +101,9 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "{0}, at its memory limit of {1}": "{0}. 메모리 제한은 {1}입니다",
   "remove the annotation that simulates this: {0}": "이 상황을 시뮬레이션하는 어노테이션을 제거하세요: {0}",
   "correct the probe, or what it checks": "프로브나 프로브가 검사하는 대상을 고치세요",
+  "correct what the probe checks in this pod: other pods from the same template are ready":
+    "이 파드에서 프로브가 검사하는 대상을 고치세요. 같은 템플릿으로 만든 다른 파드는 준비되어 있습니다",
+  "if the node is off for good, force the deletion: {0}": "노드가 완전히 꺼졌다면 강제로 삭제하세요: {0}",
   "correct the probe, or raise its failureThreshold if the container needs more time":
     "프로브를 고치거나, 컨테이너에 시간이 더 필요하다면 failureThreshold를 늘리세요",
   "wait for the next attempt: the cause of this exit is unknown":

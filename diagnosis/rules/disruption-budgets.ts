@@ -73,7 +73,7 @@ export const checkDisruptionBudget: CheckRule = ({ informers }, { ref, object })
     return warning(
       "spec.minAvailable",
       say`${required} of ${total} pods must stay available`,
-      say`lower minAvailable, or run more replicas`,
+      say`run more replicas, or lower minAvailable`,
     );
 
   const failure = budget.status?.conditions?.find(({ reason }) => reason === "SyncFailed");

@@ -47,7 +47,7 @@ export const checkStaleSecrets: CheckRule = (context, subject) => {
       object: subject.ref,
       field: podSpecField(subject.ref, uses[0].field),
       message: say`Secret ${secret} has changed (keys: ${formatList(uses.map(({ key }) => key))}), but pod ${uses[0].pod} still has the old value in its environment`,
-      fix: say`restore the old value, and keep it across upgrades, because stored data may depend on it; if the change is intended, ${restartAdvice(subject)}`,
+      fix: say`restore the old value, and keep it across upgrades, because stored data may depend on it; if the change is intended, make it in the stored data too, such as a database's account, and then ${restartAdvice(subject)}`,
     };
   });
 };
