@@ -75,7 +75,7 @@ export async function openLesson(
   const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
   return async () => {
     await waitUntilProgressSaved();
-    const { step, passedSteps, prepared, begun, hints, started, finished, score } = await loadProgress(api);
+    const { step, passedSteps, prepared, begun, hints, causes, started, finished, score } = await loadProgress(api);
     const progress: Progress = {
       ...initialSession.progress,
       step: clampCount(step, lab.steps.length),
@@ -83,6 +83,7 @@ export async function openLesson(
       prepared: prepared.slice(0, lab.steps.length).map((index) => clampCount(index, lab.steps.length)),
       begun: clampCount(begun),
       hints: clampCount(hints),
+      causes,
       started: clampCount(started),
       finished: clampCount(finished),
       ...(score ? { score } : {}),

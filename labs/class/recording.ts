@@ -4,6 +4,7 @@
  */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ExamSummary } from "../../ui/lab/state.js";
+import { areCausesHidden } from "../engine/course.js";
 import { requestedLanguage } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import { type Notebook, recordExam, recordHelp } from "./notes.js";
@@ -30,6 +31,9 @@ export const withLanguageRecording = (routes: ControlRoutes, record: (language: 
   },
 });
 
+/** The number under which revealed causes are recorded. A step's own hints count from 1. */
+const REVEAL_HINT = 0;
+
 export const withHelpRecording = (
   routes: ControlRoutes,
   notebook: Notebook,
@@ -41,6 +45,13 @@ export const withHelpRecording = (
     const { step, hints } = (await loadSession()).progress;
     await notebook.change((notes) => recordHelp(notes, { step, hint: hints }));
     return hint;
+  },
+  async "POST lab/reveal"(query, body) {
+    const session = await loadSession();
+    const course = await routes["POST lab/reveal"](query, body);
+    if (areCausesHidden(session))
+      await notebook.change((notes) => recordHelp(notes, { step: session.progress.step, hint: REVEAL_HINT }));
+    return course;
   },
   async "GET lab/solution"(query, body) {
     const { step } = (await loadSession()).progress;

@@ -8,7 +8,7 @@ import { isLabDone, markDone } from "./done.js";
 import { computeExamResult, type ExamResult } from "./exam.js";
 import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { loadProgress, restoreStep, savePassedSteps, saveProgress } from "./progress.js";
+import { loadProgress, restoreStep, saveProgress, saveProgressFields } from "./progress.js";
 import {
   beginStep,
   currentStep,
@@ -35,10 +35,12 @@ export async function loadSession(api: ClusterApi, env: NodeJS.ProcessEnv): Prom
   };
 }
 
+export const isExamRunning = ({ lab, progress }: LabSession): boolean =>
+  lab.exam !== undefined && progress.finished === 0;
+
 /** Throws while an exam is in progress, because exams offer no help. */
 function assertNotInExam(session: LabSession): void {
-  const hasEnded = session.progress.finished !== 0;
-  if (session.lab.exam && !hasEnded) throw new UserError(phrasesFor(localizedProgress(session)).inExam);
+  if (isExamRunning(session)) throw new UserError(phrasesFor(localizedProgress(session)).inExam);
 }
 
 /** Whether every step of a lab has been passed. Always false for an exam. */
@@ -51,7 +53,7 @@ export async function recordPass({ api, lab, progress }: LabSession): Promise<vo
   const isAlreadyRecorded = passedSteps <= progress.passedSteps;
   const isPastLastStep = passedSteps > lab.steps.length;
   if (lab.exam || isAlreadyRecorded || isPastLastStep) return;
-  await savePassedSteps(api, passedSteps);
+  await saveProgressFields(api, { passedSteps: String(passedSteps) });
   if (passedSteps === lab.steps.length) await markDone(progress);
 }
 
@@ -75,6 +77,26 @@ export async function nextHint(session: LabSession): Promise<{ readonly text: st
   await saveProgress(api, { ...progress, hints: index + 1 });
   return { text, isLast: index === hints.length - 1 };
 }
+
+/** Whether the page hides the causes of faults. */
+export function areCausesHidden(session: LabSession): boolean {
+  if (session.lab.exam) return isExamRunning(session);
+  const { causes } = session.progress;
+  if (causes) return causes === "hidden";
+  return currentStep(session)?.troubleshoot === true && !hasPassedAll(session);
+}
+
+/** Shows causes on the page for the rest of the step. */
+export async function revealCauses(session: LabSession): Promise<LabSession> {
+  assertNotInExam(session);
+  if (!areCausesHidden(session)) return session;
+  await saveProgressFields(session.api, { causes: "shown" });
+  return { ...session, progress: { ...session.progress, causes: "shown" } };
+}
+
+/** Whether the next step's setup commands create a fault that the learner has to find. */
+export const isFaultAhead = ({ lab, progress }: LabSession): boolean =>
+  lab.steps[progress.step + 1]?.troubleshoot === true;
 
 /** Returns the current step's solution. After an exam, returns the solutions of all tasks. */
 export function solutions(session: LabSession): readonly { readonly title: string; readonly commands: string }[] {
@@ -116,6 +138,8 @@ export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
 export const nextStep = async (session: LabSession): Promise<LabSession> => {
   const { progress } = session;
   if (isAtEnd(session)) return session;
+  // The fault exists before the step has begun.
+  if (isFaultAhead(session)) await saveProgressFields(session.api, { causes: "hidden" });
   const next = await beginStep(session, progress.step + 1);
   if (!currentStep(next)) await markDone(progress);
   return next;

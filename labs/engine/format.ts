@@ -46,6 +46,8 @@ export interface StepDefinition {
    * check names.
    */
   readonly show?: string;
+  /** Whether the learner has to find a fault. The page then hides causes, until the learner asks for them. */
+  readonly troubleshoot?: boolean;
   /** Commands that prepare the step. */
   readonly before?: string;
   readonly checks: readonly LabCheck[];
@@ -86,6 +88,7 @@ const STEP_FIELDS = new Set([
   "wrong",
   "partial",
   "show",
+  "troubleshoot",
 ]);
 const CHECK_FIELDS = new Set(["name", "get", "holds", "run", "prints", "quiet"]);
 
@@ -124,6 +127,8 @@ function* validateStepFields(step: LabFields, stepPath: LabFieldPath): Generator
     yield [[...stepPath, "namespace"], "must be a namespace name"];
   if (step.show !== undefined && !(isNonEmptyString(step.show) && mapKeyOf(step.show)))
     yield [[...stepPath, "show"], "must name an object on the map, such as deployment/web -n shop"];
+  if (step.troubleshoot !== undefined && typeof step.troubleshoot !== "boolean")
+    yield [[...stepPath, "troubleshoot"], "must be true or false"];
   if (!isNonEmptyString(step.solution))
     yield [[...stepPath, "solution"], "must contain the commands that solve the step"];
   for (const key of ["also", "wrong", "partial"]) {

@@ -9,6 +9,7 @@ minutes: 5
 steps:
 - before: |       # optional: commands that prepare the step
     kubectl create namespace shop
+  # troubleshoot: true   # for a step about finding a fault: the page hides the cause
   checks:
   - name: ready
     get: deployment/web -n shop

@@ -20,6 +20,8 @@ export interface Progress {
   readonly begun: number;
   /** The number of hints opened in the current step. */
   readonly hints: number;
+  /** Overrides whether the page shows causes, until a step begins or is reset. */
+  readonly causes?: "hidden" | "shown" | undefined;
   readonly language: string;
   /** The folder with the learner's files. */
   readonly desk: string;
@@ -88,6 +90,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
     prepared: parsePreparedTasks(data),
     begun: Number(data.begun),
     hints: Number(data.hints),
+    ...(data.causes === "hidden" || data.causes === "shown" ? { causes: data.causes } : {}),
     language: data.language,
     desk: data.desk,
     started: Number(data.started),
@@ -117,6 +120,8 @@ export function watchProgress(
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
   const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
+  // Always apply this field, or a value that `saveProgressFields` wrote would stay.
+  data.causes = progress.causes ?? "";
   if (score) data.score = formatScore(score);
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   await requireSuccess(
@@ -129,11 +134,13 @@ export async function saveProgress(api: ClusterApi, { score, ...progress }: Prog
   );
 }
 
-/** Saves only `passedSteps`, because another page or terminal may have changed the other fields during a check. */
-export async function savePassedSteps(api: ClusterApi, passedSteps: number): Promise<void> {
-  const patch = { data: { passedSteps: String(passedSteps) } };
+/** Saves only some fields, because another page or terminal may have changed the others in the meantime. */
+export async function saveProgressFields(
+  api: ClusterApi,
+  data: { readonly passedSteps?: string; readonly causes?: Progress["causes"] },
+): Promise<void> {
   await requireSuccess(
-    api.request("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, patch, "application/merge-patch+json"),
+    api.request("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, { data }, "application/merge-patch+json"),
   );
 }
 

@@ -3,8 +3,22 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
+import { textsFor } from "../../ui/texts/index.js";
+import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
-import { checkStep, finishExam, goToTask, hasPassedAll, nextHint, nextStep, restartStep, solutions } from "./course.js";
+import {
+  areCausesHidden,
+  checkStep,
+  finishExam,
+  goToTask,
+  hasPassedAll,
+  isFaultAhead,
+  nextHint,
+  nextStep,
+  restartStep,
+  revealCauses,
+  solutions,
+} from "./course.js";
 import { describeFailures, failureMessage } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
 import { type Lab, labReference, textsAt, textsInLanguage } from "./format.js";
@@ -71,6 +85,8 @@ async function describeCourse(
     ...(isLanguageSet ? { isLanguageSet } : {}),
     ...(hints.length > 0 ? { hints } : {}),
     hasNoMoreHints: hints.length === texts?.hints.length,
+    ...(isFaultAhead(session) ? { causes: "hiddenNext" } : {}),
+    ...(areCausesHidden(session) ? { causes: "hidden" } : {}),
   };
 }
 
@@ -99,7 +115,8 @@ function createLastCheck() {
       const result = byLanguage.get(language) ?? (await describeCheck(session, check.failures));
       // Do not cache the result if a newer check was recorded during the wait.
       if (check === last) byLanguage.set(language, result);
-      return result;
+      if (!areCausesHidden(session)) return result;
+      return { ...result, missing: result.missing.map(({ why: _, ...message }) => message) };
     },
   };
 }
@@ -114,15 +131,32 @@ const solutionText = (session: LabSession): string =>
 export const requestedLanguage = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
+/** Wraps the routes so that their errors name the page's buttons. */
+function withButtonsInErrors(routes: ControlRoutes, loadSession: (query: URLSearchParams) => Promise<LabSession>) {
+  const wrap =
+    (route: ControlRoutes[string]): ControlRoutes[string] =>
+    async (query, body) => {
+      try {
+        return await route(query, body);
+      } catch (error) {
+        if (!(error instanceof UserError && error.message.includes("`mockube lab "))) throw error;
+        const session = await loadSession(query);
+        const { language } = textsFor(localizedProgress(session).language);
+        throw new UserError(error.lines.map((line) => nameButtons(line, language, session.lab.exam !== undefined)));
+      }
+    };
+  return Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, wrap(route)]));
+}
+
 /** Creates the lab's routes. Responses use the `language` query parameter, which defaults to the lab's language. */
 export function labRoutes(options: LabRouteOptions): ControlRoutes {
   const { onChecked, reset = restartStep } = options;
   const lastCheck = createLastCheck();
 
-  const loadSession = async (query: URLSearchParams): Promise<LabSession> => ({
-    ...(await options.loadSession()),
-    language: requestedLanguage(query),
-  });
+  async function loadSession(query: URLSearchParams): Promise<LabSession> {
+    const session = await options.loadSession();
+    return { ...session, lab: withButtonNames(session.lab), language: requestedLanguage(query) };
+  }
 
   function recordCheck(session: LabSession, failures: readonly CheckFailure[]): void {
     lastCheck.record(session, failures);
@@ -135,7 +169,7 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     return { ...(await describeCourse(session, options)), ...(checked ? { checked } : {}) };
   }
 
-  return {
+  const routes: ControlRoutes = {
     "GET lab": async (query) => describeCourseWithLastCheck(await loadSession(query)),
     async "POST lab/check"(query) {
       const session = await loadSession(query);
@@ -144,6 +178,7 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       return (await lastCheck.resultFor(session)) as CheckResult;
     },
     "POST lab/hint": async (query) => nextHint(await loadSession(query)),
+    "POST lab/reveal": async (query) => describeCourseWithLastCheck(await revealCauses(await loadSession(query))),
     "GET lab/solution": async (query) => ({ commands: solutionText(await loadSession(query)) }),
     async "POST lab/next"(query) {
       const session = await loadSession(query);
@@ -165,4 +200,5 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     },
     "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await loadSession(query)),
   };
+  return withButtonsInErrors(routes, loadSession);
 }

@@ -68,6 +68,7 @@ export async function beginStep(session: LabSession, step: number): Promise<LabS
     step,
     begun: Date.now(),
     hints: 0,
+    causes: undefined,
     prepared: isPrepared ? prepared : [...prepared, step],
   };
   await saveProgress(api, progress);

@@ -146,7 +146,7 @@ describe("the web UI", () => {
       { kind: "Node", namespace: "", name: "a", ready: true },
     );
     await showView("volumes");
-    await shown("data 1Gi Bound to pv-1 used by web");
+    await shown(/data +1Gi +Bound to pv-1 used by web/);
     const lit = () =>
       [...new Set([...page.querySelectorAll("main .lit")].map((name) => name.getAttribute("data-choose")))].sort();
     expect(lit()).toEqual([]);
@@ -172,7 +172,7 @@ describe("the web UI", () => {
         },
       },
     );
-    await shown("pv-1 1Gi kept: its claim data is gone");
+    await shown(/pv-1 1Gi +kept: its claim data is gone/);
     element(".close").click();
     await vi.waitFor(() => expect(lit()).toEqual([]), SOON);
   });
@@ -184,7 +184,7 @@ describe("the web UI", () => {
       { ...facts, kind: "PersistentVolumeClaim", name: "data", volume },
     );
     await showView("volumes");
-    await shown(`data 10Gi · gp2 Bound ${volume}`);
+    await shown(`data 10Gi  gp2 Bound ${volume}`);
     await showView("map");
     const card = element(`.map [data-choose="PersistentVolume//${volume}"]`);
     expect(readAloud(card)).toBe(`${volume}: 10Gi gp2`);
@@ -396,6 +396,70 @@ describe("a lab on the page", () => {
     } finally {
       vi.useRealTimers();
     }
+  });
+});
+
+describe("a step that hides causes", () => {
+  const CAUSE = 'serviceaccount "seller" not found';
+  const BROKEN: ObjectSummary[] = [
+    { ...front, ready: 0 },
+    { ...EVENT, name: "e", about: summaryKey(front), warning: true, message: CAUSE },
+  ];
+  const WHY = { text: CAUSE, reasons: [{ because: CAUSE, sentence: CAUSE, below: [] }] };
+  const button = (label: string) =>
+    [...page.querySelectorAll("button")].find(({ textContent }) => textContent?.startsWith(label));
+
+  function openWith(course: Promise<LabCourse> | LabCourse): FakeServer {
+    const server = new FakeServer(BROKEN);
+    server.answers = new Map<string, object>([
+      ["/lab", course],
+      ["/mockube/why", WHY],
+    ]);
+    startApp(page, server, end.signal);
+    return server;
+  }
+  /** Waits until the page has rendered after it has received the explanation. */
+  async function explained(server: FakeServer): Promise<void> {
+    await vi.waitFor(() => expect(server.asked.join()).toContain("/mockube/why"), SOON);
+    await showView("workloads");
+    await shown("0 of 3 ready");
+  }
+
+  it("shows no cause until it knows that no lab hides them", async () => {
+    let load = (_: LabCourse): void => {};
+    await explained(
+      openWith(
+        new Promise((resolve) => {
+          load = resolve;
+        }),
+      ),
+    );
+    expect(page.innerHTML).not.toContain("seller");
+    load(COURSE);
+    await shown(CAUSE);
+  });
+  it("shows the cause after a click on its button, and keeps the focus on the page", async () => {
+    const server = openWith({ ...COURSE, causes: "hidden" });
+    await explained(server);
+    await shown(en.noCauses);
+    expect(page.innerHTML).not.toContain("seller");
+    server.answers.set("/lab", COURSE);
+    button("Show the cause")?.click();
+    await shown(CAUSE);
+    expect(server.asked).toContain("/lab/reveal?language=en");
+    expect(document.activeElement?.id).toBe("tab-workloads");
+  });
+  it("has no button in an exam", async () => {
+    openWith({ ...COURSE, causes: "hidden", exam: { minutesLeft: 1, finished: false, tasks: [] } });
+    await shown(en.noCauses);
+    expect(button("Show the cause")).toBeUndefined();
+  });
+  it("hides causes while the next step is being prepared", async () => {
+    const server = openWith({ ...COURSE, checked: { missing: [] } });
+    await shown(CAUSE);
+    server.answers = new Map([["/lab/next", new Promise(() => {})], ...server.answers]);
+    button("Next step")?.click();
+    await vi.waitFor(() => expect(page.innerHTML).not.toContain("seller"), SOON);
   });
 });
 

@@ -8,6 +8,8 @@ import type { PageState } from "../../ui/state.js";
 import { en } from "../../ui/texts/en.js";
 import { Cluster } from "../../ui/views/cluster.js";
 import { Details } from "../../ui/views/details.js";
+import { DnsQueryForm } from "../../ui/views/dns-query.js";
+import { ChangeCaption } from "../../ui/views/timeline.js";
 import { openBrowser, readAloud } from "./browser.js";
 
 const named = (name: string) => ({ namespace: "default", name });
@@ -141,7 +143,7 @@ describe("a Service on the map", () => {
     const all = [...SHOP, ...service("typo", { ip: "10.96.0.8", selector: { app: "web", tier: "fron", env: "prod" } })];
     await draw(all, "Service/default/typo");
     expect(card("Service/default/typo")).toContain("no pod matches");
-    expect(card(summaryKey(WEB))).toContain("✓ app=web matches ≠ tier=front does not match ≠ env=<none>");
+    expect(card(summaryKey(WEB))).toContain("✓ app=web matches tier=front (≠ fron) does not match env=<none> (≠ prod)");
     expect(detailsOf(all, "Service/default/typo")).toMatch(/Matching pods\nNone\..*\nPods with other labels\n- db-0/);
   });
   it("has a legend entry for each line style", async () => {
@@ -287,5 +289,100 @@ describe("the cluster panel", () => {
     await click(".show-more");
     expect(page.querySelectorAll(".events li")).toHaveLength(70);
     expect(page.querySelector(".show-more")).toBeNull();
+  });
+});
+
+describe("hidden causes", () => {
+  const LOST = pod("lost", { subdomain: "gone", claims: ["absent"], labels: { app: "lost" }, node: "c" });
+  const FAULTS: readonly ObjectSummary[] = [
+    ...SHOP,
+    LOST,
+    ...service("typo", { selector: { app: "wbe" } }),
+    { ...event(WEB, "BackOff", true), message: "the Event's message" } as ObjectSummary,
+    { ...named("door"), kind: "Ingress", routes: [{ from: "*", service: "nowhere" }] },
+    { ...named("guard"), kind: "NetworkPolicy", pods: {}, ingress: [] },
+    { ...named("old"), kind: "PersistentVolumeClaim", status: "Lost" },
+    { kind: "Node", namespace: "", name: "c", ready: true, stopped: true },
+  ];
+  const CAUSES = [
+    ...["the wait reason", "the Event's message", "the explanation", "the finding", "the skipped command"],
+    ...["the status message", "its second line", "the DNS rule", "≠", en.faults.image, en.notThere, en.notNoticed],
+    ...[en.serviceConditions.noMatch, en.selectsNothing, en.reachedFromNowhere, en.claims.lost, en.noLog],
+    en.hostnameProblems.noService("gone"),
+  ];
+  const yaml = "status:\n  conditions:\n  - message: the status message\n      its second line\n    reason: Stuck\n";
+  const details = { why: "the explanation", findings: ["the finding"], skipped: ["the skipped command"], yaml };
+
+  /** Returns the HTML of every view and panel, so with tooltips and labels. */
+  async function everything(causes?: "hidden"): Promise<string> {
+    const reason = { text: "the wait reason", short: "the wait reason", isStuck: true, causes: [] };
+    const changes = FAULTS.map((now) => ({ at: 1, key: summaryKey(now), now }));
+    const state = {
+      ...stateOf([], "Service/default/typo"),
+      history: new ClusterHistory({ at: 0, scene: [], changes }),
+      reasonLog: [{ at: 0, waitReasons: new Map([["Deployment/default/web", reason]]) }],
+      dnsLookup: { answers: [], tried: [{ name: "web", rcode: "NXDOMAIN" }], rule: "the DNS rule" },
+      lab: { course: { causes } },
+    } as unknown as PageState;
+    let html = "";
+    const add = async (view: Parameters<typeof render>[0]): Promise<void> => {
+      await act(() => render(view, page));
+      html += page.innerHTML;
+    };
+    await add(h(Cluster, { state, actions }));
+    for (const view of ["workloads", "services", "volumes", "nodes", "events", "map"]) {
+      await click(`#tab-${view}`);
+      html += page.innerHTML;
+    }
+    for (const key of [summaryKey(WEB), summaryKey(LOST), "Service/default/typo"])
+      await add(h(Details, { of: { key, ...details }, state, actions }));
+    await add(h(ChangeCaption, { state, actions, moment: 1 }));
+    await add(h(DnsQueryForm, { state, actions }));
+    return html;
+  }
+
+  it("are shown outside such steps", async () => {
+    const html = await everything();
+    expect(CAUSES.filter((cause) => !html.includes(cause))).toEqual([]);
+  });
+  it("appear in no view, while the states of objects do", async () => {
+    const html = await everything("hidden");
+    expect(CAUSES.filter((cause) => html.includes(cause))).toEqual([]);
+    for (const state of ["ImagePullBackOff", "no endpoints", "Lost", "reason: Stuck", "NXDOMAIN", "0 of 1 ready"])
+      expect(html).toContain(state);
+  });
+});
+
+it("renders the commands in advice as code, with flags that do not wrap", () => {
+  const key = summaryKey(WEB);
+  const why = "it is *stuck*\nfix: `kubectl delete pod/web-0 --force`";
+  render(h(Details, { of: { key, why }, state: stateOf(SHOP, key), actions }), page);
+  expect(element(".why strong").textContent).toBe("it is *stuck*");
+  expect(element(".why code").innerHTML).toBe('kubectl delete pod/web-0 <span class="flag">--force</span>');
+});
+
+describe("storage", () => {
+  const storage = { size: "1Gi", storageClass: "fast", accessModes: ["ReadWriteOnce"] };
+  const SCALED_DOWN: readonly ObjectSummary[] = [
+    { ...named("db"), kind: "StatefulSet", wanted: 0, ready: 0, claims: ["data"] },
+    { ...named("data-db-0"), kind: "PersistentVolumeClaim", status: "Pending", ...storage },
+    { kind: "PersistentVolume", namespace: "", name: "spare", status: "Available", ...storage },
+  ];
+  it("labels the place of a pod that was scaled down", async () => {
+    await draw(SCALED_DOWN);
+    expect(card("Pod/default/db-0")).toContain("scaled down");
+  });
+  it("has headings and access modes in the Volumes view", async () => {
+    await draw(SCALED_DOWN);
+    await click("#tab-volumes");
+    const rows = [...page.querySelectorAll("tr")].map((row) =>
+      [...row.children].map((cell) => cell.textContent?.trim()).join("|"),
+    );
+    expect(rows).toEqual([
+      "Name|Size|Access modes|Storage class|Status|Pods",
+      "data-db-0|1Gi|ReadWriteOnce|fast|not bound yet|no pod uses it",
+      "Name|Size|Access modes|Storage class|Status",
+      "spare|1Gi|ReadWriteOnce|fast|available: not claimed",
+    ]);
   });
 });

@@ -68,6 +68,7 @@ export interface ClaimSummary extends SummaryBase {
   readonly kind: "PersistentVolumeClaim";
   readonly status: string;
   readonly volume?: string;
+  readonly accessModes?: readonly string[];
   readonly size?: string;
   readonly storageClass?: string;
 }
@@ -77,6 +78,7 @@ export interface VolumeSummary extends SummaryBase {
   readonly status: string;
   readonly size?: string;
   readonly storageClass?: string;
+  readonly accessModes?: readonly string[];
   /** The key of the claim that the volume is or was bound to. */
   readonly claim?: string;
 }

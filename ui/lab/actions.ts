@@ -1,17 +1,21 @@
 /** The actions of a lab's buttons. */
 import type { Actions } from "../actions.js";
 import { type PageApi, PageRequestError } from "../api.js";
+import type { ClusterHistory } from "../history/history.js";
 import type { Texts } from "../texts/index.js";
-import type { CheckResult, ExamSummary, LabCourse, LabState, NoCourse } from "./state.js";
+import { throttle } from "../throttle.js";
+import type { CheckResult, ExamSummary, LabCourse, LabPanelState, LabState, NoCourse } from "./state.js";
 
-interface LabView {
-  readonly lab: LabState | undefined;
+interface LabView extends LabPanelState {
+  readonly history: ClusterHistory;
   readonly texts: Texts;
   readonly language: string;
 }
 
 /** How often the page checks whether the learner has continued in another terminal. */
 const POLL_MS = 3000;
+/** The same while the cluster changes, if the next step hides causes. The changes may be its setup. */
+const FAST_POLL_MS = 200;
 
 interface LabActions
   extends Pick<
@@ -43,7 +47,7 @@ class LabPanelUpdater {
   constructor(
     private readonly server: PageApi,
     private readonly getState: () => LabView,
-    private readonly setState: (change: Pick<LabView, "lab">) => void,
+    private readonly setState: (change: Partial<LabPanelState>) => void,
   ) {}
 
   /** Sends a request in the page's language. It is a POST if it has a body, even an empty one. */
@@ -60,7 +64,7 @@ class LabPanelUpdater {
   /** Shows a step. A finished exam's result stays visible while the learner reviews its tasks. */
   showStep(course: LabCourse): void {
     const result = course.exam?.finished ? this.getState().lab?.result : undefined;
-    this.setState({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
+    this.setState({ lab: { course, isBusy: false, ...(result ? { result } : {}) }, isLabPending: false });
   }
 
   /** Fetches the lab and updates the panel, unless a newer request has started in the meantime. */
@@ -93,9 +97,31 @@ class LabPanelUpdater {
   }
 
   async moveToStep(path: string, query?: Record<string, string>): Promise<void> {
-    const course = await this.request<LabCourse>(path, {}, query);
-    this.latestRequest++;
-    this.showStep(course);
+    this.setState({ isLabPending: true });
+    try {
+      const course = await this.request<LabCourse>(path, {}, query);
+      this.latestRequest++;
+      this.showStep(course);
+    } catch (error) {
+      this.setState({ isLabPending: false });
+      throw error;
+    }
+  }
+
+  /** Refreshes the panel periodically, until the signal is aborted. */
+  startPolling(signal: AbortSignal): void {
+    const refresh = async (): Promise<void> => {
+      if (!document.hidden && !this.getState().lab?.isBusy) await this.refresh().catch(() => {});
+    };
+    const refreshThrottled = throttle(refresh, FAST_POLL_MS);
+    let seenChange: unknown;
+    const refreshIfChanged = (): void => {
+      const { lab, history } = this.getState();
+      if (lab?.course.causes === "hiddenNext" && seenChange !== history.changes.at(-1)) refreshThrottled();
+      seenChange = history.changes.at(-1);
+    };
+    for (const timer of [setInterval(refresh, POLL_MS), setInterval(refreshIfChanged, FAST_POLL_MS)])
+      signal.addEventListener("abort", () => clearInterval(timer));
   }
 
   async checkStep(): Promise<void> {
@@ -108,6 +134,11 @@ class LabPanelUpdater {
 
   async showHint(): Promise<void> {
     await this.request("/lab/hint", {});
+    await this.reload();
+  }
+
+  async revealCause(): Promise<void> {
+    await this.request("/lab/reveal", {});
     await this.reload();
   }
 
@@ -129,23 +160,33 @@ class LabPanelUpdater {
   }
 }
 
+/** Asks whether a lab is running. Tries again after a failure, because causes stay hidden until that is known. */
+async function findCourse(server: PageApi, signal: AbortSignal): Promise<LabCourse | NoCourse> {
+  while (!signal.aborted) {
+    try {
+      return await server.request<LabCourse | NoCourse>("/lab");
+    } catch (error) {
+      if (error instanceof PageRequestError && error.code < 500) break;
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+  }
+  return {};
+}
+
 export function createLabActions(
   server: PageApi,
   getState: () => LabView,
-  setState: (change: Pick<LabView, "lab">) => void,
+  setState: (change: Partial<LabPanelState>) => void,
   signal: AbortSignal,
 ): LabActions {
   const panel = new LabPanelUpdater(server, getState, setState);
   return {
     async loadLab(onFound) {
-      const course = await server.request<LabCourse | NoCourse>("/lab");
-      if (course.title === undefined) return;
+      setState({ isLabPending: true });
+      const course = await findCourse(server, signal);
+      if (course.title === undefined) return setState({ isLabPending: false });
       onFound(course);
-
-      const timer = setInterval(() => {
-        if (!document.hidden && !getState().lab?.isBusy) panel.refresh().catch(() => {});
-      }, POLL_MS);
-      signal.addEventListener("abort", () => clearInterval(timer));
+      panel.startPolling(signal);
 
       if (course.language === getState().language) panel.showStep(course);
       else await panel.reload();
@@ -158,7 +199,7 @@ export function createLabActions(
     },
     checkStep: () => panel.runExclusively(() => panel.checkStep()),
     showHint: () => panel.runExclusively(() => panel.showHint()),
-    revealCause: () => panel.runExclusively(() => panel.moveToStep("/lab/reveal")),
+    revealCause: () => panel.runExclusively(() => panel.revealCause()),
     showSolution: () => panel.runExclusively(() => panel.showSolution()),
     nextStep: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
     goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),

@@ -53,6 +53,8 @@ export interface LabCourse {
   /** The hints that were given since the step began. */
   readonly hints?: readonly string[];
   readonly hasNoMoreHints?: boolean;
+  /** Whether the page must hide the causes of faults, now or as soon as the next step is being prepared. */
+  readonly causes?: "hidden" | "hiddenNext" | undefined;
 }
 
 /** The response to `GET lab` when no lab is running. */
@@ -94,6 +96,13 @@ export interface ExamSummary {
     /** The lab that teaches what was missing. */
     readonly lesson?: string;
   }[];
+}
+
+/** The part of the page's state that the lab's actions change. */
+export interface LabPanelState {
+  readonly lab: LabState | undefined;
+  /** Set while the lab loads or changes its step. The page does not know then whether it may show causes. */
+  readonly isLabPending?: boolean;
 }
 
 export interface LabState {

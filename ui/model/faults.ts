@@ -20,15 +20,15 @@ const FAULTS_BY_STATUS: ReadonlyMap<string, FaultName> = new Map([
 
 /**
  * Finds a workload's first failing pod. Finished pods are ignored once the workload is complete, because Deployments
- * keep evicted pods and Jobs keep failed attempts.
+ * keep evicted pods and Jobs keep failed attempts. With `hidesCauses`, the failure gets no category.
  */
-export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
+export function findFailingPod({ slots, wanted, ready }: WorkloadModel, hidesCauses = false): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
   if (!slot) return undefined;
   // kubectl prefixes the status with `Init:` if it is that of an init container.
   const status = slot.pod?.status.replace("Init:", "") ?? "";
-  return { slot, category: FAULTS_BY_STATUS.get(status) };
+  return { slot, category: hidesCauses ? undefined : FAULTS_BY_STATUS.get(status) };
 }
 
 /** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */

@@ -1,5 +1,6 @@
 /** Computes the DNS names and labels shown below a pod's name. */
 
+import type { PodSummary } from "../history/summary.js";
 import { compareLabels, type LabelMatch } from "./services.js";
 import type { ViewModel } from "./view-model.js";
 import type { PodSlot } from "./workloads.js";
@@ -15,11 +16,17 @@ export interface PodNotes {
 /** The maximum number of DNS names on a pod's card. The details panel lists them all. */
 const MAX_DNS_NAMES = 2;
 
-export function buildPodNotes({ dnsNames, selected }: ViewModel, { key, look, pod }: PodSlot): PodNotes {
-  const names = dnsNames.get(key) ?? [];
+/** Compares a pod's labels with the selected Service's selector. A difference is a cause, and may be hidden. */
+export function compareWithSelection({ selected, hidesCauses }: ViewModel, pod?: PodSummary): readonly LabelMatch[] {
+  const labels = selected && pod ? compareLabels(selected, pod) : [];
+  return hidesCauses && labels.some(({ isMatch }) => !isMatch) ? [] : labels;
+}
+
+export function buildPodNotes(model: ViewModel, { key, look, pod }: PodSlot): PodNotes {
+  const names = model.dnsNames.get(key) ?? [];
   return {
     dnsNames: names.slice(0, MAX_DNS_NAMES),
     lacksDnsName: look === "ready" && pod?.subdomain !== undefined && names.length === 0,
-    labels: selected && pod ? compareLabels(selected, pod) : [],
+    labels: compareWithSelection(model, pod),
   };
 }

@@ -128,7 +128,7 @@ export function hostnameProblem(
 }
 
 export interface LabelMatch {
-  /** The formatted label, such as `app=web`. */
+  /** The pod's label. If the selector wants another value, that follows, as in `app=nginx (≠ web)`. */
   readonly text: string;
   readonly isMatch: boolean;
 }
@@ -150,7 +150,7 @@ export function compareLabels({ service, condition }: ServiceModel, pod: PodSumm
   );
   if (!nearlyMatches) return [];
   return selectorLabels.map(([name, value]) => ({
-    text: `${name}=${Object.hasOwn(labels, name) ? labels[name] : "<none>"}`,
+    text: `${name}=${Object.hasOwn(labels, name) ? labels[name] : "<none>"}${labels[name] === value ? "" : ` (≠ ${value})`}`,
     isMatch: labels[name] === value,
   }));
 }

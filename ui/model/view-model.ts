@@ -20,6 +20,8 @@ export interface ViewModel {
   readonly dnsNames: ReadonlyMap<string, readonly string[]>;
   /** The selected object, if it is a Service. */
   readonly selected?: ServiceModel;
+  /** Set by `modelWithoutCauses`. */
+  readonly hidesCauses?: boolean;
 }
 
 export function buildViewModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): ViewModel {

@@ -205,6 +205,7 @@ function summarizeVolume(volume: PersistentVolume): ObjectSummary {
     status: volume.status?.phase ?? "",
     size: capacity?.storage,
     storageClass: volume.spec?.storageClassName || undefined,
+    accessModes: volume.spec?.accessModes,
     ...claim,
   };
 }
@@ -266,6 +267,7 @@ export const WATCHED_RESOURCES: readonly {
       volume: claim.spec?.volumeName || undefined,
       size: claim.status?.capacity?.storage ?? claim.spec?.resources?.requests?.storage,
       storageClass: claim.spec?.storageClassName || undefined,
+      accessModes: claim.status?.accessModes ?? claim.spec?.accessModes,
     }),
   },
   { resource: PERSISTENT_VOLUMES, summarize: summarizeVolume },

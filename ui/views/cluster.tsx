@@ -4,6 +4,7 @@ import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/h
 import type { Actions } from "../actions.js";
 import { reasonsAt } from "../history/wait-reasons.js";
 import { Code } from "../lab/markdown.js";
+import { hidesCauses, modelWithoutCauses, snapshotWithoutCauses } from "../model/causes.js";
 import { filterToProblems, filterViewModel } from "../model/filter.js";
 import { countMaps } from "../model/map/map.js";
 import { buildViewModel, type ViewModel } from "../model/view-model.js";
@@ -11,6 +12,7 @@ import { namespaceFilter, type PageState, shownSnapshot } from "../state.js";
 import { loadPreference, savePreference } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
+import { HiddenCauses } from "./hidden-causes.js";
 import { NamespaceMaps } from "./map/map.js";
 import { useRevealSubject } from "./map/reveal.js";
 import { Nodes } from "./nodes.js";
@@ -44,7 +46,7 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
   }
 
   // `moment` is the point in the history that the page shows. It is undefined for the live state.
-  const waitReasons = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
+  const waitReasons = reasonsAt(fullModel.hidesCauses ? [] : state.reasonLog, fullModel.snapshot, state.moment);
   const searchResults = filterViewModel(fullModel, filter.query);
   const model = filter.problemsOnly ? filterToProblems(searchResults, waitReasons, view === "map") : searchResults;
   const { groups, services, ingresses, volumes, nodes } = model;
@@ -75,10 +77,14 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
 function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
   const { history, namespace, details, texts, reasonLog, moment } = state;
   const snapshot = shownSnapshot(state);
+  const isHidden = hidesCauses(state);
   // The live snapshot is mutated in place, so depend on the last change too.
   const model = useMemo(
-    () => buildViewModel(snapshot, namespaceFilter(state)),
-    [snapshot, history.changes.at(-1), namespace],
+    () =>
+      isHidden
+        ? modelWithoutCauses(buildViewModel(snapshotWithoutCauses(snapshot), namespaceFilter(state)))
+        : buildViewModel(snapshot, namespaceFilter(state)),
+    [snapshot, history.changes.at(-1), namespace, isHidden],
   );
   const selected = model.services.find(({ key }) => key === details?.key);
   return useMemo(
@@ -154,6 +160,7 @@ export function Cluster({ state, actions }: ClusterProps) {
   return (
     <main class={related.size > 0 ? "cluster calm" : "cluster"}>
       <Toolbar view={view} filter={filter} texts={state.texts} onView={setView} onFilter={setFilter} />
+      <HiddenCauses state={state} actions={actions} nextFocus={`tab-${view}`} />
       <div
         key={view}
         ref={panel}

@@ -3,6 +3,7 @@ import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
+import { detailsWithoutCauses, hidesCauses } from "../model/causes.js";
 import { displayStateOf } from "../model/pods.js";
 import { groupByRelation } from "../model/relations.js";
 import { type Details as ObjectDetails, type PageState, shownSnapshot } from "../state.js";
@@ -10,7 +11,9 @@ import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { CopyName } from "./copy-name.js";
 import { EventList, latestEvents } from "./events.js";
+import { HiddenCauses } from "./hidden-causes.js";
 import { Icon } from "./icon.js";
+import { WithCode } from "./inline-code.js";
 import { List } from "./list.js";
 import { Log } from "./log.js";
 import { ObjectButton, RelatedKeys } from "./object-button.js";
@@ -83,14 +86,22 @@ function ReadyCount({ of: object, texts }: { readonly of: ObjectSummary; readonl
 }
 
 /** Renders the details of the selected object. */
-export function Details({
-  of: { key, gone: goneMessage, why, isSettled, findings, skipped, yaml, containers },
-  state,
-  actions,
-}: DetailsProps) {
+export function Details({ of, state, actions }: DetailsProps) {
+  const isHidden = hidesCauses(state);
+  const {
+    key,
+    gone: goneMessage,
+    why,
+    isSettled,
+    findings,
+    skipped,
+    yaml,
+    containers,
+  } = isHidden ? detailsWithoutCauses(of) : of;
   const { texts, moment, history, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
   const object = history.currentSnapshot.get(key);
+  const factsProps = { snapshot: history.currentSnapshot, texts, hidesCauses: isHidden };
   const objectEvents = latestEvents(state, key).slice(0, MAX_EVENTS);
   // The explanation and YAML are always current, so label them when a past moment is shown.
   const nowLabel = moment !== undefined && <small> ({texts.now})</small>;
@@ -111,11 +122,10 @@ export function Details({
         <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
       {goneMessage && <p class="empty">{goneMessage}</p>}
-      {object?.kind === "Pod" && (
-        <PodFacts of={object} containers={containers} snapshot={history.currentSnapshot} texts={texts} />
-      )}
-      {object?.kind === "Service" && <ServiceFacts of={object} snapshot={history.currentSnapshot} texts={texts} />}
+      {object?.kind === "Pod" && <PodFacts of={object} containers={containers} {...factsProps} />}
+      {object?.kind === "Service" && <ServiceFacts of={object} {...factsProps} />}
       {isSettled && object && <ReadyCount of={object} texts={texts} />}
+      <HiddenCauses state={state} actions={actions} nextFocus="details" />
       {why && !isSettled && (
         <>
           <h3>
@@ -130,11 +140,13 @@ export function Details({
       ))}
       {skipped?.map((sentence) => (
         <p class="why" key={sentence}>
-          {sentence}
+          <WithCode text={sentence} />
         </p>
       ))}
       {lab?.course.terminal && object && <Commands objectKey={key} texts={texts} pasteCommand={actions.addTerminal} />}
-      {object?.kind === "Pod" && <Log key={key} podKey={key} pod={object} texts={texts} follow={actions.followLog} />}
+      {object?.kind === "Pod" && !isHidden && (
+        <Log key={key} podKey={key} pod={object} texts={texts} follow={actions.followLog} />
+      )}
       <RelatedObjects objectKey={key} state={state} />
       {objectEvents.length > 0 && (
         <>

@@ -2,6 +2,7 @@
 import type { TargetedSubmitEvent } from "preact";
 import type { Actions } from "../actions.js";
 import { parseSummaryKey } from "../history/summary.js";
+import { hidesCauses } from "../model/causes.js";
 import { podAt } from "../model/services.js";
 import { type DnsLookup, type PageState, shownSnapshot } from "../state.js";
 import { ObjectButton } from "./object-button.js";
@@ -20,6 +21,8 @@ interface AnswerProps {
  */
 function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
   const snapshot = shownSnapshot(state);
+  // If no name was tried, the rule is the error of the request.
+  const showsRule = tried.length === 0 || !hidesCauses(state);
   return (
     <div class="answers">
       <ul>
@@ -41,7 +44,7 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
           </p>
         );
       })}
-      {rule && <Reason text={rule} />}
+      {rule && showsRule && <Reason text={rule} />}
     </div>
   );
 }

@@ -1,4 +1,5 @@
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
+import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
 import { createMatcher } from "../model/filter.js";
 import { namespaceFilter, type PageState, shownSnapshot } from "../state.js";
 import type { Texts } from "../texts/index.js";
@@ -28,8 +29,9 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
   for (const summary of shownSnapshot(state).values()) {
     if (summary.kind === "Event" && isListed(summary)) events.push(summary);
   }
+  const shown = hidesCauses(state) ? events.map(summaryWithoutCauses) : events;
   // Reverse before the stable sort, so that Events with the same timestamp are also listed newest first.
-  return events.reverse().sort((a, b) => b.last - a.last);
+  return shown.reverse().sort((a, b) => b.last - a.last);
 }
 
 export function filterEvents(events: readonly EventSummary[], { query, problemsOnly }: ViewFilter): EventSummary[] {

@@ -21,7 +21,7 @@ export const Labels = ({ of, texts }: { readonly of: readonly LabelMatch[]; read
       <span key={text} class="note">
         {" "}
         <code class={isMatch ? "label" : "label differs"} title={text}>
-          <span aria-hidden="true">{isMatch ? "✓" : "≠"} </span>
+          {isMatch && <span aria-hidden="true">✓ </span>}
           {text}
         </code>
         <span class="said"> {isMatch ? texts.matches : texts.differs}</span>

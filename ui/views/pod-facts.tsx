@@ -13,10 +13,11 @@ interface PodFactsProps {
   readonly containers: readonly PodContainer[] | undefined;
   readonly snapshot: ClusterSnapshot;
   readonly texts: Texts;
+  readonly hidesCauses: boolean;
 }
 
 /** Renders a pod's image, state, ports and addresses. */
-export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps) {
+export function PodFacts({ of: pod, containers, snapshot, texts, hidesCauses }: PodFactsProps) {
   const { facts } = texts;
   const look = displayStateOf(pod);
   const isFine = look === "ready" && pod.status === "Running";
@@ -56,7 +57,9 @@ export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps
                 <code>{name}</code>
               </div>
             ))}
-            {problem && <small>{texts.hostnameProblems[problem](pod.subdomain ?? "")}</small>}
+            {problem && (
+              <small>{hidesCauses ? texts.noDnsName : texts.hostnameProblems[problem](pod.subdomain ?? "")}</small>
+            )}
           </dd>
         </>
       )}

@@ -1,3 +1,5 @@
+import { WithCode } from "./inline-code.js";
+
 interface ReasonProps {
   readonly text: string;
   /**
@@ -11,10 +13,17 @@ interface ReasonProps {
 
 /** Renders a `mockube why` explanation, with the cause on the first line emphasized. */
 export function Reason({ text, isOld, isFault }: ReasonProps) {
-  const [first, ...more] = text.split("\n");
+  const [first = "", ...more] = text.split("\n");
   return (
     <p class={["why", isOld && "old", isFault && "failing"].filter(Boolean).join(" ")}>
-      <strong>{first}</strong> {more.length > 0 && <small>{more.map((line) => line.trim()).join("\n")}</small>}
+      <strong>
+        <WithCode text={first} />
+      </strong>{" "}
+      {more.length > 0 && (
+        <small>
+          <WithCode text={more.map((line) => line.trim()).join("\n")} />
+        </small>
+      )}
     </p>
   );
 }

@@ -77,10 +77,11 @@ interface ServiceFactsProps {
   readonly of: ServiceSummary;
   readonly snapshot: ClusterSnapshot;
   readonly texts: Texts;
+  readonly hidesCauses: boolean;
 }
 
 /** Renders a Service's addresses and the pods that its selector matches. */
-export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
+export function ServiceFacts({ of: { name, namespace }, snapshot, texts, hidesCauses }: ServiceFactsProps) {
   const [serviceModel] = buildServiceModels(snapshot, (candidate) => candidate === namespace, name);
   if (!serviceModel) return null;
   const { service, condition } = serviceModel;
@@ -110,14 +111,14 @@ export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: Servi
           <code>{service.dnsName}</code>
         </dd>
       </dl>
-      {condition === "noMatch" && (
+      {condition === "noMatch" && !hidesCauses && (
         <>
           <h3>{texts.matchingPods}</h3>
           <p>{texts.selectsNothing}</p>
         </>
       )}
       <Pods title={texts.matchingPods} of={matching} texts={texts} />
-      <Pods title={texts.nearMisses} of={nearMisses} texts={texts} />
+      {!hidesCauses && <Pods title={texts.nearMisses} of={nearMisses} texts={texts} />}
     </>
   );
 }

@@ -9,6 +9,7 @@ import { buildMarks, findFailures } from "../history/marks.js";
 import { timelineStops } from "../history/moments.js";
 import { SPEEDS } from "../history/player.js";
 import { parseSummaryKey } from "../history/summary.js";
+import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
 import { type ChangeDescription, summarizeChanges } from "../model/changes.js";
 import { SYMBOLS } from "../model/pods.js";
 import { namespaceFilter, type PageState } from "../state.js";
@@ -137,7 +138,8 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
   const previousStop = stops.findLast((stop) => stop < moment);
   const from = previousStop ?? history.startTime;
   const { changes, events } = summarizeChanges(history, { from, moment, isShown });
-  const eventsWarningsFirst = events.toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false));
+  const shownEvents = hidesCauses(state) ? events.map(summaryWithoutCauses) : events;
+  const eventsWarningsFirst = shownEvents.toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false));
   useScrollIntoView(changes[0]?.key, isPlaying);
 
   return (

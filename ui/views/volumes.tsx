@@ -1,9 +1,10 @@
-import { keyOf, parseSummaryKey } from "../history/summary.js";
+import type { ComponentChild } from "preact";
+import { type ClaimSummary, keyOf, parseSummaryKey, summaryKey, type VolumeSummary } from "../history/summary.js";
+import { hidesCauses } from "../model/causes.js";
 import type { ViewModel } from "../model/view-model.js";
 import type { ClaimModel, UnboundVolume } from "../model/volumes.js";
 import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { isGeneratedVolumeName } from "./short-name.js";
@@ -36,19 +37,40 @@ function BoundTo({ volume, texts }: { readonly volume: string; readonly texts: T
   );
 }
 
-function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
-  const { texts } = state;
-  const { name, namespace, size, storageClass, volume } = claim;
+/** Renders the cells that claims and volumes have in common. */
+function StorageCells({
+  of: object,
+  namespace,
+  state,
+}: Pick<ClaimProps, "state"> & { readonly of: ClaimSummary | VolumeSummary; readonly namespace: string }) {
   return (
-    <li>
-      <ObjectButton objectKey={key} class="name">
-        {name}
-      </ObjectButton>{" "}
-      <small>{[namespaceToDisplay(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
-      <span>
+    <>
+      <th scope="row">
+        <ObjectButton objectKey={summaryKey(object)} class="name">
+          {object.name}
+        </ObjectButton>{" "}
+        <small>{namespaceToDisplay(state, namespace)}</small>
+      </th>
+      <td>{object.size} </td>
+      <td>{object.accessModes?.join(", ")} </td>
+      <td>{object.storageClass} </td>
+    </>
+  );
+}
+
+function Claim({ of: { claim, condition, pods }, state }: ClaimProps) {
+  const { texts } = state;
+  const { volume } = claim;
+  const status = claim.deleting ? "Terminating" : claim.status;
+  return (
+    <tr>
+      <StorageCells of={claim} namespace={claim.namespace} state={state} />
+      <td>
         {condition !== "bound" && (
           <>
-            <span class={`state ${CLAIM_CSS_CLASSES[condition]}`}>{texts.claims[condition]}</span>{" "}
+            <span class={`state ${CLAIM_CSS_CLASSES[condition]}`}>
+              {hidesCauses(state) ? status : texts.claims[condition]}
+            </span>{" "}
           </>
         )}
         {volume && (
@@ -59,20 +81,18 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
           >
             {condition === "bound" ? <BoundTo volume={volume} texts={texts} /> : volume}
           </ObjectButton>
-        )}
-      </span>{" "}
-      {condition !== "waitsForPod" && (
-        <span class="users">
-          {pods.length === 0 ? texts.noUser : texts.usedBy}{" "}
-          {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
-            <>
-              <ObjectButton objectKey={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
-            </>
-          ))}
-          {pods.length > MAX_LISTED_PODS && texts.more(pods.length - MAX_LISTED_PODS)}
-        </span>
-      )}
-    </li>
+        )}{" "}
+      </td>
+      <td class="users">
+        {pods.length === 0 ? texts.noUser : <span class="used-by">{texts.usedBy}</span>}{" "}
+        {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
+          <>
+            <ObjectButton objectKey={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
+          </>
+        ))}
+        {pods.length > MAX_LISTED_PODS && texts.more(pods.length - MAX_LISTED_PODS)}
+      </td>
+    </tr>
   );
 }
 
@@ -81,21 +101,42 @@ interface VolumeProps {
   readonly state: PageState;
 }
 
-function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
-  const { texts } = state;
-  const { name, size, storageClass, claim } = volume;
+function Volume({ of: { volume, condition }, state }: VolumeProps) {
+  const { claim } = volume;
   const claimRef = parseSummaryKey(claim ?? "");
-  const text = texts.volumeStates[condition](claimRef.name);
+  const text = hidesCauses(state) ? volume.status : state.texts.volumeStates[condition](claimRef.name);
   return (
-    <li>
-      <ObjectButton objectKey={key} class="name">
-        {name}
-      </ObjectButton>{" "}
-      <small>{[namespaceToDisplay(state, claimRef.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
-      {claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}
-    </li>
+    <tr>
+      <StorageCells of={volume} namespace={claimRef.namespace} state={state} />
+      <td>{claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}</td>
+    </tr>
   );
 }
+
+interface StorageTableProps {
+  readonly title: string;
+  readonly headings: readonly string[];
+  readonly rows: readonly ComponentChild[];
+}
+
+const StorageTable = ({ title, headings, rows }: StorageTableProps) =>
+  rows.length > 0 && (
+    <>
+      <h3>{title}</h3>
+      <table aria-label={title}>
+        <thead>
+          <tr>
+            {headings.map((heading) => (
+              <th key={heading} scope="col">
+                {heading}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{rows}</tbody>
+      </table>
+    </>
+  );
 
 /** Renders the claims with their volumes, followed by the unbound volumes. */
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
@@ -104,15 +145,16 @@ export function Volumes({ state, model }: { readonly state: PageState; readonly 
   const [shown, showMoreButton] = usePaging([...claims, ...unbound], PAGE_SIZE, texts);
   return (
     <div class="volumes">
-      <List class="list rows">
-        {shown.map((item) =>
-          "claim" in item ? (
-            <Claim key={item.key} of={item} state={state} />
-          ) : (
-            <Volume key={item.key} of={item} state={state} />
-          ),
-        )}
-      </List>
+      <StorageTable
+        title={texts.mapColumns.claims}
+        headings={[...texts.storageColumns, texts.mapColumns.pods]}
+        rows={claims.slice(0, shown.length).map((claim) => <Claim key={claim.key} of={claim} state={state} />)}
+      />
+      <StorageTable
+        title={texts.unboundVolumes}
+        headings={texts.storageColumns}
+        rows={shown.flatMap((item) => ("volume" in item ? <Volume key={item.key} of={item} state={state} /> : []))}
+      />
       {showMoreButton}
     </div>
   );

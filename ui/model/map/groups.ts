@@ -8,10 +8,10 @@ import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { type FaultModel, findFailingPod, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
-import { buildPodNotes, type PodNotes } from "../notes.js";
+import { buildPodNotes, compareWithSelection, type PodNotes } from "../notes.js";
 import { MAX_SYMBOLS, ordinalOf, shouldShowPodCounts } from "../pods.js";
 import type { PolicyModel } from "../policies.js";
-import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
+import { type LabelMatch, shortDnsName } from "../services.js";
 import type { ViewModel } from "../view-model.js";
 import type { PodSlot, WorkloadModel } from "../workloads.js";
 import { GAP as CARD_GAP, LINE_HEIGHT } from "./cards.js";
@@ -131,11 +131,9 @@ const countCardLines = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: P
  * Compares folded pods' labels with the selected Service's selector. Returns the comparison for the first pod that
  * matches fully, or else for the first pod.
  */
-function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
-  if (!selected) return [];
-  const comparisons = slots
-    .map(({ pod }) => (pod ? compareLabels(selected, pod) : []))
-    .filter(({ length }) => length > 0);
+function closestLabels(model: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
+  if (!model.selected) return [];
+  const comparisons = slots.map(({ pod }) => compareWithSelection(model, pod)).filter(({ length }) => length > 0);
   return comparisons.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? comparisons[0] ?? [];
 }
 
@@ -247,7 +245,7 @@ function placeGroup(input: GroupLayoutInput, workload: WorkloadModel, top: numbe
     (policy) => policy.sources && workload.slots.some(({ key }) => policy.pods.has(key)),
   );
   const reason = reasonOf(workload, waits);
-  const fault = findFailingPod(workload);
+  const fault = findFailingPod(workload, model.hidesCauses);
   const causeLineCount = countCauseLines(fault, reason);
   const { form, canFold } = chooseForm(input, workload);
 

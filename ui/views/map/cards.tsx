@@ -18,7 +18,8 @@ interface CardsProps {
 }
 
 /** Returns the card text for a claim that a pod references but that does not exist. */
-const missingClaimText = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
+const missingClaimText = ({ hidesCauses }: ViewModel, texts: Texts): CardText =>
+  hidesCauses ? {} : { detail: texts.notThere, look: "failing" };
 
 interface MapCardProps extends Pick<CardsProps, "model" | "texts"> {
   readonly objectKey: string;
@@ -69,7 +70,12 @@ export function Cards({ column, cards, model, texts }: CardsProps) {
           {folded ? (
             <div class="tile">{formatCount(folded.length)}</div>
           ) : (
-            <Card objectKey={key} text={textsByKey.get(key) ?? missingClaimText(texts)} model={model} texts={texts} />
+            <Card
+              objectKey={key}
+              text={textsByKey.get(key) ?? missingClaimText(model, texts)}
+              model={model}
+              texts={texts}
+            />
           )}
         </li>
       ))}

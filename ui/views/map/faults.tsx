@@ -3,8 +3,10 @@ import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { type FaultModel, findFailingPod, kubeletMessage } from "../../model/faults.js";
 import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
+import type { ViewModel } from "../../model/view-model.js";
 import type { WorkloadModel } from "../../model/workloads.js";
 import type { Texts } from "../../texts/index.js";
+import { WithCode } from "../inline-code.js";
 import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 
@@ -14,7 +16,7 @@ export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { 
   fault.category ? faults[fault.category] : kubeletMessage(fault, reason?.short);
 
 interface FaultsProps {
-  readonly groups: readonly WorkloadModel[];
+  readonly model: ViewModel;
   readonly waitReasons: ReadonlyMap<string, ShownReason>;
   readonly showsNamespaces: boolean;
   readonly texts: Texts;
@@ -36,12 +38,12 @@ const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
     : [group];
 
 /** Lists the failing workloads, followed by the stuck workloads. */
-function listProblems({ groups, waitReasons, texts }: FaultsProps) {
+function listProblems({ model: { groups, hidesCauses }, waitReasons, texts }: FaultsProps) {
   const broken: ProblemItem[] = [];
   const stuck: ProblemItem[] = [];
   for (const group of groups.flatMap(splitStandalonePods)) {
     const { key } = group;
-    const fault = findFailingPod(group);
+    const fault = findFailingPod(group, hidesCauses);
     const recorded = waitReasons.get(key);
     const reason = recorded?.isOld ? undefined : recorded;
     if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, texts) });
@@ -61,7 +63,7 @@ export function Faults(props: FaultsProps) {
       {problems.slice(0, MAX_LISTED).map(({ key, look, text }) => (
         <li key={key}>
           <ObjectButton objectKey={key} class={look}>
-            <span aria-hidden="true">{SYMBOLS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
+            <span aria-hidden="true">{SYMBOLS[look]}</span> <strong>{nameOf(key)}</strong>: <WithCode text={text} />
           </ObjectButton>
         </li>
       ))}

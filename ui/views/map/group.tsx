@@ -58,7 +58,7 @@ function Pod({ of: { slot, isKeptForClaims, notes }, texts }: { readonly of: Map
         )}
       </span>
       <small class={look === "ready" ? "said" : "note status"}>
-        {isKeptForClaims ? texts.notThere : podStateLabel(slot, texts)}
+        {isKeptForClaims ? texts.scaledDown : podStateLabel(slot, texts)}
       </small>
       {notes && <Notes of={notes} texts={texts} />}
     </ObjectButton>

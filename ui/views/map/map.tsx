@@ -216,9 +216,7 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
   return (
     <div class={isDense ? "map dense" : "map"} {...pointerListeners}>
       <RelatedKeys.Provider value={highlightedKeys}>
-        {isDense && (
-          <Faults showsNamespaces={showsNamespaces} groups={model.groups} waitReasons={waitReasons} texts={texts} />
-        )}
+        {isDense && <Faults showsNamespaces={showsNamespaces} model={model} waitReasons={waitReasons} texts={texts} />}
         <div class="lands">
           {maps.map((map) => (
             <NamespaceSection

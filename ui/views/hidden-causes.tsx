@@ -1,0 +1,29 @@
+import type { Actions } from "../actions.js";
+import type { PageState } from "../state.js";
+
+interface HiddenCausesProps {
+  readonly state: PageState;
+  readonly actions: Actions;
+  /** The ID of the element that takes the focus from the button, which disappears. */
+  readonly nextFocus: string;
+}
+
+/** Says that the lab hides causes. Outside an exam, offers to reveal them. */
+export function HiddenCauses({ state: { lab, texts }, actions, nextFocus }: HiddenCausesProps) {
+  if (lab?.course.causes !== "hidden") return null;
+  const reveal = (): void => {
+    if (lab.isBusy) return;
+    document.getElementById(nextFocus)?.focus();
+    actions.revealCause();
+  };
+  return (
+    <p class="hidden-causes">
+      <span>{texts.noCauses}</span>{" "}
+      {!lab.course.exam && (
+        <button type="button" aria-disabled={lab.isBusy || undefined} onClick={reveal}>
+          {texts.revealCause}
+        </button>
+      )}
+    </p>
+  );
+}

@@ -1,0 +1,11 @@
+/** Matches the name of a flag. A browser would break the line after its hyphens. */
+const FLAG = /((?<!\S)--?[a-z][\w-]*)/i;
+
+export const InlineCode = ({ text }: { readonly text: string }) => (
+  <code>{text.split(FLAG).map((part, i) => (i % 2 === 1 ? <span class="flag">{part}</span> : part))}</code>
+);
+
+/** Renders a message of mockube, which has commands in backticks. It is not Markdown: `*` and `_` are plain text. */
+export const WithCode = ({ text }: { readonly text: string }) => (
+  <>{text.split(/`([^`\n]+)`/).map((part, i) => (i % 2 === 1 ? <InlineCode text={part} /> : part))}</>
+);
