@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { KOREAN } from "../../diagnosis/korean/phrases.js";
+import { nameButtons, withButtonNames } from "../../labs/engine/buttons.js";
 import { builtInLabs } from "../../labs/engine/format.js";
 import { findSubjects } from "../../labs/engine/subjects.js";
 import { read } from "../repository/files.js";
@@ -12,10 +13,49 @@ describe("the built-in lessons", () => {
     const messages = steps.flatMap(({ failureMessages: missing, hints }) => [...missing.values(), ...hints]);
     expect(messages.filter((message) => /`mockube (?!why|lab reset)/.test(message))).toEqual([]);
   });
+  it("name buttons on the page, instead of `mockube lab` commands", () => {
+    const translations = labs.flatMap((lab) => [...withButtonNames(lab).texts.values()]);
+    const texts = translations.flatMap(({ intro, steps }) => [
+      intro,
+      ...steps.flatMap(({ text, hints, why = "", failureMessages }) => [
+        text,
+        why,
+        ...hints,
+        ...failureMessages.values(),
+      ]),
+    ]);
+    expect(texts.filter((text) => /mockube lab|버튼(?:[로는를가]|을 실행)|[Rr]un the "/.test(text))).toEqual([]);
+  });
+  it("hide causes in every step of the debugging labs", () => {
+    const steps = labs
+      .filter(({ name }) => ["failures", "debug-statefulset"].includes(name))
+      .flatMap((lab) => lab.steps);
+    expect(steps.filter(({ troubleshoot }) => !troubleshoot)).toEqual([]);
+  });
   it("do not reveal the password that learners must decode", () => {
     const checks = labs.flatMap(({ steps }) => steps).flatMap((step) => step.checks);
     expect(checks.filter(({ run }) => run?.includes("password.txt"))).toMatchObject([{ quiet: true }]);
   });
+});
+
+it.each([
+  ["en", "Gone. Run `mockube lab reset` to restart this step.", 'Gone. Press "Restart this step".'],
+  ["en", "If so, run `mockube lab reset`, and wait.", 'If so, press "Restart this step", and wait.'],
+  [
+    "en",
+    "`mockube lab next` moves on, `mockube lab step 3` jumps.",
+    'The "Next step" button moves on, the "3" button jumps.',
+  ],
+  [
+    "en",
+    "Run `mockube why pod/a`.\n```sh\nmockube lab check\n```",
+    "Run `mockube why pod/a`.\n```sh\nmockube lab check\n```",
+  ],
+  ["ko", "`mockube lab reset`을 실행하고 기다리세요.", '"이 단계를 처음부터" 버튼을 누르고 기다리세요.'],
+  ["ko", "`mockube lab check`로 확인하세요.", '"확인" 버튼으로 확인하세요.'],
+  ["de", "Nutze `mockube lab hint`.", 'Nutze "Hint".'],
+])("names the page's buttons in %s: %j", (language, text, expected) => {
+  expect(nameButtons(text, language, false)).toBe(expected);
 });
 
 // Source: the glossary in kubernetes.io/ko/docs/contribute/localization_ko.

@@ -2,12 +2,17 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { createLimiter } from "../../client/limiter.js";
+import { requireSuccess } from "../../client/remote/cluster-api.js";
+import type { Finding } from "../../diagnosis/finding.js";
 import { findUnsupported } from "../../labs/class/terminal/unsupported.js";
-import { type Lab, readLab } from "../../labs/engine/format.js";
-import { beginStep, waitForStep } from "../../labs/engine/steps.js";
+import { allChecksPass } from "../../labs/engine/check.js";
+import { builtInLabs, type Lab, readLab } from "../../labs/engine/format.js";
+import { beginStep, type LabSession, waitForStep } from "../../labs/engine/steps.js";
 import { playLab } from "../../labs/play/index.js";
 import { withLabFixture } from "../../labs/play/stage.js";
-import { prefixesOf } from "../../labs/play/step.js";
+import { prefixesOf, testSolution } from "../../labs/play/step.js";
+import { hasTool } from "../support/tools.js";
 import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "play-"));
@@ -107,4 +112,91 @@ describeSandboxed("a check in a class", () => {
     });
     expect([existsSync(marker), readFileSync(secret, "utf8")]).toEqual([false, "hidden"]);
   });
+});
+
+/**
+ * What `mockube check` reports when a step begins, and when it is solved: each finding, with a pattern for advice that
+ * agrees with the lesson. At any other moment, it reports nothing, not even a note.
+ */
+const FINDINGS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
+  "first-service 3": { "MisspeltSelector Service/cart": /app=cart/ },
+  "settings 4": { "NotReady Deployment/db": /create Secret login/ },
+  "jobs 1": { "NotReady Deployment/report": /run it as a Job/ },
+  "jobs 3": { "Failed Job/mail": /delete job mail and create it again/ },
+  "names 1": { "NoPodDNSNames StatefulSet/web": /create a headless Service named nginx/ },
+  "names 3": { "NotReady Deployment/client": /what it checks/ },
+  "names 5": { "NotReady StatefulSet/db": /publishNotReadyAddresses/ },
+  "probes-and-resources 3": { "NotReady Deployment/catalog": /add a startupProbe/ },
+  "probes-and-resources 4": { "NotReady Deployment/report": /^lower the request for memory/ },
+  "probes-and-resources 5": { "NotReady Deployment/album": /^raise the memory limit/ },
+  "statefulset 5": { "NotReady StatefulSet/worker": /delete pod\/worker-0 .*--force/ },
+  "volumes 1": {
+    "NotReady Pod/writer": /delete claim diary/,
+    "UnboundClaim PersistentVolumeClaim/diary": /delete claim diary/,
+  },
+  "rollouts 3": { "NotReady StatefulSet/web": /rollout undo.*then delete the pod/ },
+  "debug-statefulset 1": { "NotReady StatefulSet/shop": /create serviceaccount seller/ },
+  "debug-statefulset 2": { "NotReady StatefulSet/queue": /^correct the probe.*then delete the pod/ },
+  "debug-statefulset 3": {
+    "NotReady StatefulSet/store": /delete statefulset store and its pending claims/,
+    "UnboundClaim PersistentVolumeClaim/data-store-0": /delete statefulset store and its pending claims/,
+  },
+  "debug-statefulset 4": { "NotReady StatefulSet/worker": /^correct what the probe checks(?!.*delete)/ },
+  "storage-classes 5": { "NotReady Deployment/gallery": /ReadWriteMany/ },
+  "mysql 5": { "StaleSecret StatefulSet/mysql": /make it in the stored data too/ },
+  // The lesson does not restart the pods, so they keep the old value in their environment.
+  "mysql 5 solved": { "StaleSecret StatefulSet/mysql": /and then restart the pods/ },
+  "failures 1": { "NotReady Deployment/shop": /set image/ },
+  "failures 2": { "NotReady Deployment/db": /exit code 1/ },
+  "failures 3": { "NotReady Deployment/big": /^lower the request for cpu/ },
+  "failures 4": { "ClosedTargetPort Service/web": /^set targetPort/ },
+  "failures 5": { "NotReady Deployment/settings": /create ConfigMap colors/ },
+  "failures 6": { "NotReady Deployment/careful": /^correct the probe/ },
+  "failures 7": { "NotReady Deployment/many": /raise the quota/ },
+  "failures 8": { "NotReady Deployment/late": /^uncordon/ },
+  "failures 11": { "NotReady Job/report": /delete job report and create it again/ },
+  "failures 13": { "NotReady Deployment/typo": /^set the command/ },
+  "failures 14": {
+    "NotReady Pod/patient": /^create a Service/,
+    "UnknownServiceName Pod/patient": /provides this name/,
+  },
+  "failures 15": { "BudgetBlocksDrain PodDisruptionBudget/lonely": /^run more replicas/ },
+  "exam 4": { "NotReady Deployment/api": /rollout undo/ },
+};
+
+/** Returns the advice of each finding, after as much time as a learner would need to look. */
+async function adviceAfterAWhile({ api }: LabSession): Promise<Record<string, string>> {
+  await requireSuccess(api.request("POST", "/mockube/clock/advance?by=30s"));
+  const findings: Finding[] = (await requireSuccess(api.request("POST", "/mockube/check?within=0s"))).findings;
+  return Object.fromEntries(findings.map(({ code, object, fix }) => [`${code} ${object.kind}/${object.name}`, fix]));
+}
+
+const builtIn = await builtInLabs();
+
+describe.runIf(hasTool("kubectl"))("mockube check in a built-in lab", () => {
+  const schedule = createLimiter(2);
+  it.concurrent.for(builtIn)("reports only what each step is about: $name", { timeout: 900_000 }, (lab, { expect }) =>
+    schedule(() =>
+      withLabFixture(lab, undefined, async (stage) => {
+        let { session } = stage;
+        async function expectFindings(moment: string): Promise<void> {
+          const expected = Object.entries(FINDINGS[moment] ?? {}).map(([name, fix]) => [
+            name,
+            expect.stringMatching(fix),
+          ]);
+          // A crashing container is ready for a moment after each restart, so look again after a mismatch.
+          await expect
+            .poll(() => adviceAfterAWhile(session), { message: moment, interval: 1000 })
+            .toEqual(Object.fromEntries(expected));
+        }
+        for (const [i, step] of lab.steps.entries()) {
+          session = await beginStep(session, i);
+          await expectFindings(`${lab.name} ${i + 1}`);
+          expect(await allChecksPass(step, session), `step ${i + 1} passes by itself`).toBe(false);
+          expect(await testSolution({ ...stage, session, step, timeoutMs: 60_000 })).toEqual([]);
+          await expectFindings(`${lab.name} ${i + 1} solved`);
+        }
+      }),
+    ),
+  );
 });

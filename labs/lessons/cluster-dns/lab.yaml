@@ -2,7 +2,8 @@ level: intermediate
 order: 90
 minutes: 20
 steps:
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f shop.yaml -f client.yaml
     kubectl wait --for=condition=Available deployment --all --timeout=20s
     kubectl wait --for=condition=Ready pod/tools --timeout=20s
@@ -34,7 +35,8 @@ steps:
     holds: >-
       rolledOut && (object.spec.template.spec.dnsPolicy.startsWith("ClusterFirst") ||
       "10.96.0.10" in object.spec.template.spec.dnsConfig.nameservers)
-- before: kubectl apply -f coredns.yaml
+- troubleshoot: true
+  before: kubectl apply -f coredns.yaml
   solution: |
     kubectl apply -f - <<'COREDNS'
     apiVersion: v1

@@ -2,7 +2,8 @@ level: intermediate
 minutes: 25
 order: 25
 steps:
-- before: kubectl apply -f shop.yaml
+- troubleshoot: true
+  before: kubectl apply -f shop.yaml
   solution: kubectl create serviceaccount seller
   wrong:
   # two ready pods, but not the StatefulSet's
@@ -19,7 +20,8 @@ steps:
   - name: account
     get: statefulset/shop
     holds: object.spec.template.spec.serviceAccountName == "seller"
-- before: kubectl apply -f queue.yaml
+- troubleshoot: true
+  before: kubectl apply -f queue.yaml
   solution: |
     sed 's/6380/6379/' queue.yaml | kubectl apply -f -
     kubectl delete pod queue-0 --wait=false
@@ -41,7 +43,8 @@ steps:
     holds: >-
       object.spec.template.spec.containers.exists(c, c.image.contains("redis") && (has(c.readinessProbe.tcpSocket) ||
       c.readinessProbe.exec.command.exists(word, word.matches("redis|6379"))))
-- before: kubectl apply -f store.yaml
+- troubleshoot: true
+  before: kubectl apply -f store.yaml
   solution: |
     kubectl delete -f store.yaml
     kubectl delete pvc data-store-0
@@ -83,7 +86,8 @@ steps:
       object.items.filter(s, s.kind == "StatefulSet" && s.metadata.name == "store").all(s,
       s.spec.?volumeClaimTemplates.orValue([]).all(claim, !has(claim.spec.storageClassName) ||
       object.items.exists(c, c.kind == "StorageClass" && c.metadata.name == claim.spec.storageClassName)))
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f worker.yaml
     kubectl rollout status statefulset/worker --timeout=30s
     kubectl exec worker-0 -- sh -c 'echo 42 > /tasks/result; touch /tasks/busy'
@@ -110,7 +114,8 @@ steps:
   - name: kept
     get: pod/worker-0
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f web.yaml
     kubectl wait --for=jsonpath='{.status.readyReplicas}'=2 statefulset/web --timeout=30s
     kubectl set image statefulset/web nginx=nginx:1.27

@@ -2,7 +2,8 @@ level: intermediate
 minutes: 60
 order: 55
 steps:
-- before: kubectl create deployment shop --image=ngnix:1.27
+- troubleshoot: true
+  before: kubectl create deployment shop --image=ngnix:1.27
   solution: kubectl set image deployment/shop ngnix=nginx:1.27
   wrong:
   # a standalone pod, which nothing would replace
@@ -19,7 +20,8 @@ steps:
     holds: >-
       rolledOut && object.spec.template.spec.containers.exists(c,
       c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)"))
-- before: kubectl create deployment db --image=mysql:8
+- troubleshoot: true
+  before: kubectl create deployment db --image=mysql:8
   solution: kubectl set env deployment/db MYSQL_ROOT_PASSWORD=secret
   also:
   - kubectl set env deployment/db MYSQL_RANDOM_ROOT_PASSWORD=yes
@@ -41,7 +43,8 @@ steps:
     run: kubectl exec deploy/db -- mysqladmin ping -h 127.0.0.1 > /dev/null 2>&1 && echo running
     prints: running
     quiet: true
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'BIG'
     apiVersion: apps/v1
     kind: Deployment
@@ -71,7 +74,8 @@ steps:
       c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)")) &&
       object.spec.template.spec.containers.all(c,
       quantity(c.?resources.requests.cpu.orValue("0")).isLessThan(quantity("500")))
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'WEB'
     apiVersion: apps/v1
     kind: Deployment
@@ -126,7 +130,8 @@ steps:
   - name: answers
     get: service/web
     holds: backend == "Deployment/web"
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'SETTINGS'
     apiVersion: apps/v1
     kind: Deployment
@@ -166,7 +171,8 @@ steps:
     holds: >-
       object.spec.template.spec.containers.exists(c, c.envFrom.exists(e, e.configMapRef.name == "colors") ||
       c.env.exists(e, e.valueFrom.configMapKeyRef.name == "colors"))
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'CAREFUL'
     apiVersion: apps/v1
     kind: Deployment
@@ -210,7 +216,8 @@ steps:
       c.readinessProbe.exec.command.exists(word, word.matches(r"\b(curl|wget|nc|nginx)\b")) ||
       has(c.readinessProbe.httpGet) && (c.readinessProbe.httpGet.path != "/healthy" ||
       has(c.command) || has(c.args) || has(c.lifecycle) || has(c.volumeMounts)))
-- before: |
+- troubleshoot: true
+  before: |
     kubectl create quota few --hard=pods=4
     kubectl create deployment many --image=nginx:1.27 --replicas=6
   solution: |
@@ -225,7 +232,8 @@ steps:
   - name: ready
     get: deployment/many
     holds: rolledOut && object.spec.replicas == 6
-- before: |
+- troubleshoot: true
+  before: |
     kubectl delete quota few --ignore-not-found
     kubectl cordon -l kubernetes.io/os=linux
     kubectl create deployment late --image=nginx:1.27
@@ -241,7 +249,8 @@ steps:
   - name: ready
     get: deployment/late
     holds: rolledOut
-- before: |
+- troubleshoot: true
+  before: |
     kubectl uncordon -l kubernetes.io/os=linux
     kubectl apply -f - <<'STUCK'
     apiVersion: v1
@@ -259,7 +268,8 @@ steps:
   - name: gone
     get: configmaps
     holds: object.items.all(c, c.metadata.name != "stuck")
-- before: kubectl create serviceaccount robot
+- troubleshoot: true
+  before: kubectl create serviceaccount robot
   solution: |
     kubectl delete role/pod-reader rolebinding/robot-reads --ignore-not-found
     kubectl create role pod-reader --verb=get,list --resource=pods
@@ -291,7 +301,8 @@ steps:
     holds: >-
       permissions.all(p, p.subject.matches("(^|:)robot$") && p.namespace == "default" &&
       sets.contains(["get pods", "list pods"], p.actions))
-- before: kubectl create job report --image=busybox:1.36 -- sh -c 'test -n "$DAY" && echo report for $DAY'
+- troubleshoot: true
+  before: kubectl create job report --image=busybox:1.36 -- sh -c 'test -n "$DAY" && echo report for $DAY'
   solution: |
     kubectl delete job report
     kubectl create job report --image=busybox:1.36 -- sh -c 'DAY=monday; echo report for $DAY'
@@ -308,7 +319,8 @@ steps:
     run: kubectl logs job/report | grep -q 'report for [^ $]' && echo reported
     prints: reported
     quiet: true
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'GUARDED'
     apiVersion: apps/v1
     kind: Deployment
@@ -369,7 +381,8 @@ steps:
   - name: answers
     get: pod/tools
     holds: object.metadata.labels.role == "friend"
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'TYPO'
     apiVersion: apps/v1
     kind: Deployment
@@ -407,7 +420,8 @@ steps:
     run: kubectl exec deploy/typo -- curl -s http://localhost | grep -c '<h1>Welcome'
     prints: 1
     quiet: true
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'POD'
     apiVersion: v1
     kind: Pod
@@ -437,7 +451,8 @@ steps:
   - name: created
     get: services
     holds: object.items.exists(s, s.metadata.name == "friend")
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<'LONELY'
     apiVersion: apps/v1
     kind: Deployment

@@ -23,7 +23,8 @@ steps:
     holds: >-
       object.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx(:|@|$)")) &&
       object.status.conditions.exists(c, c.type == "Ready" && c.status == "True")
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<END
     apiVersion: v1
     kind: Pod

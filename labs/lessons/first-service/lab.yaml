@@ -92,7 +92,8 @@ steps:
         grep -Eic '^(http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$'
     prints: 1
     quiet: true
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f - <<END
     apiVersion: apps/v1
     kind: Deployment

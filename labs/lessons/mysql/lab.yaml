@@ -85,7 +85,8 @@ steps:
     kubectl scale statefulset mysql --replicas=3
     kubectl rollout status statefulset/mysql --timeout=30s
     kubectl exec client -- mysql -h mysql-1.mysql -e "SET GLOBAL read_only = OFF; INSERT INTO shop.items (name) VALUES ('cake')" || true
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f policy.yaml
     kubectl run stranger --image=busybox --overrides='{"spec":{"terminationGracePeriodSeconds":0}}' -- sleep infinity
     kubectl wait --for=condition=Ready pod/stranger --timeout=30s

@@ -2,7 +2,8 @@ level: intermediate
 order: 10
 minutes: 20
 steps:
-- before: |
+- troubleshoot: true
+  before: |
     kubectl apply -f web.yaml
     kubectl wait --for=condition=Ready pod/tools pod/web-0 pod/web-1 --timeout=20s
   checks:
@@ -53,7 +54,8 @@ steps:
   - kubectl expose pod web-0 --name=web --port=80
   # has no cluster IP
   - kubectl expose service nginx --name=web --cluster-ip=None
-- before: |
+- troubleshoot: true
+  before: |
     kubectl create namespace shop
     kubectl apply -f client.yaml
   checks:

@@ -119,7 +119,8 @@ steps:
   - |
     kubectl patch deployment catalog -p '
     spec: {template: {spec: {containers: [{name: catalog, livenessProbe: {initialDelaySeconds: 10}}]}}}'
-- before: kubectl apply -f report.yaml
+- troubleshoot: true
+  before: kubectl apply -f report.yaml
   checks:
   - name: request
     # the request defaults to the limit

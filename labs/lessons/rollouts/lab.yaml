@@ -69,7 +69,8 @@ steps:
   - name: kept
     get: statefulset/web
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
-- before: |
+- troubleshoot: true
+  before: |
     kubectl patch statefulset web -p '{"spec":{"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}},"template":{"spec":{"containers":[{"name":"nginx","image":"nginx:1.27-does-not-exist"}]}}}}'
     kubectl wait --for=jsonpath='{.status.updatedReplicas}'=1 statefulset/web --timeout=20s
   solution: |

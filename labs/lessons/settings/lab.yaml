@@ -93,7 +93,8 @@ steps:
     kubectl patch configmap page -p '{"data":{"index.html":"Open from 9 to 6.\n"}}'
     kubectl rollout restart deployment/page
     kubectl rollout status deployment/page --timeout=20s
-- before: kubectl apply -f db.yaml
+- troubleshoot: true
+  before: kubectl apply -f db.yaml
   checks:
   - name: ready
     get: deployment/db

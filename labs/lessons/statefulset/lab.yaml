@@ -129,6 +129,8 @@ steps:
     get: pod/web-0
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - before: |
+    # its pods would be stuck on the failed node too
+    kubectl delete statefulset web --ignore-not-found --cascade=foreground
     kubectl apply -f - <<'SET'
     apiVersion: v1
     kind: Service

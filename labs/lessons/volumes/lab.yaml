@@ -2,7 +2,8 @@ level: intermediate
 order: 20
 minutes: 20
 steps:
-- before: kubectl apply -f claim.yaml -f writer.yaml
+- troubleshoot: true
+  before: kubectl apply -f claim.yaml -f writer.yaml
   checks:
   - name: bound
     get: pvc/diary

@@ -14,7 +14,7 @@ import { initialProgress } from "../../../labs/engine/progress.js";
 import { prepareShell } from "../../../labs/engine/shell.js";
 import type { LabSession } from "../../../labs/engine/steps.js";
 import { parseLabTexts } from "../../../labs/engine/texts.js";
-import { playAll, playLab } from "../../../labs/play/index.js";
+import { playLab } from "../../../labs/play/index.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 
@@ -31,18 +31,6 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("each built-in lab", () => {
   const names = readdirSync(LABS);
-  // .ci/run plays the others
-  const played = [
-    ...["custom-resources", "debug-statefulset", "deployment-or-statefulset", "exam", "failures", "names"],
-    ...["replicas", "rollouts", "statefulset", "storage-classes", "volumes"],
-  ];
-  let plays: ReturnType<typeof playAll>;
-  beforeAll(async () => {
-    plays = playAll(await Promise.all(played.map((name) => readLab(path.join(LABS, name)))), { isQuick: true });
-  });
-  it.each(played)("fails its checks before the solution and passes them after it: %s", async (name) => {
-    expect(await plays[played.indexOf(name)]).toEqual(NO_FINDINGS);
-  });
   it.each(names)("uses only portable sed syntax: %s", async (name) => {
     const { steps } = await readLab(path.join(LABS, name));
     // only GNU sed supports \n in a replacement, a one-line `a` command, and -i without a suffix

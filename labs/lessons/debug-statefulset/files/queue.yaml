@@ -17,3 +17,11 @@ spec:
         readinessProbe:
           periodSeconds: 2
           tcpSocket: { port: 6380 }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: queue
+spec:
+  clusterIP: None
+  selector: { app: queue }

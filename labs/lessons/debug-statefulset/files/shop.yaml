@@ -15,3 +15,11 @@ spec:
       containers:
       - name: nginx
         image: nginx:1.27
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  clusterIP: None
+  selector: { app: shop }

@@ -16,3 +16,11 @@ spec:
       containers:
       - name: nginx
         image: nginx:1.26
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: web
+spec:
+  clusterIP: None
+  selector: { app: web }

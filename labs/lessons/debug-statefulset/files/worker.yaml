@@ -28,3 +28,11 @@ spec:
       # deleted along with the pod
       - name: work
         emptyDir: {}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: worker
+spec:
+  clusterIP: None
+  selector: { app: worker }

@@ -14,3 +14,11 @@ spec:
       containers:
       - name: nginx
         image: nginx:1.26
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: nginx
+spec:
+  clusterIP: None
+  selector: { app: nginx }
