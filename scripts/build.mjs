@@ -191,6 +191,7 @@ await build({
 });
 copyFileSync(fromRoot("ui/index.html"), `${outdir}/ui/index.html`);
 
+// After the last bundle, so that it covers them all.
 writeThirdPartyNotices(metafiles, { root, outdir, beside: NATIVE });
 
 // tsc runs in parallel with the recording of the code cache, which mostly waits.

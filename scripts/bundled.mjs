@@ -20,29 +20,44 @@ const foldersOf = (metafiles) =>
   new Set(
     metafiles
       .flatMap(({ inputs }) => Object.keys(inputs))
+      // a package's `browser` field has replaced these with an empty module
+      .filter((file) => !file.startsWith("(disabled):"))
       .flatMap((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1] ?? []),
   );
 
 const purlOf = (name, version) => `pkg:npm/${name.replace("@", "%40")}@${version}`;
 
-function packageIn(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"));
-  const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
-  const text = texts.map((file) => readFileSync(path.join(folder, file), "utf8").trim()).join("\n\n");
-  return { name, version, license, purl: purlOf(name, version), text: text || `Licence: ${license}` };
+const readText = (file) => readFileSync(file, "utf8").trim();
+
+/** The text in scripts/licenses, for a package that has no licence file. The Apache License is the same as mockube's. */
+function suppliedText(name, license) {
+  const file = new URL(`licenses/${name}.txt`, import.meta.url);
+  if (!existsSync(file)) return "";
+  const apache = /Apache-2\.0/.test(license) ? [new URL("../LICENSE", import.meta.url)] : [];
+  return [file, ...apache].map(readText).join("\n\n");
 }
 
-/**
- * Finds a package that npm installs next to mockube. If npm has left it out on this machine, package-lock.json
- * describes it.
- */
+function packageIn(folder) {
+  const { name, version, license } = JSON.parse(readText(path.join(folder, "package.json")));
+  const textOf = (pattern) =>
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile() && pattern.test(entry.name))
+      .map((entry) => readText(path.join(folder, entry.name)))
+      .join("\n\n")
+      .trim();
+  const terms = textOf(/^(licen[cs]e|copying)/i) || suppliedText(name, license);
+  if (!terms)
+    throw new Error(`${name} ${version} is bundled, but has no licence text: add it as scripts/licenses/${name}.txt`);
+  return { name, version, license, purl: purlOf(name, version), text: `${terms}\n\n${textOf(/^notice/i)}`.trim() };
+}
+
+/** A package that is installed next to mockube. npm may have left it out here, so package-lock.json describes it. */
 function externalPackage(name, root) {
-  const folder = path.join(root, "node_modules", name);
-  if (existsSync(folder)) return packageIn(folder);
-  const { version, license } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8")).packages[
+  const { version, license } = JSON.parse(readText(path.join(root, "package-lock.json"))).packages[
     `node_modules/${name}`
   ];
-  return { name, version, license, purl: purlOf(name, version), text: `Licence: ${license}` };
+  const text = `Not bundled. Where it is installed, its licence is in node_modules/${name}.`;
+  return { name, version, license, purl: purlOf(name, version), text };
 }
 
 const componentOf = ({ name, version, license, purl }) => ({
@@ -54,11 +69,12 @@ const componentOf = ({ name, version, license, purl }) => ({
   licenses: [/ (AND|OR) /.test(license) ? { expression: license } : { license: { id: license } }],
 });
 
-/** `beside`: packages that npm installs next to mockube, because they cannot be bundled. */
+/**
+ * Throws if a bundled package has no licence text. `beside`: packages that npm installs next to mockube, because they
+ * cannot be bundled.
+ */
 export function writeThirdPartyNotices(metafiles, { root, outdir, beside }) {
-  const bundledFolders = [...foldersOf(metafiles)]
-    .map((folder) => path.join(root, folder))
-    .filter((folder) => existsSync(folder));
+  const bundledFolders = [...foldersOf(metafiles)].map((folder) => path.resolve(root, folder));
   const all = [...bundledFolders.map(packageIn), ...beside.map((name) => externalPackage(name, root)), ...OTHERS].sort(
     (a, b) => (a.purl < b.purl ? -1 : 1),
   );
