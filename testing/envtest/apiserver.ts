@@ -5,14 +5,19 @@
 import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { getRelease } from "../../api/kinds/releases/index.js";
 import { ArgumentError, type EnvtestFlags, getFlagList, getFlagValue, readArguments } from "./arguments.js";
 import { UPGRADE_PROTOCOL } from "./etcd.js";
-import { klogError } from "./klog.js";
+import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestMessage, LATENCY_VARIABLE, readMessages, sendMessage, VERSION_VARIABLE } from "./messages.js";
 import { isOrphan, whenOrphaned } from "./parent.js";
 import { findServingCertFolders } from "./serving-certs.js";
+
+/** How long kube-apiserver waits for etcd. Source: apiserver storagebackend/factory/etcd3.go dialTimeout */
+const DIAL_TIMEOUT_MS = 20_000;
+const DIAL_INTERVAL_MS = 20;
 
 const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
@@ -42,12 +47,27 @@ export async function runApiServer(args: readonly string[], { print, printError 
   const certDir = getFlagValue(flags, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
-    supervise(await connect(etcdUrl), args, folders, printError);
+    supervise(await waitForEtcd(etcdUrl, printError), args, folders, printError);
   } catch (error) {
     // The connection can fail because envtest was killed and the etcd stand-in has exited. In that case, this process
     // must remove envtest's temporary folders.
     if (isOrphan()) await removeLeftovers(folders);
     fail(klogError(`${etcdUrl}: ${(error as Error).message}`));
+  }
+}
+
+/** fabric8's kube-api-test starts both programs at once, so etcd may not listen yet. */
+async function waitForEtcd(etcdUrl: string, printError: Output["printError"]): Promise<Socket> {
+  const deadline = performance.now() + DIAL_TIMEOUT_MS;
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return await connect(etcdUrl);
+    } catch (error) {
+      const isRefused = (error as NodeJS.ErrnoException).code === "ECONNREFUSED";
+      if (!isRefused || isOrphan() || performance.now() > deadline) throw error;
+    }
+    if (attempt === 0) printError(klogLine("W", "mockube", `waiting for etcd at ${etcdUrl}`));
+    await sleep(DIAL_INTERVAL_MS);
   }
 }
 

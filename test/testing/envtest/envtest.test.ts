@@ -1,11 +1,13 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { buildOnce, run } from "../../cli/mockube.js";
-import { type Suite, startSuite } from "./player.js";
+import { freePort } from "../../support/ports.js";
+import { request, type Suite, startSuite } from "./player.js";
 
 let dir: string;
 let assets: string;
@@ -239,6 +241,19 @@ describe("a control plane for envtest", () => {
 });
 
 describe("the envtest launcher", () => {
+  it("waits for an etcd that starts later, as kube-api-test needs", async () => {
+    const [store, port] = [`http://127.0.0.1:${await freePort()}`, await freePort()];
+    const flags = [`--etcd-servers=${store}`, "--bind-address=127.0.0.1", `--secure-port=${port}`];
+    const server = spawn(path.join(assets, "kube-apiserver"), [...flags, `--cert-dir=${certificates}`]);
+    const programs = [server];
+    try {
+      expect(String(await once(server.stderr, "data"))).toContain(`waiting for etcd at ${store}`);
+      programs.push(spawn(path.join(assets, "etcd"), [`--listen-client-urls=${store}`, `--data-dir=${dir}/late`]));
+      await expect.poll(async () => (await request(`https://127.0.0.1:${port}/api`, "GET")).code).toBe(401);
+    } finally {
+      for (const program of programs) if (program.kill()) await once(program, "exit");
+    }
+  });
   it("applies the node port range, and warns about ignored flags on stderr and in the first response", async () => {
     const running = await suite([
       "--service-node-port-range=8000-8000",

@@ -63,7 +63,7 @@ export async function startSuite(
   };
 }
 
-const request = (url: string, method: string, body?: object): Promise<Answer> =>
+export const request = (url: string, method: string, body?: object): Promise<Answer> =>
   new Promise((resolve, reject) => {
     const headers = { authorization: "Bearer secret", "content-type": "application/json" };
     const request = https.request(url, { method, headers, rejectUnauthorized: false, agent: false }, (response) => {
