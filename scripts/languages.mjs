@@ -22,6 +22,9 @@ const offline = (flag) => (download ? [] : [flag]);
 const java = (name) => (process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, "bin", name) : name);
 const classes = path.join(scratch, "classes");
 const withoutLibraries = ["Server", "Cluster", "WithoutLibraries"].map((name) => `src/test/java/mockube/${name}.java`);
+const mockube = path.join(root, "dist/cli/main.js");
+/** kube-api-test finds its servers by this name. It does not check the version in it. */
+const kubeApiTestAssets = `kube-api-test/k8s/1.36.3-${process.platform}-${process.arch.replace("x64", "amd64")}`;
 
 /**
  * The projects. `needs`: commands that succeed if the tools and libraries are installed. They do not check the
@@ -72,6 +75,18 @@ const PROJECTS = [
     run: [["mvn", ...offline("--offline"), "-q", "test"]],
   },
   {
+    name: "kube-api-test",
+    folder: "examples/kube-api-test",
+    needs: [
+      ["kubectl", "version", "--client"],
+      ["mvn", ...offline("--offline"), "-q", "test", "-Dmaven.test.skip=true"],
+    ],
+    run: [
+      [mockube, "envtest-assets", path.join(scratch, kubeApiTestAssets)],
+      ["mvn", ...offline("--offline"), "-q", "test"],
+    ],
+  },
+  {
     name: "rust",
     folder: "examples/kube-rs",
     needs: [["rustc", "--version"]],
@@ -91,7 +106,8 @@ const PROJECTS = [
 const env = {
   ...process.env,
   // a path is always one word, even if it contains spaces
-  MOCKUBE_COMMAND: path.join(root, "dist/cli/main.js"),
+  MOCKUBE_COMMAND: mockube,
+  KUBE_API_TEST_DIR: path.join(scratch, "kube-api-test"),
   PYTHONPATH: path.join(root, "languages/python/src"),
   PYTHONDONTWRITEBYTECODE: "1",
   CARGO_TARGET_DIR: path.join(scratch, "target"),

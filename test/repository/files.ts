@@ -3,7 +3,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-const SKIPPED = new Set(["node_modules", "dist", "coverage", "packages"]);
+const SKIPPED = new Set(["node_modules", "dist", "coverage", "packages", "target"]);
 
 /**
  * Paths of the project's own files, relative to its root; what is installed, built or hidden (but for .ci) is left out.
