@@ -13,6 +13,12 @@ const { _PACOTE_NO_PREPARE_: inClone, npm_package_resolved: packing } = process.
 const PROGRESS_INTERVAL_MS = 8000;
 
 function build() {
+  try {
+    import.meta.resolve("esbuild");
+  } catch {
+    console.error("mockube cannot be built, because its development dependencies are missing: run `npm ci` first");
+    process.exit(1);
+  }
   const from = Date.now();
   console.log("Building mockube");
   const timer = setInterval(

@@ -1,11 +1,14 @@
 // Makes all packages of mockube in one folder, with their checksums, and says how to publish each. It publishes
 // nothing.
 //
-//   node scripts/release.mjs [--out FOLDER] [--repository URL] [--dist FOLDER]
+//   node scripts/release.mjs [--out FOLDER] [--repository URL] [--dist FOLDER] [--standalone]
 //
 // The same commit gives the same packages. `--repository` is the public URL of this repository, after which the Go
 // module is named; by default it is git's remote `origin`. `--dist` names a build to pack; by default it is dist/,
 // which is built if it is not current.
+//
+// `--standalone` adds an archive and a wheel that need no Node, in the subfolder standalone/. They contain the Node that
+// runs this script, so they are for this platform only.
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -16,6 +19,8 @@ import { isCurrent } from "./current.mjs";
 import { FOLDER, makeModule, modulePathOf } from "./release/go-module.mjs";
 import { makePackage, publicManifest, shipped } from "./release/npm.mjs";
 import { makeRepository } from "./release/repository.mjs";
+import { readRuntime, UnusableRuntime } from "./release/runtime.mjs";
+import { makeArchive } from "./release/standalone.mjs";
 import { makeWheel } from "./release/wheel.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -24,6 +29,7 @@ const { values: options } = parseArgs({
     out: { type: "string", default: path.join(root, "packages") },
     repository: { type: "string" },
     dist: { type: "string" },
+    standalone: { type: "boolean" },
   },
 });
 if (!existsSync(path.join(root, ".git"))) {
@@ -54,6 +60,18 @@ function build() {
   return path.join(root, "dist");
 }
 
+function runtimeOrExit() {
+  try {
+    return readRuntime(root);
+  } catch (error) {
+    if (!(error instanceof UnusableRuntime)) throw error;
+    console.error(`The standalone packages cannot be built: ${error.message}`);
+    process.exit(1);
+  }
+}
+
+// first, so that a refusal comes before the build, and leaves an earlier release in place
+const runtime = options.standalone ? runtimeOrExit() : undefined;
 const dist = options.dist ? path.resolve(options.dist) : build();
 const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
 const { version } = manifest;
@@ -83,7 +101,8 @@ const write = (name, content) => {
   writeFileSync(path.join(out, name), content);
 };
 const commands = [];
-const wheel = makeWheel({ python: filesBelow("languages/python"), server: files, version });
+const wheelContent = { python: filesBelow("languages/python"), server: files, version };
+const wheel = makeWheel(wheelContent);
 write(wheel.name, wheel.content);
 
 const npmPackage = await makePackage(files);
@@ -92,6 +111,14 @@ commands.push(
   `npm publish ${path.join(out, npmPackage.name)}`,
   `python3 -m twine upload ${path.join(out, wheel.name)}`,
 );
+
+if (runtime) {
+  // in a subfolder, so that `pip install packages/pytest_mockube-*.whl` still names one wheel
+  const platformWheel = makeWheel({ ...wheelContent, runtime });
+  for (const { name, content } of [platformWheel, await makeArchive({ files, runtime, version })])
+    write(`standalone/${name}`, content);
+  commands.push(`python3 -m twine upload ${path.join(out, "standalone", platformWheel.name)}`);
+}
 
 const repository = options.repository ?? remote();
 const modulePath = modulePathOf(repository);

@@ -48,3 +48,20 @@ jobs:
       - run: npm run lint:unused
       - run: npm run test:system
       - run: node .ci/package-managers.mjs
+      - run: node scripts/languages.mjs --download kube-api-test
+
+  action:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      # builds this checkout with the runner's own Node
+      - uses: ./
+        with:
+          start: true
+          args: --from examples/statefulset/corrected.yaml
+      - run: mockube check

@@ -1,4 +1,4 @@
-# Builds and tests the npm package and the wheel for a tag, and keeps them as an artifact. It publishes nothing.
+# Builds and tests all packages for a tag, and keeps them as artifacts. It publishes nothing.
 name: Release
 
 on:
@@ -47,4 +47,36 @@ jobs:
         with:
           name: packages
           path: packages
+          if-no-files-found: error
+
+  standalone:
+    needs: packages
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { platform: linux-x64, os: ubuntu-24.04 }
+          - { platform: linux-arm64, os: ubuntu-24.04-arm }
+          - { platform: darwin-x64, os: macos-15-intel }
+          - { platform: darwin-arm64, os: macos-15 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      # The packages contain this Node. Node 26 would need libatomic, which small Linux images lack.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - uses: azure/setup-kubectl@v4
+      - run: npm ci
+      - run: node scripts/release.mjs --standalone
+      - name: Test the archive and the wheel without Node
+        run: node .ci/standalone.mjs packages/standalone
+      - name: Write the checksums
+        working-directory: packages/standalone
+        run: shasum -a 256 -- *.tar.gz *.whl > SHA256SUMS
+      - uses: actions/upload-artifact@v4
+        with:
+          name: standalone-${{ matrix.platform }}
+          path: packages/standalone
           if-no-files-found: error

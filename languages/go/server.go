@@ -21,6 +21,7 @@ const (
 	look        = 5 * time.Millisecond
 
 	help = `Install it in one of these ways:
+  - unpack mockube's archive, and put its bin folder on your PATH
   - run "npm link" in a clone of mockube: this puts it on your PATH
   - install the npm package mockube in this project: it is then found in node_modules
   - name the command, for example MOCKUBE_COMMAND="node /path/to/mockube/dist/cli/main.js"`

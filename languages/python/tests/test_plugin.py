@@ -120,6 +120,41 @@ def test_its_own_comes_last(pytester, monkeypatch):
     assert find_command() == [str(bin / "mockube")]
 
 
+@pytest.fixture
+def wheel(pytester, monkeypatch):
+    """The files of a platform wheel, with a Node that prints its arguments, and the command that pip writes."""
+    own, node = pytester.makefile(".js", main=""), pytester.path / "node"
+    node.write_text('#!/bin/sh\necho "$PPID" "$PATH" "$@"\nexit 7\n')
+    script = pytester.mkdir("venv") / "mockube"
+    script.write_text(f"#!{sys.executable}\nfrom pytest_mockube.command import main\nraise SystemExit(main())\n")
+    for program in (node, script):
+        program.chmod(0o755)
+    monkeypatch.setattr("pytest_mockube.command.OWN", own)
+    monkeypatch.setattr("pytest_mockube.command.OWN_NODE", node)
+    monkeypatch.delenv("MOCKUBE_COMMAND", raising=False)
+    monkeypatch.setenv("PATH", str(script.parent))
+    return [str(node), str(own)]
+
+
+def test_uses_the_bundled_node_and_not_its_own_command(wheel):
+    assert find_command() == wheel
+
+
+def test_finds_a_mockube_behind_its_own_command(wheel, pytester, monkeypatch):
+    other = pytester.mkdir("bin") / "mockube"
+    other.touch(mode=0o755)
+    monkeypatch.setenv("PATH", f"{os.environ['PATH']}:{other.parent}")
+    assert find_command() == [str(other)]
+
+
+def test_command_becomes_the_bundled_server(wheel, monkeypatch):
+    monkeypatch.setenv("MOCKUBE_COMMAND", "mockube")
+    monkeypatch.setenv("PYTHONPATH", os.path.dirname(pytest_mockube.__path__[0]))
+    code = f"import pathlib, pytest_mockube.command as c; c.OWN_NODE, c.OWN = map(pathlib.Path, {wheel!r}); c.main()"
+    result = subprocess.run([sys.executable, "-c", code, "up"], capture_output=True, text=True)
+    assert (result.returncode, result.stdout) == (7, f"{os.getpid()} {os.environ['PATH']} {wheel[1]} up\n")
+
+
 def test_below_mockube_exec_it_takes_forks_of_that_cluster(project, pytester):
     command = find_command()
     make = f"{sys.executable} -c 'import pytest_mockube as m; m.start().apply(dict(apiVersion=\"v1\", kind=\"Namespace\", metadata=dict(name=\"shop\")))'"

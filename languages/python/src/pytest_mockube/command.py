@@ -1,10 +1,13 @@
-"""Locate the ``mockube`` command."""
+"""Locate the ``mockube`` command, and implement the one that the wheel installs."""
 
 from __future__ import annotations
 
 import os
 import shlex
 import shutil
+import signal
+import subprocess
+import sys
 from pathlib import Path
 
 from .errors import MockubeError
@@ -12,8 +15,13 @@ from .errors import MockubeError
 VARIABLE = "MOCKUBE_COMMAND"
 #: The server bundled with a released wheel. It does not exist in a source checkout.
 OWN = Path(__file__).parent / "mockube" / "dist" / "cli" / "main.js"
+#: The Node bundled with a platform wheel.
+OWN_NODE = Path(__file__).parent / "mockube" / "runtime" / "node"
+#: The largest size of a script that an installer generates. On Windows, it is an executable.
+MAX_SCRIPT_BYTES = 1 << 20
 
 HELP = f"""Install it in one of these ways:
+  - unpack mockube's archive, and put its bin folder on your PATH
   - run `npm link` in a clone of mockube: this puts it on your PATH
   - install the npm package mockube in this project: it is then found in node_modules
   - name the command, for example {VARIABLE}="node /path/to/mockube/dist/cli/main.js\""""
@@ -33,15 +41,53 @@ def find_command(named: str | None = None) -> list[str]:
         if not program:
             raise MockubeError(f"The command {named!r} was not found. It was set as the command that starts mockube.\n{HELP}")
         return [program, *words[1:]]
-    found = _in_project(Path.cwd()) or shutil.which("mockube")
-    if found:
-        return [found]
+    found = _in_project(Path.cwd()) or _on_path()
+    return [found] if found else _bundled()
+
+
+def main() -> int | str:
+    """Run the bundled server. It never looks for another mockube, because that search would find this command."""
+    try:
+        command = [*_bundled(), *sys.argv[1:]]
+        if os.name == "posix":
+            # mockube replaces this process, so it gets the signals and notices when the caller exits.
+            os.execv(command[0], command)
+        # Windows sends Ctrl-C to both processes, and mockube needs time to stop.
+        signal.signal(signal.SIGINT, lambda *_: None)
+        return subprocess.call(command)
+    except MockubeError as error:
+        return str(error)
+    except OSError as error:
+        return f"mockube cannot run {command[0]}: {error.strerror}"
+
+
+def _bundled() -> list[str]:
     if not OWN.exists():
         raise MockubeError(f"The command mockube was not found.\n{HELP}")
-    node = shutil.which("node")
+    node = str(OWN_NODE) if OWN_NODE.exists() else shutil.which("node")
     if not node:
-        raise MockubeError("mockube needs Node 20 or newer, and the command node was not found. Install Node, or put it on your PATH.")
+        raise MockubeError(
+            "mockube needs Node 20 or newer, and the command node was not found. "
+            "Put Node on your PATH, or install the wheel for your platform, which includes it."
+        )
     return [node, str(OWN)]
+
+
+def _on_path() -> str | None:
+    """Search the PATH. A wheel skips the command that wheels install, which must not hide a mockube further on."""
+    for folder in os.get_exec_path():
+        found = shutil.which("mockube", path=folder)
+        if found and not (OWN.exists() and _is_wheel_command(found)):
+            return found
+    return None
+
+
+def _is_wheel_command(program: str) -> bool:
+    try:
+        with open(program, "rb") as file:
+            return b"from pytest_mockube.command import" in file.read(MAX_SCRIPT_BYTES)
+    except OSError:
+        return False
 
 
 def _in_project(folder: Path) -> str | None:

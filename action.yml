@@ -1,0 +1,63 @@
+name: Set up mockube
+description: Puts mockube on the PATH, and optionally starts a cluster. The job's Node stays as it is.
+
+inputs:
+  archive:
+    description: >-
+      The path of an archive from `scripts/release.mjs --standalone`, for the runner's platform. Without it, the action
+      builds its own checkout with the Node and npm on the PATH.
+    default: ""
+  start:
+    description: If `true`, starts a cluster, and sets KUBECONFIG and MOCKUBE_STATE for the following steps.
+    default: "false"
+  args:
+    description: Flags of `mockube up`. Quotes group words, and nothing is expanded.
+    default: ""
+
+outputs:
+  kubeconfig:
+    description: The path of the cluster's kubeconfig, if one was started.
+    value: ${{ steps.start.outputs.kubeconfig }}
+
+runs:
+  using: composite
+  steps:
+    - name: Install mockube
+      shell: bash
+      env:
+        ARCHIVE: ${{ inputs.archive }}
+        START: ${{ inputs.start }}
+      run: |
+        fail() { echo "::error::$1"; exit 1; }
+        [[ $START == true || $START == false ]] || fail "start must be true or false"
+        [[ $RUNNER_OS != Windows ]] || fail "this action needs Linux or macOS"
+        folder=$(mktemp -d "$RUNNER_TEMP/mockube.XXXXXX")
+        if [[ -n $ARCHIVE ]]; then
+          [[ -f $ARCHIVE ]] || fail "there is no archive at $ARCHIVE"
+          tar -xzf - -C "$folder" --strip-components=1 <"$ARCHIVE"
+          [[ -x $folder/bin/mockube ]] || fail "$ARCHIVE is not an archive from scripts/release.mjs --standalone"
+        else
+          command -v npm >/dev/null || fail "building mockube needs Node and npm: install them, or set the input archive"
+          cd "$GITHUB_ACTION_PATH"
+          npm ci --include=dev --include=optional --ignore-scripts --no-audit --no-fund
+          node scripts/build.mjs --no-types
+          # The launcher names this Node, so a later step may select another.
+          mkdir "$folder/bin"
+          printf '#!/usr/bin/env bash\nexec %q %q "$@"\n' "$(node -p process.execPath)" "$PWD/dist/cli/main.js" >"$folder/bin/mockube"
+          chmod +x "$folder/bin/mockube"
+        fi
+        "$folder/bin/mockube" --version || fail "mockube does not run on $RUNNER_OS $RUNNER_ARCH"
+        echo "$folder/bin" >>"$GITHUB_PATH"
+    - name: Start a cluster
+      id: start
+      if: inputs.start == 'true'
+      shell: bash
+      env:
+        ARGS: ${{ inputs.args }}
+      run: |
+        # A new folder and free ports, because jobs can share a self-hosted runner.
+        folder=$(mktemp -d "$RUNNER_TEMP/mockube.XXXXXX")
+        export MOCKUBE_STATE=$folder/state
+        echo "--port 0 --dns-port 0 --no-page $ARGS" | xargs mockube up --detach --kubeconfig "$folder/kubeconfig"
+        printf 'KUBECONFIG=%s\nMOCKUBE_STATE=%s\n' "$folder/kubeconfig" "$MOCKUBE_STATE" >>"$GITHUB_ENV"
+        echo "kubeconfig=$folder/kubeconfig" >>"$GITHUB_OUTPUT"

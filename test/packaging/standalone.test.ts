@@ -1,0 +1,89 @@
+import { spawnSync } from "node:child_process";
+import { chmodSync, cpSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, it } from "vitest";
+import { ROOT } from "../repository/files.js";
+import { project } from "./packages.js";
+
+const script = (name: string) => import(pathToFileURL(path.join(ROOT, "scripts", name)).href);
+const { foreignLibraries, wheelPlatform } = await script("release/platform.mjs");
+const { LAUNCHER } = await script("release/standalone.mjs");
+
+describe("the archive's launcher", () => {
+  if (process.platform === "win32") {
+    it("is a script for sh", () => expect(LAUNCHER).toMatch(/^#!\/bin\/sh\n/));
+    return;
+  }
+  const folder = realpathSync(
+    project({
+      "my tools/bin/mockube": LAUNCHER,
+      "my tools/runtime/node": '#!/bin/sh\nprintf "%s\\n" "$0" "$@" "$PATH" "$PWD"\nexit 7\n',
+    }),
+  );
+  const archive = path.join(folder, "my tools");
+  for (const name of ["bin/mockube", "runtime/node"]) chmodSync(path.join(archive, name), 0o755);
+  mkdirSync(path.join(folder, "links/deep"), { recursive: true });
+  symlinkSync(path.join(archive, "bin/mockube"), path.join(folder, "links/absolute"));
+  symlinkSync("../../my tools/bin/mockube", path.join(folder, "links/deep/relative"));
+  symlinkSync("deep/relative", path.join(folder, "links/-chain"));
+  symlinkSync("links/deep", path.join(folder, "deep"));
+  symlinkSync("my tools/bin", path.join(folder, "bin"));
+
+  it.each(["my tools/bin/mockube", "links/absolute", "links/-chain", "deep/relative", "bin/mockube"])(
+    "runs its own Node, with the caller's PATH and folder, when called as %s",
+    (name) => {
+      const env = { PATH: "/nowhere", CDPATH: "/" };
+      const { status, stdout } = spawnSync(`./${name}`, ["a b", ""], { cwd: folder, env, encoding: "utf8" });
+      const lines = [`${archive}/runtime/node`, `${archive}/dist/cli/main.js`, "a b", "", "/nowhere", folder];
+      expect({ status, stdout }).toEqual({ status: 7, stdout: `${lines.join("\n")}\n` });
+    },
+  );
+});
+
+describe("the runtime's libraries", () => {
+  it.each([
+    ["linux", "linux-vdso.so.1"],
+    ["linux", "/lib/x86_64-linux-gnu/libstdc++.so.6"],
+    ["linux", "/lib/ld-linux-aarch64.so.1"],
+    ["linux", "/usr/lib64/libc.so.6"],
+    ["darwin", "/usr/lib/libc++.1.dylib"],
+  ])("accepts on %s %s", (platform, file) => expect(foreignLibraries(platform, [file])).toEqual([]));
+  it.each([
+    ["linux", "/lib/x86_64-linux-gnu/libnode.so.108"],
+    ["linux", "/lib64/libcrypto.so.3"],
+    ["linux", "/opt/conda/bin/../lib/libstdc++.so.6"],
+    ["darwin", "/opt/homebrew/opt/libuv/lib/libuv.1.dylib"],
+  ])("refuses on %s %s", (platform, file) => expect(foreignLibraries(platform, [file])).toEqual([file]));
+});
+
+describe("the wheel's platform tag", () => {
+  it("names the newest glibc that any binary needs", () => {
+    const binaries = ["\0GLIBC_2.9\0GLIBC_2.28\0", "\0GLIBC_2.2.5\0GLIBC_2.34\0GLIBCXX_3.4.99\0"];
+    const tag = wheelPlatform(
+      "linux",
+      "arm64",
+      binaries.map((text) => Buffer.from(text)),
+    );
+    expect(tag).toBe("manylinux_2_34_aarch64");
+  });
+  it.each([
+    [0x0a_0f00, "macosx_11_0_x86_64"],
+    [0x0d_0000, "macosx_13_0_x86_64"],
+    [0x0d_0500, "macosx_14_0_x86_64"],
+  ])("rounds the macOS version %i up to %s", (version, tag) => {
+    const header = [0xfeedfacf, 0, 0, 0, 2, 0, 0, 0];
+    const commands = [0x19, 8, 0x32, 16, 1, version];
+    expect(wheelPlatform("darwin", "x64", [Buffer.from(new Uint32Array([...header, ...commands]).buffer)])).toBe(tag);
+  });
+});
+
+describe("npm pack before npm ci", () => {
+  it("says what to run", () => {
+    const clone = project({ "package.json": "{}" });
+    for (const name of ["prepare.mjs", "current.mjs", "build.mjs"])
+      cpSync(path.join(ROOT, "scripts", name), path.join(clone, "scripts", name));
+    const { status, stderr } = spawnSync(process.execPath, ["scripts/prepare.mjs"], { cwd: clone, encoding: "utf8" });
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringMatching(/^[^\n]*run `npm ci` first\n$/) });
+  });
+});
