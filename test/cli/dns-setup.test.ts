@@ -23,7 +23,7 @@ import {
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 const AT = { address: "127.0.0.1", port: 10053, domain: "cluster.local" };
-const MARK = '# mockube: made by "mockube dns install", taken away by "mockube dns remove"\n';
+const MARK = '# mockube: created by "mockube dns install", removed by "mockube dns remove"\n';
 const FILES: Readonly<Record<ResolverMethodName, string>> = {
   delegate: "/etc/systemd/dns-delegate.d/mockube.dns-delegate",
   link: "/etc/systemd/system/mockube-dns.service",

@@ -6,10 +6,20 @@ import { upCommand } from "../../../cli/up/index.js";
 import { buildOnce, mockube, run } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { hasTool } from "../../support/tools.js";
+import { installedProject, VITEST } from "../../testing/runners/project.js";
 import { blocksOf, marked, normal } from "./markdown.js";
 import { DOCUMENTS, shell, tours } from "./tour.js";
 
 tours("readme");
+
+describe("the README's test", () => {
+  const project = installedProject();
+  it("passes in a project without other files", () => {
+    rmSync(path.join(project.folder, "examples"));
+    const code = marked(read("README.md"), "js vitest") ?? "";
+    expect(project.run("web.test.mjs", code, ...VITEST)).toMatch(/Tests +1 passed/);
+  });
+});
 
 describe("README", () => {
   const text = read("README.md");

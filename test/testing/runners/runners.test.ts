@@ -137,9 +137,8 @@ describe("clusterPerTest", () => {
   it("removes its kubeconfig files when the process exits", () => {
     expect(readdirSync(path.join(project, "tmp")).filter((name) => name.startsWith("mockube-"))).toEqual([]);
   });
-  it("passes the examples in docs/testing.md", () => {
+  it("passes the example in docs/testing.md", () => {
     const page = read("docs/testing.md");
-    expect(run("page.test.mjs", marked(page, "js vitest") ?? "", ...VITEST, "page")).toMatch(/Tests +1 passed/);
     expect(run("page.mjs", marked(page, "js node-test") ?? "", "--test-reporter=tap")).toMatch(/# pass 2\n# fail 0/);
   });
 });
