@@ -65,6 +65,7 @@ export const SYSTEM_TESTS = [
   "test/diagnosis/advice/workloads.test.ts",
   "test/cluster/state/cleanup.test.ts",
   "test/containers/shell/real.test.ts",
+  "test/entry/load.test.ts",
   "test/scripts/e2e.test.ts",
   "test/server/http/clusters.test.ts",
   "test/server/replica/threads.test.ts",
