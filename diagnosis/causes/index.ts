@@ -87,7 +87,7 @@ function causesOf(context: CheckContext, reason: DecisionChain, above: readonly 
   const deeper = reason.below.flatMap((child) => causesOf(context, child, path));
   const fixable = deeper.filter(({ fix }) => fix);
   if (fixable.length > 0) return fixable;
-  const advice = adviseOnLostPod(context, reason, above.at(-1)) ?? advise(context, reason);
+  const advice: Advice | undefined = adviseOnLostPod(context, reason, above.at(-1)) ?? advise(context, reason);
   const own = { ...advice, cause: advice?.cause ?? reason.cause, fix: advice?.fix ?? reason.fix, reason, path };
   return own.fix || deeper.length === 0 ? [own] : deeper;
 }

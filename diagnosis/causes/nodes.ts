@@ -7,7 +7,7 @@ import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { allocatableOf, isStopped } from "../../kubelet/node/status.js";
 import type { CheckContext } from "../context.js";
 import type { DecisionChain } from "../sentence.js";
-import { type Advice, anyOf } from "./advice.js";
+import { anyOf } from "./advice.js";
 
 /** Says how to make a node accept pods again. */
 export function restoreNode(node: Node): Phrase {
@@ -18,14 +18,10 @@ export function restoreNode(node: Node): Phrase {
 }
 
 /** Adds the other way out for a terminating pod that waits for a stopped node. `waiting` is the reason above. */
-export function adviseOnLostPod(
-  { informers }: CheckContext,
-  reason: DecisionChain,
-  waiting?: DecisionChain,
-): Advice | undefined {
+export function adviseOnLostPod(context: CheckContext, reason: DecisionChain, waiting?: DecisionChain) {
   if (reason.about.kind !== "Node" || !reason.fix || waiting?.about.kind !== "Pod") return undefined;
   const { namespace = "", name } = waiting.about;
-  if (!informers.informer(PODS).get(namespace, name)?.metadata.deletionTimestamp) return undefined;
+  if (!context.informers.informer(PODS).get(namespace, name)?.metadata.deletionTimestamp) return undefined;
   const forceDelete = kubectl("delete", waiting.about, "--force", "--grace-period=0");
   return { fix: anyOf(reason.fix, say`if the node is off for good, force the deletion: ${forceDelete}`) };
 }

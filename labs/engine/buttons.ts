@@ -1,26 +1,16 @@
 /** Rewords a lab's texts for the page, which has buttons in place of the `mockube lab` commands. Pure. */
 import { textsFor } from "../../ui/texts/index.js";
 import type { Lab } from "./format.js";
-import type { LabTexts } from "./texts.js";
 
 const COMMAND = /`mockube lab (check|hint|solution|next|reset|finish|step \d+)`/.source;
 /** Captures the verb that goes with a command. */
 const IN_ENGLISH = new RegExp(`(\\b[Rr]un |\\b[Ss]ee )?${COMMAND}(?: to restart this step)?`, "g");
 /** Captures the words that go with a command, or else the particle, which must agree with the word before it. */
-const IN_KOREAN = new RegExp(
-  `${COMMAND}(?:([을를] (?:실행하|보)|으로 이 단계를 다시 시작하)(?=세요|고)|(로|는|를|가|와))?`,
-  "g",
-);
-const PARTICLES_AFTER_CONSONANT: Readonly<Record<string, string>> = {
-  로: "으로",
-  는: "은",
-  를: "을",
-  가: "이",
-  와: "과",
-};
+const KOREAN_ENDING = /(?:([을를] (?:실행하|보)|으로 이 단계를 다시 시작하)(?=세요|고)|(로|는|를|가|와))?/.source;
+const AFTER_CONSONANT: Readonly<Record<string, string>> = { 로: "으로", 는: "은", 를: "을", 가: "이", 와: "과" };
 
 /** Replaces the commands in a text, which is in `language`, with the labels of their buttons. */
-export function nameButtons(text: string, language: string, isExam: boolean): string {
+export function nameButtons(text: string, language: string, isExam = false): string {
   const texts = textsFor(language);
   const label = (command: string): string => {
     if (command.startsWith("step ")) return `"${command.slice("step ".length)}"`;
@@ -28,10 +18,13 @@ export function nameButtons(text: string, language: string, isExam: boolean): st
   };
 
   if (language === "ko")
-    return text.replace(IN_KOREAN, (_, command: string, verb?: string, particle = "") => {
-      const ending = verb ? "을 누르" : (PARTICLES_AFTER_CONSONANT[particle] ?? "");
-      return `${label(command)} 버튼${ending}`;
-    });
+    return text.replace(
+      new RegExp(COMMAND + KOREAN_ENDING, "g"),
+      (_, command: string, verb?: string, particle = "") => {
+        const ending = verb ? "을 누르" : (AFTER_CONSONANT[particle] ?? "");
+        return `${label(command)} 버튼${ending}`;
+      },
+    );
   if (language !== "en") return text.replace(new RegExp(COMMAND, "g"), (_, command: string) => label(command));
   return text.replace(IN_ENGLISH, (_, verb: string | undefined, command: string, offset: number) => {
     if (verb) return `${/^[RS]/.test(verb) ? "Press" : "press"} ${label(command)}`;
@@ -40,25 +33,18 @@ export function nameButtons(text: string, language: string, isExam: boolean): st
   });
 }
 
-function rewordTexts({ title, intro, steps }: LabTexts, reword: (text: string) => string): LabTexts {
-  return {
-    title,
-    intro: reword(intro),
-    steps: steps.map((step) => ({
+/** Returns the lab with the texts that the page shows. */
+export function withButtonNames(lab: Lab): Lab {
+  const texts = [...lab.texts].map(([language, { title, intro, steps }]) => {
+    const reword = (text: string): string => nameButtons(text, language, lab.exam !== undefined);
+    const rewordedSteps = steps.map((step) => ({
       ...step,
       text: reword(step.text),
       hints: step.hints.map(reword),
       why: step.why && reword(step.why),
       failureMessages: new Map([...step.failureMessages].map(([name, text]) => [name, reword(text)])),
-    })),
-  };
-}
-
-/** Returns the lab with the texts that the page shows. */
-export function withButtonNames(lab: Lab): Lab {
-  const texts = [...lab.texts].map(([language, translation]): [string, LabTexts] => [
-    language,
-    rewordTexts(translation, (text) => nameButtons(text, language, lab.exam !== undefined)),
-  ]);
+    }));
+    return [language, { title, intro: reword(intro), steps: rewordedSteps }] as const;
+  });
   return { ...lab, texts: new Map(texts) };
 }

@@ -3,7 +3,6 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
-import { textsFor } from "../../ui/texts/index.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
 import {
@@ -131,22 +130,14 @@ const solutionText = (session: LabSession): string =>
 export const requestedLanguage = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
-/** Wraps the routes so that their errors name the page's buttons. */
-function withButtonsInErrors(routes: ControlRoutes, loadSession: (query: URLSearchParams) => Promise<LabSession>) {
-  const wrap =
-    (route: ControlRoutes[string]): ControlRoutes[string] =>
-    async (query, body) => {
-      try {
-        return await route(query, body);
-      } catch (error) {
-        if (!(error instanceof UserError && error.message.includes("`mockube lab "))) throw error;
-        const session = await loadSession(query);
-        const { language } = textsFor(localizedProgress(session).language);
-        throw new UserError(error.lines.map((line) => nameButtons(line, language, session.lab.exam !== undefined)));
-      }
-    };
-  return Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, wrap(route)]));
-}
+/** Wraps a route so that its errors name the page's buttons. */
+const withButtonsInErrors =
+  (route: ControlRoutes[string]): ControlRoutes[string] =>
+  (query, body) =>
+    Promise.resolve(route(query, body)).catch((error) => {
+      const language = query.get("language") === "ko" ? "ko" : "en";
+      throw error instanceof UserError ? new UserError(error.lines.map((line) => nameButtons(line, language))) : error;
+    });
 
 /** Creates the lab's routes. Responses use the `language` query parameter, which defaults to the lab's language. */
 export function labRoutes(options: LabRouteOptions): ControlRoutes {
@@ -200,5 +191,5 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     },
     "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await loadSession(query)),
   };
-  return withButtonsInErrors(routes, loadSession);
+  return Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, withButtonsInErrors(route)]));
 }

@@ -98,14 +98,9 @@ class LabPanelUpdater {
 
   async moveToStep(path: string, query?: Record<string, string>): Promise<void> {
     this.setState({ isLabPending: true });
-    try {
-      const course = await this.request<LabCourse>(path, {}, query);
-      this.latestRequest++;
-      this.showStep(course);
-    } catch (error) {
-      this.setState({ isLabPending: false });
-      throw error;
-    }
+    const course = await this.request<LabCourse>(path, {}, query).finally(() => this.setState({ isLabPending: false }));
+    this.latestRequest++;
+    this.showStep(course);
   }
 
   /** Refreshes the panel periodically, until the signal is aborted. */
@@ -132,13 +127,8 @@ class LabPanelUpdater {
     if (checked.missing.length === 0) await this.reload();
   }
 
-  async showHint(): Promise<void> {
-    await this.request("/lab/hint", {});
-    await this.reload();
-  }
-
-  async revealCause(): Promise<void> {
-    await this.request("/lab/reveal", {});
+  async askForHelp(path: string): Promise<void> {
+    await this.request(path, {});
     await this.reload();
   }
 
@@ -162,15 +152,13 @@ class LabPanelUpdater {
 
 /** Asks whether a lab is running. Tries again after a failure, because causes stay hidden until that is known. */
 async function findCourse(server: PageApi, signal: AbortSignal): Promise<LabCourse | NoCourse> {
-  while (!signal.aborted) {
-    try {
-      return await server.request<LabCourse | NoCourse>("/lab");
-    } catch (error) {
-      if (error instanceof PageRequestError && error.code < 500) break;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-    }
+  try {
+    return await server.request<LabCourse | NoCourse>("/lab");
+  } catch (error) {
+    if (signal.aborted || (error instanceof PageRequestError && error.code < 500)) return {};
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    return findCourse(server, signal);
   }
-  return {};
 }
 
 export function createLabActions(
@@ -198,8 +186,8 @@ export function createLabActions(
       panel.refresh({ isResultStale: true }).catch(() => {});
     },
     checkStep: () => panel.runExclusively(() => panel.checkStep()),
-    showHint: () => panel.runExclusively(() => panel.showHint()),
-    revealCause: () => panel.runExclusively(() => panel.revealCause()),
+    showHint: () => panel.runExclusively(() => panel.askForHelp("/lab/hint")),
+    revealCause: () => panel.runExclusively(() => panel.askForHelp("/lab/reveal")),
     showSolution: () => panel.runExclusively(() => panel.showSolution()),
     nextStep: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
     goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),

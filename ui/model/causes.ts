@@ -1,7 +1,4 @@
-/**
- * Removes the causes of faults from what the page shows, for exams and for steps in which learners find the fault
- * themselves. The state of each object stays. Pure.
- */
+/** Removes the causes of faults, which learners are to find themselves. The state of each object stays. Pure. */
 import type { ClusterSnapshot } from "../history/history.js";
 import type { ObjectSummary } from "../history/summary.js";
 import type { LabPanelState } from "../lab/state.js";
@@ -12,16 +9,9 @@ export const hidesCauses = ({ lab, isLabPending }: LabPanelState): boolean =>
   isLabPending === true || lab?.course.causes === "hidden";
 
 export function summaryWithoutCauses<T extends ObjectSummary>(object: T): T {
-  switch (object.kind) {
-    case "Event":
-      return { ...object, message: "" };
-    case "Node":
-      return { ...object, stopped: undefined };
-    case "NetworkPolicy":
-      return { ...object, ingress: undefined };
-    default:
-      return object;
-  }
+  if (object.kind === "Event") return { ...object, message: "" };
+  if (object.kind === "Node") return { ...object, stopped: undefined };
+  return object.kind === "NetworkPolicy" ? { ...object, ingress: undefined } : object;
 }
 
 export const snapshotWithoutCauses = (snapshot: ClusterSnapshot): ClusterSnapshot =>

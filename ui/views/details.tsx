@@ -88,16 +88,8 @@ function ReadyCount({ of: object, texts }: { readonly of: ObjectSummary; readonl
 /** Renders the details of the selected object. */
 export function Details({ of, state, actions }: DetailsProps) {
   const isHidden = hidesCauses(state);
-  const {
-    key,
-    gone: goneMessage,
-    why,
-    isSettled,
-    findings,
-    skipped,
-    yaml,
-    containers,
-  } = isHidden ? detailsWithoutCauses(of) : of;
+  const shown = isHidden ? detailsWithoutCauses(of) : of;
+  const { key, gone: goneMessage, why, isSettled, findings, skipped, yaml, containers } = shown;
   const { texts, moment, history, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
   const object = history.currentSnapshot.get(key);

@@ -38,11 +38,8 @@ function BoundTo({ volume, texts }: { readonly volume: string; readonly texts: T
 }
 
 /** Renders the cells that claims and volumes have in common. */
-function StorageCells({
-  of: object,
-  namespace,
-  state,
-}: Pick<ClaimProps, "state"> & { readonly of: ClaimSummary | VolumeSummary; readonly namespace: string }) {
+function StorageCells({ of: object, state }: { readonly of: ClaimSummary | VolumeSummary; readonly state: PageState }) {
+  const { namespace } = object.kind === "PersistentVolume" ? parseSummaryKey(object.claim ?? "") : object;
   return (
     <>
       <th scope="row">
@@ -64,7 +61,7 @@ function Claim({ of: { claim, condition, pods }, state }: ClaimProps) {
   const status = claim.deleting ? "Terminating" : claim.status;
   return (
     <tr>
-      <StorageCells of={claim} namespace={claim.namespace} state={state} />
+      <StorageCells of={claim} state={state} />
       <td>
         {condition !== "bound" && (
           <>
@@ -96,18 +93,13 @@ function Claim({ of: { claim, condition, pods }, state }: ClaimProps) {
   );
 }
 
-interface VolumeProps {
-  readonly of: UnboundVolume;
-  readonly state: PageState;
-}
-
-function Volume({ of: { volume, condition }, state }: VolumeProps) {
+function Volume({ of: { volume, condition }, state }: { readonly of: UnboundVolume; readonly state: PageState }) {
   const { claim } = volume;
   const claimRef = parseSummaryKey(claim ?? "");
   const text = hidesCauses(state) ? volume.status : state.texts.volumeStates[condition](claimRef.name);
   return (
     <tr>
-      <StorageCells of={volume} namespace={claimRef.namespace} state={state} />
+      <StorageCells of={volume} state={state} />
       <td>{claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}</td>
     </tr>
   );
@@ -143,18 +135,15 @@ export function Volumes({ state, model }: { readonly state: PageState; readonly 
   const { texts } = state;
   const { claims, unbound } = model.volumes;
   const [shown, showMoreButton] = usePaging([...claims, ...unbound], PAGE_SIZE, texts);
+  const { mapColumns, storageColumns } = texts;
+  const claimRows = shown.flatMap((item) => ("claim" in item ? <Claim key={item.key} of={item} state={state} /> : []));
+  const volumeRows = shown.flatMap((item) =>
+    "claim" in item ? [] : <Volume key={item.key} of={item} state={state} />,
+  );
   return (
     <div class="volumes">
-      <StorageTable
-        title={texts.mapColumns.claims}
-        headings={[...texts.storageColumns, texts.mapColumns.pods]}
-        rows={claims.slice(0, shown.length).map((claim) => <Claim key={claim.key} of={claim} state={state} />)}
-      />
-      <StorageTable
-        title={texts.unboundVolumes}
-        headings={texts.storageColumns}
-        rows={shown.flatMap((item) => ("volume" in item ? <Volume key={item.key} of={item} state={state} /> : []))}
-      />
+      <StorageTable title={mapColumns.claims} headings={[...storageColumns, mapColumns.pods]} rows={claimRows} />
+      <StorageTable title={texts.unboundVolumes} headings={storageColumns} rows={volumeRows} />
       {showMoreButton}
     </div>
   );
