@@ -1,4 +1,5 @@
 import type { LogRequest } from "./log.js";
+import type { PageState } from "./state.js";
 
 /** The operations that the web UI's components can trigger. */
 export interface Actions {
@@ -44,4 +45,12 @@ export interface Actions {
   closeTerminal(id: number): void;
   /** Pastes commands into the visible terminal. If that terminal is running a program, opens a new one instead. */
   paste(commands: string): void;
+  /** Runs commands in the visible terminal if it waits at an empty prompt, and otherwise in a new one. */
+  run(commands: string): void;
+
+  refreshFiles(): Promise<void>;
+  /** Shows a file of the lab in the editor; by default, the one that was shown last. */
+  openEditor(name?: string, takesFocus?: boolean): void;
+  closeEditor(): void;
+  maximize(pane: PageState["maximized"]): void;
 }

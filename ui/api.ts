@@ -4,7 +4,7 @@ import { SOCKET_PROTOCOL } from "./terminal/protocol.js";
 export interface PageApi {
   /**
    * Sends a GET request, or a POST if there is a body, and returns the JSON response. Throws a PageRequestError with
-   * the server's message if the request is rejected.
+   * the server's message if the request is rejected. A Blob is sent as it is, and any other body as JSON.
    */
   request<T>(path: string, body?: object): Promise<T>;
   /** Fetches a response as text. `accept` is the media type to ask for. */
@@ -66,7 +66,8 @@ export function createPageApi(token: string, base: string): PageApi {
 
   return {
     async request<T>(path: string, body?: object) {
-      const response = await fetchOrThrow(path, body ? { method: "POST", body: JSON.stringify(body) } : {});
+      const content = body instanceof Blob ? body : JSON.stringify(body);
+      const response = await fetchOrThrow(path, body ? { method: "POST", body: content } : {});
       return response.json() as Promise<T>;
     },
     fetchText: async (path, accept) => (await fetchOrThrow(path, { headers: { accept } })).text(),

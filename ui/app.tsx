@@ -15,6 +15,7 @@ import { createPlayer } from "./history/player.js";
 import { appendReasons, recordedReasonsAt } from "./history/wait-reasons.js";
 import { loadDetails } from "./inspect.js";
 import { createLabActions } from "./lab/actions.js";
+import { createFileActions } from "./lab/files.js";
 import { createTerminalActions, FIRST_TAB } from "./lab/terminals.js";
 import { initialLanguage, presetLanguageOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
@@ -149,6 +150,8 @@ function createSelectAction(
     if (key === undefined) {
       setState({ details: undefined });
       (previousFocus as HTMLElement | null)?.focus();
+      // Beside the editor, the map is hidden until the page has rendered.
+      if (getState().editor) requestAnimationFrame(() => (previousFocus as HTMLElement | null)?.focus());
       return;
     }
     if (!getState().details) previousFocus = document.activeElement;
@@ -166,8 +169,8 @@ function addSelectionListeners(root: HTMLElement, store: PageStateStore, actions
     if (key) actions.select(key);
   });
   document.addEventListener("keydown", (event) => {
-    // Escape closes the details, except in the terminal, where programs need that key.
-    if (event.key === "Escape" && store.state.details && !(event.target as Element).closest?.(".terminal"))
+    // Escape closes the details, except in the terminal and the editor, which need that key.
+    if (event.key === "Escape" && store.state.details && !(event.target as Element).closest?.(".terminal, .editor"))
       actions.select(undefined);
   });
 }
@@ -213,6 +216,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     ...labActions,
     ...player,
     ...createTerminalActions(server, getState, setState),
+    ...createFileActions(server, token, store),
+    maximize: (maximized) => setState({ maximized }),
     setLanguage(language) {
       saveLanguage({ language, overrides: presetLanguage });
       setState(applyLanguage(language));

@@ -1,5 +1,7 @@
 /** The state of the page: data from the server, and the user's choices. */
 import type { Kit } from "./class/state.js";
+import type { EditingSession, Editor } from "./editor/editor.js";
+import type { FileList } from "./editor/protocol.js";
 import type { ClusterHistory, ClusterSnapshot } from "./history/history.js";
 import type { RecordedReasons } from "./history/wait-reasons.js";
 import type { LabState } from "./lab/state.js";
@@ -67,6 +69,11 @@ export interface PageState {
   /** The lab panel's state. Undefined if no lab is running. */
   readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;
+  /** The files of the lab. Absent if the page has no editor. */
+  readonly files?: FileList;
+  /** The open editor. Each new object asks it to show the file `name`. */
+  readonly editor?: Readonly<{ View: typeof Editor; session: EditingSession; name?: string; takesFocus: boolean }>;
+  readonly maximized?: "editor" | "terminal" | "map";
   /** The kubeconfig and files that a learner needs to work locally. Set only in a class. */
   readonly kit?: Kit;
 }

@@ -8,6 +8,7 @@ import type { Kit } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
 import { createClusterSite, pageToken } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
+import { editorRoutes } from "../editor/routes.js";
 import { finishExam, recordPass, restartStep } from "../engine/course.js";
 import type { Lab } from "../engine/format.js";
 import { type StepProgress, watchProgress } from "../engine/progress.js";
@@ -159,6 +160,7 @@ async function attachLab(
       hasTerminal: laptop !== undefined,
       onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)),
     }),
+    ...(laptop && editorRoutes(resumed, laptop.folder)),
     "GET kit": async (): Promise<Kit> => ({
       learner: learner.name,
       kubeconfig,

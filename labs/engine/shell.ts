@@ -3,6 +3,9 @@ import path from "node:path";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
+/** Defines `k`, unless the user has a command or an alias of that name. */
+const ALIAS = "command -v k >/dev/null 2>&1 || alias k=kubectl";
+
 async function writeStartupFile(file: string, text: string): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   await writeFile(file, text);
@@ -19,7 +22,7 @@ export async function prepareShell(
   bin: string,
   folder: string,
 ): Promise<ShellInvocation> {
-  const exportCommand = `export KUBECONFIG=${quoteForHostShell(env.KUBECONFIG ?? "")} PATH=${quoteForHostShell(bin)}:"$PATH"\n`;
+  const exportCommand = `export KUBECONFIG=${quoteForHostShell(env.KUBECONFIG ?? "")} PATH=${quoteForHostShell(bin)}:"$PATH"\n${ALIAS}\n`;
   switch (path.basename(shell)) {
     case "bash": {
       const bashrc = path.join(folder, "bashrc");
@@ -40,7 +43,7 @@ export async function prepareShell(
         argv: [
           shell,
           "--init-command",
-          `set -gx KUBECONFIG ${quoteForHostShell(env.KUBECONFIG ?? "")}; set -gx PATH ${quoteForHostShell(bin)} $PATH`,
+          `set -gx KUBECONFIG ${quoteForHostShell(env.KUBECONFIG ?? "")}; set -gx PATH ${quoteForHostShell(bin)} $PATH; type -q k; or alias k=kubectl`,
         ],
         env,
       };

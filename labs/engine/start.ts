@@ -13,6 +13,8 @@ import { assertPortFree, createClusterSite, pageToken, startOnDefaultPort } from
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { createTerminalHandler, type ShellInvocation } from "../../ui/server/terminal.js";
+import { hostFolder } from "../editor/host-folder.js";
+import { editorRoutes } from "../editor/routes.js";
 import { loadSession, nextUnfinishedLab } from "./course.js";
 import { createProgressCopy, stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
@@ -205,6 +207,7 @@ export async function runLab(
         startedBy: () => (isCourse ? "page" : "command"),
         findNextLab: () => nextUnfinishedLab(lab),
       }),
+      ...editorRoutes({ api, lab, progress }, async () => hostFolder(workDir)),
     });
     stopped.signal.addEventListener("abort", site.stop);
     const token = pageToken(cluster);

@@ -554,6 +554,7 @@ describe("untrusted text from objects and labs", () => {
     expect([...places].sort()).toEqual([
       "/apis/apps/v1/namespaces/__proto__/deployments/front",
       "/lab",
+      "/lab/files",
       "/mockube/why",
     ]);
   });

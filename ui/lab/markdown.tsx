@@ -1,16 +1,19 @@
 /** Renders the Markdown of labs. It builds elements and never HTML source, so no text can become markup. */
-import { type ComponentChild, type ComponentChildren, h } from "preact";
+import { type ComponentChild, type ComponentChildren, createContext, h } from "preact";
 import { useMemo } from "preact/hooks";
 import { codeOf, type MarkdownNode, parseInlineMarkdown, parseMarkdown, urlOf } from "./markdown-tree.js";
-import { commandsInBlock } from "./shell-block.js";
+import { commandsInBlock, isReadyToRun } from "./shell-block.js";
 
 interface MarkdownProps {
   readonly text: string;
   /** A symbol to show before the text. */
   readonly marker?: string;
   /** Adds buttons to a block of commands. */
-  readonly renderCodeButton?: (code: string) => ComponentChild;
+  readonly renderCodeButton?: (code: string, isReadyToRun: boolean) => ComponentChild;
 }
+
+/** Renders inline code. A lesson makes the names of its files links. */
+export const InlineCodeRenderer = createContext((text: string) => <code>{text}</code>);
 
 function renderNode(
   { token, children }: MarkdownNode,
@@ -23,11 +26,13 @@ function renderNode(
     case "softbreak":
       return " ";
     case "code_inline":
-      return <code>{token.content}</code>;
+      return <InlineCodeRenderer.Consumer>{(render) => render(token.content)}</InlineCodeRenderer.Consumer>;
     case "fence":
     case "code_block": {
       const commands = commandsInBlock(token.info, codeOf(token));
-      return <Code text={codeOf(token)}>{commands && renderCodeButton?.(commands)}</Code>;
+      return (
+        <Code text={codeOf(token)}>{commands && renderCodeButton?.(commands, isReadyToRun(token.info, commands))}</Code>
+      );
     }
     // An image becomes a link, because the page loads nothing from the network.
     case "image":

@@ -34,3 +34,16 @@ export function commandsInBlock(info: string, code: string): string | undefined 
   const firstCommand = lines.find((line) => line.trim() !== "" && !line.startsWith("#"));
   return firstCommand?.startsWith(PROMPT) ? commandsInTranscript(lines) : code;
 }
+
+/** Matches what is meant literally: here-documents, quoted text, comments, names of variables and HTTP methods. */
+const LITERAL =
+  /<<-?\s*['"\\]?(\w+)[\s\S]*?^\s*\1$|'[^']*'|"(?:\\.|[^"\\])*"|(?<!\S)#.*|\b(?:printenv|export|unset|read|for)(?: +[A-Z_\d]+)+|-X +[A-Z]+/gm;
+/** Matches `NAME` as a whole argument or after `/` or `=`, and also `<name>` and an ellipsis. */
+const PLACEHOLDER =
+  /(?<=\s|[a-z][/=])[A-Z][A-Z_-]+\d?(?![^\s/])|<[\p{L}][\p{L}\d_ -]*(?<! )>|(?<!\S)(?:\.\.\.|…)(?!\S)/u;
+
+/** Whether the learner has nothing to fill in. The word `run` or `paste` after the block's language overrides this. */
+export function isReadyToRun(info: string, commands: string): boolean {
+  const choice = /\s(run|paste)(?!\S)/.exec(info)?.[1];
+  return choice ? choice === "run" : !PLACEHOLDER.test(commands.replace(LITERAL, ""));
+}

@@ -1,3 +1,4 @@
+import type { RenderableProps } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { Texts } from "../texts/index.js";
@@ -21,7 +22,7 @@ interface TerminalProps {
   readonly actions: Actions;
 }
 
-export function Terminal({ tabs: { ids, activeId }, texts, actions }: TerminalProps) {
+export function Terminal({ tabs: { ids, activeId }, texts, actions, children }: RenderableProps<TerminalProps>) {
   return (
     <section class="terminals" aria-label={texts.terminal}>
       <div class="terminal-tabs">
@@ -45,6 +46,7 @@ export function Terminal({ tabs: { ids, activeId }, texts, actions }: TerminalPr
         >
           +
         </button>
+        {children}
       </div>
       <div class="terminal">
         {ids.map((id) => (

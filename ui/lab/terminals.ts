@@ -14,28 +14,46 @@ export const FIRST_TAB: TerminalTabs = { ids: [1], activeId: 1 };
 /** Commands that work only in the lab's own shell. Others may be meant for a shell in a pod. */
 const FOR_LAB_SHELL = /\b(?:kubectl|mockube)\b/;
 
-type TerminalActions = Pick<Actions, "openTerminal" | "addTerminal" | "showTerminal" | "closeTerminal" | "paste">;
+/** How long a block waits for a running command to end, before it gets a new terminal. */
+const PROMPT_WAIT_MS = 1500;
+const PROMPT_POLL_MS = 50;
+
+type TerminalActions = Pick<
+  Actions,
+  "openTerminal" | "addTerminal" | "showTerminal" | "closeTerminal" | "paste" | "run"
+>;
 
 export function createTerminalActions(
   server: PageApi,
-  getState: () => Pick<PageState, "terminals" | "texts">,
-  setState: (change: Pick<PageState, "terminals">) => void,
+  getState: () => Pick<PageState, "terminals" | "texts" | "maximized">,
+  setState: (change: Pick<PageState, "terminals" | "maximized">) => void,
 ): TerminalActions {
   const screens = new Map<number, Promise<TerminalScreen>>();
-  /** The commands to paste into each new terminal once it has opened, by terminal ID. */
-  const pendingCommands = new Map<number, string>();
+  /** What to do in each new terminal once it has opened, by terminal ID. */
+  const pendingActions = new Map<number, (screen: TerminalScreen) => void>();
   /**
    * The ID of the last terminal that was opened to receive a pasted command. Cleared when the user types in that
    * terminal.
    */
   let untouchedId: number | undefined;
   let untouchedCommands = "";
+  /** Blocks run in the order in which they were clicked. */
+  let lastRun = Promise.resolve();
   let lastId = FIRST_TAB.activeId;
 
-  function addTerminal(commands = ""): void {
+  function setTabs(terminals: TerminalTabs): void {
+    setState({ terminals, maximized: getState().maximized === "terminal" ? "terminal" : undefined });
+  }
+
+  function addTerminal(commands = "", action: "paste" | "run" = "paste"): void {
     const { ids: oldIds } = getState().terminals;
     // After a double click, a replacement would look like the old terminal, and lose the keys typed in the meantime.
-    if (untouchedId !== undefined && commands === untouchedCommands && oldIds.includes(untouchedId)) {
+    if (
+      action === "paste" &&
+      untouchedId !== undefined &&
+      commands === untouchedCommands &&
+      oldIds.includes(untouchedId)
+    ) {
       showTerminal(untouchedId);
       return;
     }
@@ -44,17 +62,26 @@ export function createTerminalActions(
     const replacedId = commands ? untouchedId : undefined;
     const ids = oldIds.filter((id) => id !== replacedId);
     const id = ++lastId;
-    if (commands) [untouchedId, untouchedCommands] = [id, commands];
-    pendingCommands.set(id, commands.trim());
-    setState({ terminals: { ids: [...ids, id], activeId: id } });
+    if (commands && action === "paste") [untouchedId, untouchedCommands] = [id, commands];
+    pendingActions.set(id, (screen) => screen[action](commands.trim()));
+    setTabs({ ids: [...ids, id], activeId: id });
   }
 
   function showTerminal(id: number, ids = getState().terminals.ids): void {
-    setState({ terminals: { ids, activeId: id } });
+    setTabs({ ids, activeId: id });
     const focus = (): void => void screens.get(id)?.then((screen) => screen.focus());
     // A visible terminal takes the next key. A hidden one can be focused only after it has rendered.
     focus();
     requestAnimationFrame(focus);
+  }
+
+  async function runAtPrompt(commands: string): Promise<void> {
+    for (let waitedMs = 0; waitedMs < PROMPT_WAIT_MS; waitedMs += PROMPT_POLL_MS) {
+      const screen = await screens.get(getState().terminals.activeId);
+      if (screen?.canRun(!FOR_LAB_SHELL.test(commands))) return screen.run(commands.trim());
+      await new Promise((resolve) => setTimeout(resolve, PROMPT_POLL_MS));
+    }
+    addTerminal(commands, "run");
   }
 
   return {
@@ -77,9 +104,8 @@ export function createTerminalActions(
         }),
       );
       screens.set(id, opened);
-      const commands = pendingCommands.get(id);
-      if (commands !== undefined) void opened.then((screen) => screen.paste(commands));
-      pendingCommands.delete(id);
+      void opened.then(pendingActions.get(id));
+      pendingActions.delete(id);
       return () => {
         screens.delete(id);
         void opened.then((screen) => screen.close());
@@ -93,6 +119,9 @@ export function createTerminalActions(
       // Open a new terminal if a running program would receive commands that are not meant for it.
       if (!screen || screen.isFullScreen() || (screen.isBusy() && FOR_LAB_SHELL.test(commands))) addTerminal(commands);
       else screen.paste(commands.trim());
+    },
+    run(commands) {
+      lastRun = lastRun.then(() => runAtPrompt(commands)).catch(() => {});
     },
   };
 }

@@ -2,12 +2,15 @@
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import type { FileList } from "../editor/protocol.js";
 import type { Texts } from "../texts/index.js";
 import { completionOf } from "./completion.js";
-import { Code, Markdown, renderInline } from "./markdown.js";
+import { isFileName } from "./files.js";
+import { Code, InlineCodeRenderer, Markdown, renderInline } from "./markdown.js";
 import { AllLabs, Recap } from "./recap.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";
+import { PANE_TEXTS, translate } from "./texts.js";
 
 interface ButtonProps {
   readonly label: string;
@@ -30,6 +33,8 @@ interface LabProps {
   readonly state: LabState;
   readonly texts: Texts;
   readonly actions: Actions;
+  /** Absent if the page has no editor. */
+  readonly files?: FileList;
 }
 
 /** Renders the buttons of a step; an exam offers no help until it is over. */
@@ -84,7 +89,7 @@ const Tasks = ({ state: { course, isBusy }, texts, actions }: LabProps) => (
   </nav>
 );
 
-type CodeButtonRenderer = (code: string) => ComponentChild;
+type CodeButtonRenderer = (code: string, isReadyToRun?: boolean) => ComponentChild;
 
 interface StepFeedbackProps extends Omit<LabProps, "actions"> {
   readonly renderCodeButton: CodeButtonRenderer;
@@ -144,7 +149,7 @@ function StepFeedback({
 }
 
 /** Renders the lab's title, the progress and the title of the current step. */
-function LabHeading({ state: { course }, texts }: Omit<LabProps, "actions">) {
+function LabHeading({ state: { course }, texts, actions, files }: LabProps) {
   const { title, exam, now: currentStep, step: stepIndex, steps: stepCount } = course;
   const stepNumber = Math.min(stepIndex + 1, stepCount);
   const { stepsDone, isFinished } = completionOf(course, stepCount);
@@ -161,6 +166,9 @@ function LabHeading({ state: { course }, texts }: Omit<LabProps, "actions">) {
           aria-label={texts.step(stepNumber, stepCount)}
         />
         {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
+        <button type="button" id="editor-button" hidden={!files} onClick={() => actions.openEditor()}>
+          {translate(PANE_TEXTS, texts).openEditor}
+        </button>
       </div>
       <h2 id="lab">{currentStep && !isFinished ? renderInline(currentStep.title) : `✓ ${texts.finished}`}</h2>
     </div>
@@ -168,30 +176,41 @@ function LabHeading({ state: { course }, texts }: Omit<LabProps, "actions">) {
 }
 
 /** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
-export function Lab({ state, texts, actions }: LabProps) {
+export function Lab({ state, texts, actions, files }: LabProps) {
   const { course, result } = state;
   const { intro, exam, terminal: hasTerminal, again: restartCommand } = course;
   const { now: currentStep, step: stepIndex, steps: stepCount, begun: stepStartedAt } = course;
-  const renderCodeButton: CodeButtonRenderer = (code) =>
+  const renderCodeButton: CodeButtonRenderer = (code, runs) =>
     hasTerminal && (
-      <button type="button" class="use" onClick={() => actions.paste(code)}>
-        {texts.copyToTerminal}
+      // The second click of a double click must not run the commands again.
+      <button type="button" class="use" onClick={({ detail }) => detail > 1 || actions[runs ? "run" : "paste"](code)}>
+        {runs ? translate(PANE_TEXTS, texts).run : texts.copyToTerminal}
       </button>
     );
+  const renderInlineCode = (text: string) => {
+    if (!files || !isFileName(text, files)) return <code>{text}</code>;
+    return (
+      <button type="button" class="file-link" onClick={() => actions.openEditor(text)}>
+        <code>{text}</code>
+      </button>
+    );
+  };
   const { isFinished } = completionOf(course, stepCount);
   return (
     <section class="lab" aria-labelledby="lab">
-      <LabHeading state={state} texts={texts} />
+      <LabHeading state={state} texts={texts} actions={actions} files={files} />
       {/* The key changes when a step starts or is reset, which scrolls the text back to the top. */}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable with the keyboard */}
       <div key={stepStartedAt} class="lab-text" tabIndex={0}>
-        {currentStep && stepIndex === 0 && intro && (
-          <div class="intro">
-            <Markdown text={intro} renderCodeButton={renderCodeButton} />
-          </div>
-        )}
-        {currentStep && <Markdown text={currentStep.text} renderCodeButton={renderCodeButton} />}
-        <StepFeedback state={state} texts={texts} renderCodeButton={renderCodeButton} />
+        <InlineCodeRenderer.Provider value={renderInlineCode}>
+          {currentStep && stepIndex === 0 && intro && (
+            <div class="intro">
+              <Markdown text={intro} renderCodeButton={renderCodeButton} />
+            </div>
+          )}
+          {currentStep && <Markdown text={currentStep.text} renderCodeButton={renderCodeButton} />}
+          <StepFeedback state={state} texts={texts} renderCodeButton={renderCodeButton} />
+        </InlineCodeRenderer.Provider>
         {isFinished && !exam && (
           <ScrollIntoView>
             <Recap course={course} texts={texts} actions={actions} />

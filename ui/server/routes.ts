@@ -4,10 +4,17 @@
  */
 import { type IncomingMessage, METHODS, type RequestListener } from "node:http";
 import { Readable } from "node:stream";
-import Fastify, { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
+import Fastify, {
+  errorCodes,
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  type RouteShorthandOptionsWithHandler,
+} from "fastify";
 import { describeError, UserError } from "../../client/user-error.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
+import { MAX_FILE_BYTES } from "../editor/protocol.js";
 import { addFileRoutes } from "./files.js";
 import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import type { PageSite, SiteFinder } from "./site.js";
@@ -111,7 +118,7 @@ function addClusterApiRoutes(app: FastifyInstance, host: string, siteOf: SiteFin
  * because they depend on the token and on a class's current lab.
  */
 function addSiteRoutes(app: FastifyInstance, host: string, siteOf: SiteFinder): void {
-  app.all<{ Body: Buffer | undefined }>("/*", {
+  const options: RouteShorthandOptionsWithHandler = {
     async onRequest(request) {
       const { routes } = authenticate(request.raw, host, siteOf);
       const name = `${request.method} ${request.url.slice(1)}`;
@@ -122,10 +129,16 @@ function addSiteRoutes(app: FastifyInstance, host: string, siteOf: SiteFinder): 
     },
     async handler(request, reply) {
       const route = request.getDecorator<ControlRoutes[string]>("siteRoute");
-      const result = await route(parseUrl(request.originalUrl).searchParams, request.body ?? Buffer.alloc(0));
+      const result = await route(
+        parseUrl(request.originalUrl).searchParams,
+        (request.body as Buffer | undefined) ?? Buffer.alloc(0),
+      );
       return result instanceof Readable
         ? reply.type("application/x-ndjson").send(result)
         : sendJson(reply, 200, result);
     },
-  });
+  };
+  app.all("/*", options);
+  // Only the editor sends whole files.
+  for (const route of ["/lab/file", "/lab/dry-run"]) app.post(route, { ...options, bodyLimit: MAX_FILE_BYTES });
 }

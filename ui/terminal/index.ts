@@ -2,11 +2,16 @@
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import type { Texts } from "../texts/index.js";
+import { PromptWatcher } from "./prompt.js";
 import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
   /** Inserts text at the prompt. It replaces previously pasted text, unless the user has typed since then. */
   paste(text: string): void;
+  /** Runs commands. Call it only in a new terminal, or if `canRun` allows it. */
+  run(commands: string): void;
+  /** Whether commands can run now. With `isForAnyShell`, a shell in a pod will do. */
+  canRun(isForAnyShell: boolean): boolean;
   /** Whether a program such as an editor has taken over the screen. */
   isFullScreen(): boolean;
   /**
@@ -44,6 +49,8 @@ function acceptInsertedText(terminal: Terminal): void {
   });
 }
 
+/** How long to wait for a prompt, which may be empty, after other output. */
+const EMPTY_PROMPT_MS = 5000;
 /** Ctrl-U, which deletes the line at a prompt. */
 const DELETE_LINE = "\x15";
 /** Leaves the alternate screen, and resets the modes that an editor has set. */
@@ -63,6 +70,7 @@ class TerminalShellLink {
   /** Input that is buffered until the shell connects. */
   private queued: TerminalMessage[] = [];
   private firstPrompt: Promise<void>;
+  private prompt!: PromptWatcher;
 
   constructor(
     private readonly terminal: Terminal,
@@ -91,6 +99,21 @@ class TerminalShellLink {
     });
   }
 
+  canRun(isForAnyShell: boolean): boolean {
+    return !this.socket || (!this.isFullScreen() && this.prompt.isAtPrompt(this.isBusy(), isForAnyShell));
+  }
+
+  run(commands: string): void {
+    if (!this.socket) this.firstPrompt = this.startShell();
+    this.prompt.noteInput("\r");
+    void this.firstPrompt.then(() => {
+      // Without bracketed paste, the later lines would be typed into whatever the first one starts.
+      const needsGroup = commands.includes("\n") && !this.terminal.modes.bracketedPasteMode;
+      this.terminal.paste(needsGroup ? `{ ${commands}\n}` : commands);
+      this.terminal.input("\r");
+    });
+  }
+
   close(): void {
     if (!this.socket) return;
     this.socket.onclose = null;
@@ -99,8 +122,8 @@ class TerminalShellLink {
   }
 
   /**
-   * Starts a shell, and resolves when its first output is displayed, which is taken to be the prompt. Wait for that
-   * before pasting, or the pasted text would run immediately.
+   * Starts a shell, and resolves when its output ends in the middle of a line, which is taken to be the prompt. Wait
+   * for that before pasting, or the pasted text would run immediately.
    */
   private startShell(): Promise<void> {
     const { terminal } = this;
@@ -109,6 +132,7 @@ class TerminalShellLink {
     const socket = connect();
     this.socket = socket;
     this.queued = [];
+    this.prompt = new PromptWatcher(terminal);
 
     socket.onopen = () => {
       this.sendSize();
@@ -119,12 +143,14 @@ class TerminalShellLink {
       terminal.write(`\r\n${texts().shellEnded}\r\n`);
     };
     return new Promise((resolve) => {
+      socket.addEventListener("message", () => setTimeout(resolve, EMPTY_PROMPT_MS), { once: true });
       socket.onmessage = ({ data }: { data: string }) =>
         terminal.write(data, () => {
           this.marksPrompt ||= terminal.modes.bracketedPasteMode;
           // Tell the server how much output has been displayed.
           this.send({ read: data.length });
-          resolve();
+          this.prompt.noteOutput();
+          if (terminal.buffer.active.cursorX > 0) resolve();
         });
     });
   }
@@ -136,6 +162,7 @@ class TerminalShellLink {
       // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
       if (keys < " ") return;
     }
+    this.prompt.noteInput(keys);
     this.send({ keys });
   }
 
@@ -174,7 +201,7 @@ export function openTerminalScreen(element: HTMLElement, options: ScreenOptions)
   for (const type of ["keydown", "input", "paste"]) element.addEventListener(type, onInput, { capture: true });
 
   const refit = (): void => {
-    if (!element.hidden) fit.fit();
+    if (element.clientWidth > 0) fit.fit();
   };
   refit();
   const shell = new TerminalShellLink(terminal, options);
@@ -188,13 +215,16 @@ export function openTerminalScreen(element: HTMLElement, options: ScreenOptions)
   const resizeObserver = new ResizeObserver(refit);
   resizeObserver.observe(element);
 
+  const enter = (action: "paste" | "run") => (text: string) => {
+    shell[action](text);
+    terminal.focus();
+    // On a phone, the terminal may be off screen when the user taps a button that pastes into it.
+    element.scrollIntoView({ block: "nearest" });
+  };
   return {
-    paste(text) {
-      shell.paste(text);
-      terminal.focus();
-      // On a phone, the terminal may be off screen when the user taps a button that pastes into it.
-      element.scrollIntoView({ block: "nearest" });
-    },
+    paste: enter("paste"),
+    run: enter("run"),
+    canRun: (isForAnyShell) => shell.canRun(isForAnyShell),
     isFullScreen: () => shell.isFullScreen(),
     isBusy: () => shell.isBusy(),
     focus: () => terminal.focus(),

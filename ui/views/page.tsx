@@ -1,4 +1,4 @@
-import { useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
@@ -9,9 +9,9 @@ import { Cluster } from "./cluster.js";
 import { Details } from "./details.js";
 import { Header } from "./header.js";
 import { RelatedKeys, SelectedKey } from "./object-button.js";
-import { Pane } from "./pane.js";
+import { MaximizeButton, Pane } from "./pane.js";
 
-interface PageProps {
+export interface PageProps {
   readonly state: PageState;
   readonly actions: Actions;
 }
@@ -37,22 +37,26 @@ function useRelatedKeys(state: PageState): ReadonlySet<string> {
 }
 
 export function Page({ state, actions }: PageProps) {
-  const { lab, kit, details, texts } = state;
+  const { lab, kit, details, texts, files, editor } = state;
+  // A step's setup may add files.
+  useEffect(() => void (lab && actions.refreshFiles()), [lab?.course.begun]);
   const related = useRelatedKeys(state);
   return (
     <SelectedKey.Provider value={details?.key}>
       <RelatedKeys.Provider value={related}>
         <Header state={state} actions={actions} />
-        <div class="workspace">
+        <div class="workspace" data-maximized={state.maximized}>
           {lab && (
             <Pane name="lesson" label={texts.resize.lesson}>
-              <Lab state={lab} texts={texts} actions={actions} />
+              <Lab state={lab} texts={texts} actions={actions} files={files} />
             </Pane>
           )}
+          {editor && <editor.View state={state} actions={actions} session={editor.session} />}
           <div class="stage">
             <div class="objects">
               <div class="cluster-pane">
                 {kit && <KitBar of={kit} language={state.language} />}
+                <div class="corner">{lab && <MaximizeButton pane="map" state={state} actions={actions} />}</div>
                 <Cluster state={state} actions={actions} />
               </div>
               {details && (
@@ -65,7 +69,9 @@ export function Page({ state, actions }: PageProps) {
             </div>
             {lab?.course.terminal && (
               <Pane name="terminal" label={texts.resize.terminal}>
-                <Terminal tabs={state.terminals} texts={texts} actions={actions} />
+                <Terminal tabs={state.terminals} texts={texts} actions={actions}>
+                  <MaximizeButton pane="terminal" state={state} actions={actions} />
+                </Terminal>
               </Pane>
             )}
           </div>

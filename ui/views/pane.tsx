@@ -1,10 +1,13 @@
 import type { ComponentChildren, TargetedPointerEvent } from "preact";
 import { useRef, useState } from "preact/hooks";
+import { PANE_TEXTS, translate } from "../lab/texts.js";
 import { loadPreference, savePreference } from "../storage.js";
+import type { PageProps } from "./page.js";
 
 /** For each pane: the edge of its parent that it is attached to, and its sizes in percent of the parent. */
 const PANES = {
   lesson: { edge: "left", initial: 32, min: 22, max: 55 },
+  editor: { edge: "left", initial: 31, min: 22, max: 55 },
   details: { edge: "right", initial: 36, min: 20, max: 70 },
   terminal: { edge: "bottom", initial: 38, min: 18, max: 80 },
 } as const;
@@ -93,5 +96,19 @@ export function Pane({ name, label, children }: PaneProps) {
       </div>
       {edge === "left" && separator}
     </>
+  );
+}
+
+/** Renders the button that gives a pane the whole page, or brings the others back. */
+export function MaximizeButton({ pane, state, actions }: PageProps & { readonly pane: "editor" | "terminal" | "map" }) {
+  const isMaximized = state.maximized === pane;
+  const label = translate(PANE_TEXTS, state.texts)[isMaximized ? "restore" : pane];
+  const toggle = (): void => actions.maximize(isMaximized ? undefined : pane);
+  return (
+    <button type="button" class="tool" aria-label={label} title={label} onClick={toggle}>
+      <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
+        <path d={isMaximized ? "M6 2v4H2M10 2v4h4M6 14v-4H2M10 14v-4h4" : "M2 6V2h4M14 6V2h-4M2 10v4h4M14 10v4h-4"} />
+      </svg>
+    </button>
   );
 }

@@ -7,7 +7,9 @@ import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { UserError } from "../../../client/user-error.js";
 import type { Cluster } from "../../../cluster/index.js";
 import type { Containers, RunningContainer, Sink } from "../../../containers/container.js";
+import type { ProcessFiles } from "../../../containers/files/files.js";
 import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
+import type { LabFolder } from "../../editor/folder.js";
 import type { LearnerName } from "../names.js";
 import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
 import { createEditorBridge } from "./editor.js";
@@ -35,6 +37,8 @@ export interface Laptop extends KubectlHost {
   connect(port: number): Promise<Duplex | undefined>;
   /** Returns the container, which starts with the first terminal. */
   container(): Promise<RunningContainer>;
+  /** Returns the home folder as the container sees it, with nothing above it. */
+  folder(): Promise<LabFolder>;
   /** Recreates `~/.kube/config` if it is missing or empty. An existing file is kept, with the learner's contexts. */
   restoreKubeconfig(): Promise<void>;
   close(): Promise<void>;
@@ -108,10 +112,20 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let sandbox: Promise<Sandbox> | undefined;
   let container: Promise<RunningContainer> | undefined;
 
+  let shareFiles: (files: ProcessFiles) => void;
+  const containerFiles = new Promise<ProcessFiles>((resolve) => {
+    shareFiles = resolve;
+  });
+
   async function startContainer(): Promise<RunningContainer> {
     await makeHome({ folder, labFilesFolder: owner.labFilesFolder, kubeconfig });
     return containers.start({
       image: "laptop",
+      // The main process only lends its view of the files to the editor.
+      standIn: () => (process) => {
+        shareFiles(process.files);
+        return process.until(new Promise<number>(() => {}));
+      },
       env: new Map(Object.entries({ USER: learner.id, TERM: "xterm-256color", LANG: "C.UTF-8" })),
       hostname: "laptop",
       address,
@@ -146,6 +160,11 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     container() {
       container ??= startContainer();
       return container;
+    },
+    async folder() {
+      container ??= startContainer();
+      await container;
+      return Object.assign((await containerFiles).below(home), { umask: 0 });
     },
     async restoreKubeconfig() {
       container ??= startContainer();

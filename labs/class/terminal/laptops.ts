@@ -19,7 +19,7 @@ import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
 import { findUnsupported } from "./unsupported.js";
 
-interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig" | "close"> {
+interface OpenLaptop extends Pick<Laptop, "folder" | "restoreKubeconfig" | "close"> {
   /** The terminals shown on the learner's page. */
   readonly terminals: TerminalSocketHandler;
   readonly home: LearnerHome;
@@ -123,6 +123,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
       laptops.set(address, laptop);
       return {
         terminals: createTerminals(laptop),
+        folder: laptop.folder,
         restoreKubeconfig: laptop.restoreKubeconfig,
         close: laptop.close,
         home: homeOf(laptop, unsupported),

@@ -15,6 +15,7 @@ const LAPTOPS = [
   { width: 1280, height: 720 },
   { width: 1440, height: 900 },
 ];
+const SMALL_LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };
 
 const LAB = `level: beginner
@@ -31,10 +32,18 @@ steps:
   - { name: made, get: configmap/second, holds: "true" }
 `;
 
+const MANIFEST = `apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: web
+data:
+${Array.from({ length: 19 }, (_, i) => `  key${i}: value\n`).join("")}  last: value`;
+
 /** A lesson whose title, heading, text and messages are all too long for their places. */
 const lessonOf = (word: string, missing: string): string => {
   const texts = (count: number): string => `${word} `.repeat(count);
-  const blocks = "```sh\nkubectl get nodes\n```\n\n```sh\necho in-$(hostname)\n```";
+  const blocks =
+    "```sh\nkubectl get nodes\n```\n\n```sh\necho in-$(hostname)\n```\n\n```sh\necho NAME\n```\n\n`web.yaml`";
   const step = `## ${texts(12)}\n${blocks}\n\n${texts(600)}\n### Hint\n${word}!\n### Missing: made\n${missing}\n\n${texts(200)}\n`;
   return `# ${texts(30)}\n${texts(100)}\n${step}${step}`;
 };
@@ -46,6 +55,8 @@ function createFolder(): string {
   writeFileSync(path.join(folder, "lab/lab.yaml"), LAB);
   writeFileSync(path.join(folder, "lab/en.md"), lessonOf("lesson", "No ConfigMap."));
   writeFileSync(path.join(folder, "lab/ko.md"), lessonOf("실습입니다", "컨피그맵이 없습니다."));
+  mkdirSync(path.join(folder, "lab/files"));
+  writeFileSync(path.join(folder, "lab/files/web.yaml"), MANIFEST);
   return folder;
 }
 
@@ -125,6 +136,136 @@ function usePages(): (url: string, options?: BrowserContextOptions) => Promise<P
   };
 }
 
+const code = (page: Page) => page.locator(".cm-content");
+const inEditor = (page: Page, text: string): Promise<void> => code(page).filter({ hasText: text }).waitFor();
+
+async function openManifest(page: Page): Promise<void> {
+  await press(page, "web.yaml");
+  await page.locator(".cm-content:focus", { hasText: "last:" }).waitFor();
+}
+
+/** Types at the end of web.yaml. */
+async function append(page: Page, text: string): Promise<void> {
+  await openManifest(page);
+  await page.keyboard.press("ControlOrMeta+End");
+  await page.keyboard.type(text);
+  await shown(page, "Not saved.");
+}
+
+async function createFile(page: Page, name: string): Promise<void> {
+  page.once("dialog", (dialog) => void dialog.accept(name));
+  await press(page, "New");
+}
+
+/** The tests of the editor and of command blocks, which are the same alone and in a class. */
+function testWorkspace(open: () => Promise<Page>): void {
+  it("loads the editor on first use, shows 25 lines beside the lesson, and maximizes each pane", async () => {
+    const page = await open();
+    await fillTerminal(page);
+    const scripts = 'performance.getEntriesByType("resource").some(({ name }) => name.includes("/editor-"))';
+    expect(await page.evaluate(scripts)).toBe(false);
+    await openManifest(page);
+    expect(await page.evaluate(scripts)).toBe(true);
+    expect(await page.locator(".cm-line").count()).toBe(25);
+    expect(await page.locator(".cm-scroller").evaluate((area) => area.scrollHeight - area.clientHeight)).toBe(0);
+    await expectToFit(page);
+
+    const panes = { editor: ".editor", terminal: ".terminals", map: "main", lesson: ".lab" };
+    const visible = () => page.locator(Object.values(panes).join()).filter({ visible: true }).count();
+    for (const name of ["editor", "terminal", "map"] as const) {
+      await page.getByRole("button", { name: `Maximize the ${name}` }).press("Enter");
+      await expect.poll(visible).toBe(1);
+      expect((await page.locator(panes[name]).boundingBox())?.width).toBeGreaterThan(1300);
+      expect(await accessibilityViolations(page)).toEqual([]);
+      await page.keyboard.press("Enter");
+      await expect.poll(visible).toBe(4);
+    }
+    await expectToFit(page);
+  });
+  it("indents, saves, shows the API's error at its line, and lets the keyboard leave", async () => {
+    const page = await open();
+    await select(page, "web");
+    await page.locator(".details .yaml").waitFor();
+    await press(page, "Editor");
+    await createFile(page, "new.yaml");
+    await page.locator(".cm-content:focus").waitFor();
+    await page.keyboard.type("apiVersion: v1\nkind: ConfigMap\nmetadata:\n");
+    await page.keyboard.type("name: new\nlabel: a");
+    await page.keyboard.press("ControlOrMeta+s");
+    const wrongLine = page.locator(`.cm-line[data-problem='unknown field "metadata.label"']`);
+    expect(await wrongLine.textContent()).toBe("  label: a");
+    expect(await accessibilityViolations(page)).toEqual([]);
+
+    await page.keyboard.press("Shift+Tab");
+    await page.keyboard.press("Home");
+    await page.keyboard.type("# ");
+    await page.keyboard.press("ControlOrMeta+s");
+    await shown(page, "A dry run found no errors.");
+    expect(await page.locator("[data-problem]").count()).toBe(0);
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("Tab");
+    await expect.poll(() => page.locator(".cm-content:focus").count()).toBe(0);
+    expect(await page.locator(".details").count()).toBe(1);
+    await type(page, "k create -f new.yaml");
+    await onScreen(page, "configmap/new created");
+  });
+  it("keeps unsaved edits over a reload, and asks before it overwrites a change on disk", async () => {
+    const page = await open();
+    await append(page, " # mine");
+    await page.reload();
+    await inEditor(page, "# mine");
+    await onScreen(page, /[$#]/);
+    await type(page, "echo theirs > web.yaml; echo written-$((6 * 7))");
+    await onScreen(page, "written-42");
+    await press(page, "Save");
+    await shown(page, "has changed on disk");
+    expect(await accessibilityViolations(page)).toEqual([]);
+    await press(page, "Save mine anyway");
+    await shown(page, "A dry run found no errors.");
+    await type(page, "tail -n 1 web.yaml");
+    await onScreen(page, "last: value # mine");
+  });
+  it("keeps line endings and a byte order mark, saves a large file, and explains a binary one", async () => {
+    const page = await open();
+    const files = String.raw`printf '\357\273\277a\r\n' >crlf; printf 'a\r\nb\n' >mixed; printf 'a\0' >binary; seq 30000 >long`;
+    await type(page, `${files}; echo written-$((6 * 7))`);
+    await onScreen(page, "written-42");
+    await press(page, "Editor");
+    const expected = { crlf: "77u/YQ0KeA0K", mixed: "YQ0KYgp4Cg==", long: "CjMwMDAwCngK" };
+    for (const [name, base64] of Object.entries(expected)) {
+      await page.getByLabel("File", { exact: true }).selectOption(name);
+      await page.getByRole("textbox", { name }).press("ControlOrMeta+End");
+      await page.keyboard.type("x\n");
+      await press(page, "Save");
+      await page.getByText("Saved.", { exact: true }).waitFor();
+      await type(page, `tail -c 9 ${name} | base64`);
+      await onScreen(page, base64);
+    }
+    await page.getByLabel("File", { exact: true }).selectOption("binary");
+    await shown(page, "This file is binary");
+    await createFile(page, "../outside");
+    await shown(page, "Use a name inside the lab's folder");
+  });
+  it("runs a block on one click, but not on top of typed text or in a running command", async () => {
+    const page = await open();
+    const run = () => page.getByRole("button", { name: "Run", exact: true }).nth(1).click();
+    const terminals = () => page.locator(".screen").count();
+    const hasRun = () => onScreen(page, /hostname\)\s*in-\w.*[$#]\s*$/);
+    await run();
+    await hasRun();
+    expect(await terminals()).toBe(1);
+    // a half-typed line, one that ends like a prompt, an open quote, and a command that reads
+    for (const [i, keys] of ["echo half", "echo $ # ", "echo 'open\n", "cat\n"].entries()) {
+      await page.keyboard.type(keys);
+      await run();
+      await expect.poll(terminals).toBe(i + 2);
+      await hasRun();
+    }
+    await press(page, "Terminal 1");
+    await onScreen(page, /echo half\s*$/);
+  });
+}
+
 describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube lab start --language en`", () => {
   const open = usePages();
   let folder: string;
@@ -200,6 +341,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     for (const part of await page.locator(".caption, .caption > *").all())
       expect(await part.evaluate((element) => element.scrollWidth > element.clientWidth)).toBe(false);
   });
+  testWorkspace(() => open(lab.pageUrl, { viewport: SMALL_LAPTOP }));
   it("needs no horizontal scrolling on a phone", async () => {
     const page = await open(lab.pageUrl, { viewport: PHONE });
     await select(page, "web");
@@ -242,7 +384,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
       const page = await open(ana(), { viewport, locale: "ko-KR" });
       await shown(page, "2단계 중 1단계");
       await crowd(page);
-      await page.getByText("Ana: 내 컴퓨터에서").click();
+      await page.getByText("Ana · 선택 사항").click();
       await shown(page, "export KUBECONFIG");
       await expectToFit(page);
     },
@@ -250,7 +392,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
   it.each(LAPTOPS)("fits the teacher's window of $width x $height", async (viewport) => {
     await crowd(await open(`${opened.boardLink}/${opened.learners[0].id}`, { viewport }));
   });
-  it("never types Edit into a pod's shell or an editor, but pastes a lesson's commands for the pod", async () => {
+  it("never types Edit into a pod's shell or an editor, but runs a lesson's commands for the pod", async () => {
     const page = await open(ana());
     await select(page, "web");
     await press(page, "Shell");
@@ -258,8 +400,6 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     await page.keyboard.press("Enter");
     await onScreen(page, /#\s*$/);
     await page.locator(".use").nth(1).click();
-    await onScreen(page, "$(hostname)");
-    await page.keyboard.press("Enter");
     await onScreen(page, "in-web");
 
     // a terminal that was not used is replaced
@@ -287,12 +427,34 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     expect(await screen(page).textContent()).not.toMatch(/kubectl (edit|get)/);
     expect(await page.locator(".details").count()).toBe(1);
   });
+  testWorkspace(() => open(ana(), { viewport: SMALL_LAPTOP }));
+  it("keeps a learner's unsaved edits apart from another's, and shares saved ones with the teacher", async () => {
+    const page = await open(ana());
+    await append(page, " # draft");
+    await page.goto(opened.learners[1].link);
+    await shown(page, "Ben ·");
+    await openManifest(page);
+    expect(await code(page).textContent()).not.toContain("# draft");
+
+    const teacher = await open(`${opened.boardLink}/${opened.learners[0].id}`);
+    await append(teacher, " # teacher");
+    await press(teacher, "Save");
+    await shown(teacher, "Saved.");
+    await page.goto(ana());
+    await shown(page, "Ana ·");
+    await openManifest(page);
+    await shown(page, "has changed on disk");
+    await press(page, "Discard changes");
+    await inEditor(page, "# teacher");
+  });
   it("replaces a pasted command that was not run", async () => {
     const page = await open(ana());
-    await page.locator(".use").first().click();
-    await page.locator(".use").nth(1).click();
-    await onScreen(page, "$(hostname)");
-    expect(await screen(page).textContent()).not.toContain("kubectl get nodes");
+    await press(page, "Paste into the terminal");
+    await onScreen(page, "echo NAME");
+    await press(page, "Solution");
+    await page.locator(".checks .use").click();
+    await onScreen(page, "configmap first");
+    expect(await screen(page).textContent()).not.toContain("NAME");
   });
   it("draws a wrapped command only once after the terminal was resized", async () => {
     const page = await open(ana(), { viewport: { width: 1000, height: 720 } });
@@ -340,7 +502,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     expect(await namespace.inputValue()).toBe("default");
 
     await page.goto(opened.learners[1].link);
-    await shown(page, "Ben: work with kubectl");
+    await shown(page, "Ben · Optional");
     expect(await page.locator(".undone, .hint, .details").count()).toBe(0);
     expect(await namespace.inputValue()).toBe("");
 
@@ -357,8 +519,10 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
   it("switches the language of everything, and keeps it when the class restarts with a new lab", async () => {
     const page = await open(ana());
     await shown(page, "No ConfigMap.");
+    await append(page, " # old run");
     await page.getByLabel("Language").selectOption("ko");
-    for (const text of ["컨피그맵이 없습니다.", "실습입니다!", "2단계 중 1단계", "Ana: 내 컴퓨터에서"])
+    await shown(page, "저장하지 않았습니다.");
+    for (const text of ["컨피그맵이 없습니다.", "실습입니다!", "2단계 중 1단계", "Ana · 선택 사항"])
       await shown(page, text);
     await press(page, CHECK);
     await page.getByRole("button", { name: CHECK }).waitFor();
@@ -373,5 +537,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     await page.goto(ana());
     await shown(page, "2단계 중 1단계");
     expect(await page.locator(".checks > *").count()).toBe(0);
+    await openManifest(page);
+    expect(await code(page).textContent()).not.toContain("# old run");
   });
 });

@@ -1,0 +1,159 @@
+/** Asks the lab's API server what it would say to `kubectl apply`. The text is untrusted, so the work is limited. */
+import { isMap, isNode, isSeq, parseDocument as parseWithPositions } from "yaml";
+import { isRecord } from "../../api/machinery/exact.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
+import { parseDocument, type SourceDocument, splitDocuments } from "../../cluster/copies/import-export/documents.js";
+import type { DryRun, ManifestProblem } from "../../ui/editor/protocol.js";
+
+const MAX_DOCUMENTS = 50;
+const MAX_PROBLEMS = 20;
+const TIME_LIMIT_MS = 30_000;
+/** Aliases can expand a short text to millions of values. The check ends at a document that is longer as JSON. */
+const MAX_EXPANDED_LENGTH = 1024 * 1024;
+const DRY_RUN = "?dryRun=All&fieldValidation=Strict";
+
+/** An object as the learner wrote it, so any field may have another type. */
+type Manifest = { apiVersion?: string; kind?: string; metadata?: { name?: string; namespace?: string } };
+type Definition = Manifest & { spec?: { group?: string; names?: { kind?: string } } };
+type ManifestError = { readonly message: string; readonly field?: string };
+
+/** Builds a URL path. Returns undefined if a segment could lead to another path. */
+const pathOf = (...segments: unknown[]): string | undefined =>
+  segments.every((segment) => typeof segment === "string" && /^\w[\w.:-]*$/.test(segment))
+    ? `/${segments.join("/")}`
+    : undefined;
+
+/** Builds a merge patch that, like `kubectl apply`, removes the fields that only the last manifest had. */
+function withRemovals(wanted: unknown, last: unknown): unknown {
+  if (!isRecord(wanted) || !isRecord(last)) return wanted;
+  const keys = Object.keys({ ...last, ...wanted });
+  return Object.fromEntries(keys.map((key) => [key, withRemovals(wanted[key] ?? null, last[key])]));
+}
+
+/** Tries to create the object, or to update it if it exists. Returns the Status of a failure. */
+async function apply(
+  api: ClusterApi,
+  { apiVersion, kind, metadata, ...rest }: Manifest,
+  namespace: unknown,
+  isNew: boolean,
+) {
+  const failure = (field: string, message: string) => ({ details: { causes: [{ field, message }] } });
+  if (!apiVersion || !kind) return { message: `${kind ? "apiVersion" : "kind"} not set` };
+  const parts = String(apiVersion).split("/");
+  const root = parts.length <= 2 && pathOf(parts.length === 1 ? "api" : "apis", ...parts);
+  const served = root ? await api.request("GET", root).catch(() => undefined) : undefined;
+  const resource = served?.body.resources?.find(
+    (each: Manifest & { name: string }) => each.kind === kind && pathOf(each.name),
+  );
+  if (!resource)
+    return failure(
+      served?.code === 200 ? "kind" : "apiVersion",
+      `no matches for kind "${kind}" in version "${apiVersion}"`,
+    );
+  const collection = pathOf(...(resource.namespaced ? ["namespaces", namespace] : []), resource.name);
+  if (!collection) return failure("metadata.namespace", "invalid namespace");
+
+  const object = { apiVersion, kind, metadata: { ...metadata, ...(resource.namespaced && { namespace }) }, ...rest };
+  let response = await api.request("POST", root + collection + DRY_RUN, object);
+  // Decoding errors, which have the code 400, are the same for an update.
+  const name = response.code > 400 && !isNew && pathOf(metadata?.name);
+  const live = name ? await api.request("GET", root + collection + name) : undefined;
+  if (live?.code === 200) {
+    const last = live.body.metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"] ?? "{}";
+    // A merge patch replaces lists, which would drop the volume that admission has added to a pod.
+    const type = `application/${kind === "Pod" ? "strategic-" : ""}merge-patch+json`;
+    response = await api.request(
+      "PATCH",
+      root + collection + name + DRY_RUN,
+      withRemovals(object, JSON.parse(last)),
+      type,
+    );
+  }
+  return response.code < 300 ? undefined : response.body;
+}
+
+/** Returns the errors of one object, or undefined if it needs another object of the file, which may not exist yet. */
+async function check(
+  api: ClusterApi,
+  object: Manifest,
+  all: readonly Definition[],
+): Promise<ManifestError[] | undefined> {
+  const [group] = String(object.apiVersion).split("/");
+  if (object.kind === "List" || all.some(({ spec }) => spec?.group === group && spec.names?.kind === object.kind))
+    return;
+  const lacksDefined = (message = ""): boolean => {
+    const words = message.toLowerCase().split(/[\s"]+/);
+    const isNamed = ({ kind, metadata }: Manifest) =>
+      words.includes(String(metadata?.name)) && words.some((word) => word.startsWith(String(kind).toLowerCase()));
+    return words.includes("found") && all.some((other) => other !== object && isNamed(other));
+  };
+  let status = await apply(api, object, object.metadata?.namespace || api.namespace, false);
+  if (lacksDefined(status?.message)) {
+    // Validation is the same in every namespace, but whatever else an existing one says does not apply.
+    status = await apply(api, object, "default", true);
+    if (status && status.code !== 422) return;
+  }
+  if (!status) return [];
+  const causes: ManifestError[] = status.details?.causes?.filter(({ field }: ManifestError) => field) ?? [];
+  if (causes.length > 0) return causes.map(({ field, message }) => ({ field, message: `${field}: ${message}` }));
+  const { message } = status;
+  const unknown = [...message.matchAll(/unknown field "([^"]+)"/g)].map(([text, field]) => ({ message: text, field }));
+  const field =
+    status.details?.kind === "namespaces" ? "metadata.namespace" : /struct field \w*\.(\S+) of/.exec(message)?.[1];
+  return unknown.length > 0 ? unknown : [{ message, field }];
+}
+
+/** Follows a path such as `.ports[0].name` or `.data[a.b]` as far as it exists. */
+function follow(node: unknown, path: string, offset?: number): { offset?: number; isComplete: boolean } {
+  const offsetOf = (each: unknown) => (isNode(each) ? each.range?.[0] : undefined);
+  const steps = isMap(node)
+    ? node.items.flatMap(({ key, value }) => [`.${key}`, `[${key}]`].map((text) => ({ text, key, value })))
+    : [];
+  // Go's decoding errors have no indexes, so they identify an item only if no other has the field.
+  if (isSeq(node) && path)
+    steps.push(...node.items.map((value, i) => ({ text: path[0] === "[" ? `[${i}]` : "", key: value, value })));
+  const matches = steps
+    .filter(({ text }) => path.startsWith(text) && /^(?:$|[.[])/.test(path.slice(text.length)))
+    .map(({ text, key, value }) => follow(value, path.slice(text.length), offsetOf(key)));
+  const complete = matches.filter(({ isComplete }) => isComplete);
+  const best = complete.length > 0 ? complete : matches;
+  return best.length === 1 ? best[0] : { offset, isComplete: path === "" || complete.length > 0 };
+}
+
+function locate({ text, line }: SourceDocument, errors: readonly ManifestError[]): ManifestProblem[] {
+  const root = errors.length > 0 && parseWithPositions(text, { uniqueKeys: false, prettyErrors: false }).contents;
+  return errors.slice(0, MAX_PROBLEMS).map(({ message, field }) => {
+    const offset = field ? follow(root, `.${field}`).offset : undefined;
+    return { message, line: offset === undefined ? undefined : line + text.slice(0, offset).split("\n").length - 1 };
+  });
+}
+
+export async function dryRun(api: ClusterApi, text: string): Promise<DryRun> {
+  const documents = splitDocuments(text.replace(/^\ufeff/, ""));
+  const objects = new Map<SourceDocument, Manifest>();
+  for (const document of documents.slice(0, MAX_DOCUMENTS)) {
+    // A class shares this process.
+    await new Promise(setImmediate);
+    try {
+      const value = await parseDocument(document, "");
+      if (JSON.stringify(value).length > MAX_EXPANDED_LENGTH) return { problems: [], isPartial: true };
+      // Other YAML, such as a patch, a kustomization or a kubeconfig, is not for the API server.
+      if (isRecord(value) && (value.kind || value.apiVersion) && !/^(?:Kustomization|Config)$/.test(`${value.kind}`))
+        objects.set(document, value);
+    } catch (error) {
+      const message = (error as Error).message.replace(/^[:,] /, "");
+      return { problems: [{ message, line: Number(/line (\d+):/.exec(message)?.[1]) || undefined }], isPartial: true };
+    }
+  }
+  const problems: ManifestProblem[] = [];
+  let isPartial = documents.length > MAX_DOCUMENTS;
+  // A webhook may delay each request.
+  const deadline = Date.now() + TIME_LIMIT_MS;
+  for (const [document, object] of objects) {
+    if (problems.length >= MAX_PROBLEMS || Date.now() > deadline) return { problems, isPartial: true };
+    const errors = await check(api, object, [...objects.values()]).catch(() => undefined);
+    isPartial ||= !errors;
+    problems.push(...locate(document, errors ?? []));
+  }
+  return { problems, isPartial };
+}

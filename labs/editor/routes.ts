@@ -1,0 +1,26 @@
+/** The HTTP routes of the editor, for one run of a lab. */
+import { createLimiter } from "../../client/limiter.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { LabSession } from "../engine/steps.js";
+import { type LabFolder, listFiles, readFile, saveFile } from "./folder.js";
+
+export function editorRoutes(
+  { api, lab, progress }: Pick<LabSession, "api" | "lab" | "progress">,
+  openFolder: () => Promise<LabFolder>,
+): ControlRoutes {
+  const run = `${lab.name} ${progress.started}`;
+  const oneAtATime = createLimiter();
+  const onFile = (use: typeof saveFile) => (query: URLSearchParams, body: Buffer) => {
+    // The same token opens the next lab, whose files a page that has not reloaded yet must not touch.
+    if (query.get("run") !== run) return { refused: "run" };
+    return openFolder()
+      .then((folder) => use(folder, query.get("name") ?? "", body, query.get("version") ?? ""))
+      .catch(({ code, message }: NodeJS.ErrnoException) => ({ refused: code ?? message }));
+  };
+  return {
+    "GET lab/files": async () => ({ run, ...listFiles(await openFolder()) }),
+    "GET lab/file": onFile(readFile),
+    "POST lab/file": onFile(saveFile),
+    "POST lab/dry-run": (_, body) => oneAtATime(async () => (await import("./dry-run.js")).dryRun(api, String(body))),
+  };
+}

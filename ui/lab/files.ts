@@ -1,0 +1,46 @@
+/** Lists the files of a lab, and loads the editor when it is first opened. */
+import type { Actions } from "../actions.js";
+import type { PageApi } from "../api.js";
+import type { FileList } from "../editor/protocol.js";
+import type { EditingSession } from "../editor/session.js";
+import type { PageState } from "../state.js";
+import { loadPreference, savePreference } from "../storage.js";
+
+/** Whether a word of a lesson names a file that exists, or that the learner may have to create. */
+export const isFileName = (word: string, { names }: FileList): boolean =>
+  names.includes(word) || /^\w[\w.-]*\.(?:ya?ml|txt)$/.test(word);
+
+type StateHolder = { readonly state: PageState; setState(change: Partial<PageState>): void };
+
+export function createFileActions(
+  server: PageApi,
+  token: string,
+  store: StateHolder,
+): Pick<Actions, "refreshFiles" | "openEditor" | "closeEditor"> {
+  let session: EditingSession | undefined;
+  async function openEditor(name = session?.file.name, takesFocus = true): Promise<void> {
+    const module = await import("../editor/editor.js").catch(() => undefined);
+    const { files, lab, texts } = store.state;
+    if (!module || !files) return store.setState({ lab: lab && { ...lab, problem: texts.noResponse } });
+    session ??= new module.EditingSession(server, token, files.run);
+    store.setState({ editor: { View: module.Editor, session, name, takesFocus } });
+    savePreference("sessionStorage", "editor", { run: token + files.run, name });
+  }
+  return {
+    openEditor,
+    closeEditor() {
+      store.setState({ editor: undefined, maximized: undefined });
+      savePreference("sessionStorage", "editor", {});
+      requestAnimationFrame(() => document.getElementById("editor-button")?.focus());
+    },
+    async refreshFiles() {
+      // A class without a sandbox has no such route, and so no editor.
+      const files = await server.request<FileList>("/lab/files").catch(() => undefined);
+      if (!files?.run || files.run === store.state.files?.run) return void (files?.run && store.setState({ files }));
+      session = undefined;
+      store.setState({ files, editor: undefined, maximized: undefined });
+      const saved = Object(loadPreference("sessionStorage", "editor"));
+      if (saved.run === token + files.run) await openEditor(saved.name, false);
+    },
+  };
+}
