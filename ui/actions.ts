@@ -41,6 +41,8 @@ export interface Actions {
   openTerminal(id: number, container: HTMLElement): () => void;
   /** Adds a tab with a new shell, and puts the commands at its prompt without running them. */
   addTerminal(commands?: string): void;
+  /** Shows the learner's terminal to the teacher inside `container`. Returns a function that stops. */
+  mirrorTerminal(container: HTMLElement): () => void;
   showTerminal(id: number): void;
   closeTerminal(id: number): void;
   /** Pastes commands into the visible terminal. If that terminal is running a program, opens a new one instead. */

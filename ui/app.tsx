@@ -7,7 +7,7 @@ import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
 import type { Kit } from "./class/state.js";
-import { hasKit } from "./class/tokens.js";
+import { hasKit, isTeacherVisit } from "./class/tokens.js";
 import { splitRunToken } from "./course/tokens.js";
 import { type HistoryListener, subscribe, whileVisible } from "./follow.js";
 import { ClusterHistory } from "./history/history.js";
@@ -48,6 +48,7 @@ function initialState(token: string): PageState {
     dnsLookup: undefined,
     lab: undefined,
     terminals: FIRST_TAB,
+    ...(hasKit(token) ? { visitor: isTeacherVisit(token) ? "teacher" : "learner" } : {}),
   };
 }
 
@@ -232,6 +233,13 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     goToMoment(moment) {
       player.pause();
       setState({ moment });
+    },
+    mirrorTerminal(container) {
+      const stopped = new AbortController();
+      void import("./terminal/mirror.js").then(({ mirrorTerminal }) =>
+        mirrorTerminal(container, server, stopped.signal),
+      );
+      return () => stopped.abort();
     },
     followLog: (request) => followLog(server, request),
     async queryDns(name, from, type) {

@@ -76,6 +76,8 @@ export interface PageState {
   readonly maximized?: "editor" | "terminal" | "map";
   /** The kubeconfig and files that a learner needs to work locally. Set only in a class. */
   readonly kit?: Kit;
+  /** Who has opened a learner's page. Set only in a class. */
+  readonly visitor?: "learner" | "teacher";
 }
 
 /** Returns the objects at the moment that is shown. */

@@ -48,7 +48,6 @@ const en = {
 
   // A learner's terminal, as the teacher sees it.
   mirror: (name: string) => `${name}'s terminal (read-only)`,
-  noTerminal: "No terminal is open yet.",
   isMirrored: "Your teacher can see your terminal.",
 
   // The results file.
@@ -127,7 +126,6 @@ const ko: BoardTexts = {
   askToRetry: (error) => `실습을 시작하지 못했습니다. 선생님에게 다시 시도해 달라고 하세요: ${error}`,
   selfPaced: "학습자가 자기 속도로 진행할 수 있음",
   mirror: (name) => `${name} 님의 터미널(읽기 전용)`,
-  noTerminal: "아직 열린 터미널이 없습니다.",
   isMirrored: "선생님이 이 터미널을 볼 수 있습니다.",
   download: "결과 내려받기(CSV)",
   csv: {

@@ -176,18 +176,20 @@ class TerminalShellLink {
   }
 }
 
+export const TERMINAL_OPTIONS = {
+  // The theme is always dark, because programs choose their colours for a dark terminal.
+  theme: { background: "#111418", foreground: "#e6e9ed" },
+  minimumContrastRatio: 4.5,
+  fontFamily: "ui-monospace, monospace",
+  fontSize: 13,
+  screenReaderMode: true,
+  macOptionIsMeta: true,
+};
+
 /** Opens a terminal in `element`, and starts a shell in it. */
 export function openTerminalScreen(element: HTMLElement, options: ScreenOptions): TerminalScreen {
   const { texts, onInput } = options;
-  const terminal = new Terminal({
-    // The theme is always dark, because programs choose their colours for a dark terminal.
-    theme: { background: "#111418", foreground: "#e6e9ed" },
-    minimumContrastRatio: 4.5,
-    fontFamily: "ui-monospace, monospace",
-    fontSize: 13,
-    screenReaderMode: true,
-    macOptionIsMeta: true,
-  });
+  const terminal = new Terminal(TERMINAL_OPTIONS);
   const fit = new FitAddon();
   terminal.loadAddon(fit);
   terminal.open(element);

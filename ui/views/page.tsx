@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import { Mirror, MirrorNotice } from "../class/mirror.js";
 import { KitBar } from "../class/show-kit.js";
 import { Terminal } from "../lab/terminal.js";
 import { Lab } from "../lab/view.js";
@@ -69,7 +70,9 @@ export function Page({ state, actions }: PageProps) {
             </div>
             {lab?.course.terminal && (
               <Pane name="terminal" label={texts.resize.terminal}>
+                {state.visitor === "teacher" && <Mirror state={state} actions={actions} />}
                 <Terminal tabs={state.terminals} texts={texts} actions={actions}>
+                  {state.visitor === "learner" && <MirrorNotice language={state.language} />}
                   <MaximizeButton pane="terminal" state={state} actions={actions} />
                 </Terminal>
               </Pane>
