@@ -186,6 +186,8 @@ await build({
   jsx: "automatic",
   jsxImportSource: "preact",
   minify: true,
+  // Korean takes half the bytes without escapes.
+  charset: "utf8",
   format: "esm",
   target: "es2022",
 });

@@ -4,7 +4,7 @@ import type { EditingSession, Editor } from "./editor/editor.js";
 import type { FileList } from "./editor/protocol.js";
 import type { ClusterHistory, ClusterSnapshot } from "./history/history.js";
 import type { RecordedReasons } from "./history/wait-reasons.js";
-import type { LabState } from "./lab/state.js";
+import type { LabPanelState } from "./lab/state.js";
 import type { TerminalTabs } from "./lab/terminals.js";
 import type { Texts } from "./texts/index.js";
 
@@ -46,7 +46,7 @@ export interface DnsLookup {
   readonly tried: readonly { readonly name: string; readonly rcode: string }[];
 }
 
-export interface PageState {
+export interface PageState extends LabPanelState {
   /**
    * The selected language. It may differ from `texts.language`, because a lab can have translations that the UI lacks.
    */
@@ -66,8 +66,6 @@ export interface PageState {
   /** The wait reasons recorded since the page was opened. */
   readonly reasonLog: readonly RecordedReasons[];
   readonly dnsLookup: DnsLookup | undefined;
-  /** The lab panel's state. Undefined if no lab is running. */
-  readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;
   /** The files of the lab. Absent if the page has no editor. */
   readonly files?: FileList;

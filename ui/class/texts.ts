@@ -81,7 +81,7 @@ const en = {
   tryIt: "Your cluster has three nodes:",
   install: "You need `kubectl`: [how to install it](https://kubernetes.io/docs/tasks/tools/).",
   instead:
-    "Instead of running `mockube why`, click the object's name on this page. Instead of `mockube lab`, use the buttons.",
+    "Instead of running `mockube why`, click the object's name on this page, and reveal the cause if it is hidden. Instead of `mockube lab`, use the buttons.",
 };
 
 export type BoardTexts = typeof en;
@@ -151,7 +151,7 @@ const ko: BoardTexts = {
   tryIt: "클러스터에는 노드가 세 개 있습니다.",
   install: "`kubectl`이 필요합니다. [설치 방법](https://kubernetes.io/docs/tasks/tools/)을 참고하세요.",
   instead:
-    "실습에 `mockube why`가 나오면 이 페이지에서 그 오브젝트의 이름을 누르세요. `mockube lab`이 하는 일은 버튼으로 합니다.",
+    "실습에 `mockube why`가 나오면 이 페이지에서 그 오브젝트의 이름을 누르고, 원인이 숨겨져 있으면 표시하세요. `mockube lab`이 하는 일은 버튼으로 합니다.",
 };
 
 /** Returns the UI strings for a language, falling back to English. */

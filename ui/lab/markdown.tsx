@@ -1,6 +1,7 @@
 /** Renders the Markdown of labs. It builds elements and never HTML source, so no text can become markup. */
 import { type ComponentChild, type ComponentChildren, createContext, h } from "preact";
 import { useMemo } from "preact/hooks";
+import { InlineCode } from "../views/inline-code.js";
 import { codeOf, type MarkdownNode, parseInlineMarkdown, parseMarkdown, urlOf } from "./markdown-tree.js";
 import { commandsInBlock, isReadyToRun } from "./shell-block.js";
 
@@ -13,7 +14,7 @@ interface MarkdownProps {
 }
 
 /** Renders inline code. A lesson makes the names of its files links. */
-export const InlineCodeRenderer = createContext((text: string) => <code>{text}</code>);
+export const InlineCodeRenderer = createContext((text: string) => <InlineCode text={text} />);
 
 function renderNode(
   { token, children }: MarkdownNode,

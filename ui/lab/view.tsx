@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { FileList } from "../editor/protocol.js";
 import type { Texts } from "../texts/index.js";
+import { InlineCode } from "../views/inline-code.js";
 import { completionOf } from "./completion.js";
 import { isFileName } from "./files.js";
 import { Code, InlineCodeRenderer, Markdown, renderInline } from "./markdown.js";
@@ -188,7 +189,7 @@ export function Lab({ state, texts, actions, files }: LabProps) {
       </button>
     );
   const renderInlineCode = (text: string) => {
-    if (!files || !isFileName(text, files)) return <code>{text}</code>;
+    if (!files || !isFileName(text, files)) return <InlineCode text={text} />;
     return (
       <button type="button" class="file-link" onClick={() => actions.openEditor(text)}>
         <code>{text}</code>
