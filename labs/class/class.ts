@@ -95,39 +95,29 @@ async function createCourse(lab: Lab, roster: Roster | undefined): Promise<Class
   return { labs, isSelfPaced: roster?.isSelfPaced ?? false };
 }
 
-const homesFolderOf = (folder: string): string => path.join(folder, "homes");
-
 /** Returns a function that creates rounds. All rounds share the limits on concurrent checks and setups. */
-function createRoundFactory({
-  folder,
-  language,
-  isLanguageSet,
-  openSandbox,
-}: ClassSettings): (lab: Lab, number: number) => ClassRound {
+function createRoundFactory({ language, isLanguageSet }: ClassSettings): (lab: Lab, number: number) => ClassRound {
   const checkLimiter = createCheckLimiter();
   const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
-  return (lab, number) => ({
-    number,
-    lesson: { lab, language, isLanguageSet, checkLimiter, setupLimiter },
-    laptops: openSandbox && createLaptops(homesFolderOf(folder), openSandbox),
-  });
+  return (lab, number) => ({ number, lesson: { lab, language, isLanguageSet, checkLimiter, setupLimiter } });
 }
 
 /** Enrolls the learners and starts their clusters. */
 function enrollAll(
-  { folder, address, pace, again = false, onProgress }: ClassSettings,
+  { folder, address, pace, again = false, onProgress, openSandbox }: ClassSettings,
   learnerNames: readonly LearnerName[],
   clusterPorts: readonly (number | undefined)[],
   firstRound: ClassRound,
   shared: Pick<LearnerSeat, "link" | "course">,
 ): Promise<Enrollment[]> {
-  const homesFolder = homesFolderOf(folder);
+  const homesFolder = path.join(folder, "homes");
+  const laptops = openSandbox && createLaptops(homesFolder, openSandbox);
   const startLimiter = createLimiter(MAX_CONCURRENT_STARTS);
   let readyCount = 0;
   return Promise.all(
     learnerNames.map(async (learner, i) => {
       const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homesFolder, learner.id) };
-      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, ...shared };
+      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, laptops, ...shared };
       const enrollment = await enroll(seat, firstRound.number);
       await startLimiter(() => enrollment.join(firstRound, again));
       if (!enrollment.error) {

@@ -66,10 +66,8 @@ export function createClassroom({ course, learners, firstRound, createRound, com
         await forEachLearner((learner) => learner.saveResults());
         // Save the new round before deleting any work. From here on, a restart continues with the new lab.
         await commit(lab, expectedRound + 1, course.isSelfPaced);
-        const { laptops } = round;
         round = createRound(lab, expectedRound + 1);
         await forEachLearner((learner) => learner.leave());
-        await laptops?.close();
         await forEachLearner((learner) => learner.join(round));
       }),
     retry: () => whileStarting(() => forEachLearner((learner) => learner.error && learner.join(round))),
@@ -88,10 +86,7 @@ export function createClassroom({ course, learners, firstRound, createRound, com
       }),
     stop() {
       isStopped = true;
-      return runSerially(async () => {
-        await round.laptops?.close();
-        await forEachLearner((learner) => learner.stop());
-      });
+      return runSerially(async () => void (await forEachLearner((learner) => learner.stop())));
     },
   };
 }

@@ -13,7 +13,7 @@ import type { LearnerName } from "./names.js";
 import { countHelp, type LearnerNotes, type Notebook, openNotebook, recordRound, recordVisit } from "./notes.js";
 
 /** One run of a lab by the whole class, with the state that all learners share. */
-export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
+export interface ClassRound extends Pick<LearnerSeat, "lesson"> {
   readonly number: number;
 }
 
@@ -33,15 +33,12 @@ export interface Enrollment extends LearnerName {
   moveTo(lab: Lab, round: ClassRound): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   saveResults(): Promise<void>;
-  /**
-   * Waits for the learner's pending requests, then stops the cluster. Requests that load the learner's page are held
-   * until the next `join`.
-   */
+  /** Waits for the learner's pending requests, then stops the cluster. */
   leave(): Promise<void>;
   /**
-   * Returns the learner's page. When the teacher opens it, the visit and any hints are not recorded for the learner.
+   * Returns the learner's page, if a lab is running. A teacher's visit and hints are not recorded for the learner.
    */
-  site(isTeacher: boolean): PageSite;
+  site(isTeacher: boolean): PageSite | undefined;
   /** Returns the learner's row on the teacher's board. */
   boardRow(round: ClassRound): Omit<LearnerRow, "page" | "code">;
   notes(): LearnerNotes;
@@ -57,17 +54,12 @@ interface EnrollmentSeat extends Omit<LearnerSeat, keyof ClassRound | "round" | 
 }
 
 const NOTES_FILE = "notes.json";
-/**
- * While the lab is being changed, these routes wait for the new lab. Other requests are refused, because they were
- * meant for the previous lab.
- */
-const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
 
 /** Starts a learner's cluster. First deletes its state and the home folder, if they cannot be reused for this round. */
 async function startForRound(
   seat: EnrollmentSeat,
   notebook: Notebook,
-  { number: roundNumber, lesson: classLesson, laptops }: ClassRound,
+  { number: roundNumber, lesson: classLesson }: ClassRound,
   again: boolean,
 ): Promise<Learner> {
   const { folder, home } = seat;
@@ -85,7 +77,7 @@ async function startForRound(
       recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, roundNumber, now),
     );
   }
-  return startLearner({ ...seat, round: roundNumber, lesson, laptops, notebook });
+  return startLearner({ ...seat, round: roundNumber, lesson, notebook });
 }
 
 /** Builds the board's row for a learner whose cluster is starting or has failed to start. */
@@ -126,27 +118,14 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let runningLearner: Learner | undefined;
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
-  /** The routes of the two pages. They are kept between labs, so that requests can wait for the next lab. */
-  let routeNames = { learner: [] as readonly string[], teacher: [] as readonly string[] };
-  /** Exists while the learner is between labs. `leave` creates it, and the next `join` resolves it. */
-  let transition: Promise<void> | undefined;
-  let endTransition = (): void => {};
 
-  /** Runs a request against the running cluster, and tracks it so that `leave` can wait for it. */
-  async function withLearner<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
-    if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
-    if (!runningLearner) throw new UserError("the next lab is starting");
-    const request = Promise.resolve(runningLearner).then(work);
+  /** Runs a request if `learner` is still running, and tracks it so that `leave` can wait for it. */
+  async function withLearner<T>(learner: Learner | undefined, work: (learner: Learner) => T | Promise<T>): Promise<T> {
+    if (!learner || learner !== runningLearner) throw new UserError("the learner's lab is not running");
+    const request = Promise.resolve(learner).then(work);
     pendingRequests.add(request);
     return request.finally(() => pendingRequests.delete(request));
   }
-
-  const routeFor =
-    (name: string, isTeacher: boolean): ControlRoutes[string] =>
-    async (query, body) => {
-      if (WAITING_ROUTES.includes(name)) await transition;
-      return withLearner(({ site }) => site(isTeacher).routes[name](query, body));
-    };
 
   const enrollment: Enrollment = {
     ...learner,
@@ -163,13 +142,9 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         const port = access?.port ?? seat.port;
         runningLearner = await startForRound({ ...seat, port }, notebook, round, again);
         access = { token: runningLearner.token, port: runningLearner.port, kubeconfig: runningLearner.kubeconfig };
-        const { site } = runningLearner;
-        routeNames = { learner: Object.keys(site(false).routes), teacher: Object.keys(site(true).routes) };
       } catch (failure) {
         error = failure as Error;
       }
-      transition = undefined;
-      endTransition();
     },
     async moveTo(lab, round) {
       // Save the choice before deleting any work. From here on, a restart continues with the new lab.
@@ -192,19 +167,23 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     async leave() {
       const previous = runningLearner;
       runningLearner = undefined;
-      transition = new Promise((resolve) => {
-        endTransition = resolve;
-      });
       await Promise.allSettled(pendingRequests);
       // Ignore errors here. If the cluster keeps running, the next `join` fails and reports it.
       await previous?.stop().catch(() => {});
     },
     site(isTeacher) {
-      if (runningLearner && !isTeacher) void notebook.change(recordVisit);
-      const routes = Object.fromEntries(
-        routeNames[isTeacher ? "teacher" : "learner"].map((name) => [name, routeFor(name, isTeacher)]),
-      );
-      return { ...runningLearner?.site(isTeacher), routes };
+      const current = runningLearner;
+      if (!current) return undefined;
+      if (!isTeacher) void notebook.change(recordVisit);
+      const site = current.site(isTeacher);
+      const tracked =
+        (route: ControlRoutes[string]): ControlRoutes[string] =>
+        (query, body) =>
+          withLearner(current, () => route(query, body));
+      return {
+        ...site,
+        routes: Object.fromEntries(Object.entries(site.routes).map(([name, route]) => [name, tracked(route)])),
+      };
     },
     boardRow: (round) =>
       runningLearner
@@ -216,7 +195,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       if (runningLearner) return { id: `${round}.${earlier.length}` };
       return error ? { error: describeError(error) } : { isStarting: true };
     },
-    reset: () => withLearner(({ reset }) => reset()),
+    reset: () => withLearner(runningLearner, ({ reset }) => reset()),
     async stop() {
       await runningLearner?.stop();
       await notebook.flush();

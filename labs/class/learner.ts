@@ -89,6 +89,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   try {
     return await attachLab(cluster, token, seat);
   } catch (error) {
+    await seat.laptops?.close(seat.learner);
     await cluster.stop();
     throw error;
   }
@@ -202,7 +203,7 @@ async function attachLab(
     async stop() {
       unsubscribe();
       site.stop();
-      await laptop?.close();
+      await laptops?.close(learner);
       await cluster.stop();
     },
   };

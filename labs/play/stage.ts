@@ -52,12 +52,12 @@ export async function withLabFixture(
   });
   // A "laptop" is a learner's sandboxed terminal and home folder in a class.
   const laptops = inClass?.openSandbox && createLaptops(path.join(folder, "homes"), inClass.openSandbox);
+  const learner = { id: "learner", name: "learner" };
   try {
     // Use a temporary cache folder, because kubectl leaves a cache behind for every cluster.
     const env = { ...childProcessEnv(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
     const isInProcess = true;
     const api = await connect(kubeconfig, isInProcess);
-    const learner = { id: "learner", name: "learner" };
     const laptop = laptops?.open({
       learner,
       cluster,
@@ -88,7 +88,7 @@ export async function withLabFixture(
       },
     });
   } finally {
-    await laptops?.close();
+    await laptops?.close(learner);
     await cluster.stop();
     await removeTemporaryFolder(folder);
   }

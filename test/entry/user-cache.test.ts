@@ -9,12 +9,12 @@ import { failEachWrite } from "../support/full-disk.js";
 
 describe("userCacheFolder", () => {
   it.each([
-    [{ HOME: "/home/a" }, "linux", "/home/a/.cache/mockube"],
-    [{ HOME: "/home/a" }, "darwin", "/home/a/Library/Caches/mockube"],
-    [{ HOME: "/home/a", XDG_CACHE_HOME: "/cache" }, "linux", "/cache/mockube"],
-    [{ HOME: "/home/a", XDG_CACHE_HOME: "cache" }, "linux", "/home/a/.cache/mockube"],
-    [{ HOME: "/home/a", MOCKUBE_CODE_CACHE: "off" }, "linux", undefined],
-    [{ HOME: "/home/a" }, "win32", undefined],
+    [{ HOME: "/home/you" }, "linux", "/home/you/.cache/mockube"],
+    [{ HOME: "/home/you" }, "darwin", "/home/you/Library/Caches/mockube"],
+    [{ HOME: "/home/you", XDG_CACHE_HOME: "/cache" }, "linux", "/cache/mockube"],
+    [{ HOME: "/home/you", XDG_CACHE_HOME: "cache" }, "linux", "/home/you/.cache/mockube"],
+    [{ HOME: "/home/you", MOCKUBE_CODE_CACHE: "off" }, "linux", undefined],
+    [{ HOME: "/home/you" }, "win32", undefined],
     [{ HOME: "" }, "linux", undefined],
     [{}, "linux", undefined],
   ] as const)("maps %j on %s to %s", (env, platform, folder) => {

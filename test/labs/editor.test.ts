@@ -47,7 +47,7 @@ describe.runIf(process.platform !== "win32").each(["solo", "class"])("the editor
     }
   });
   afterEach(async () => {
-    await laptops?.close();
+    await laptops?.close({ id: "ana", name: "Ana" });
     fs.rmSync(top, { recursive: true, force: true });
   });
 

@@ -19,7 +19,7 @@ import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
 import { findUnsupported } from "./unsupported.js";
 
-interface OpenLaptop extends Pick<Laptop, "folder" | "restoreKubeconfig" | "close"> {
+interface OpenLaptop extends Pick<Laptop, "folder" | "restoreKubeconfig"> {
   /** The terminals shown on the learner's page. */
   readonly terminals: TerminalSocketHandler;
   readonly home: LearnerHome;
@@ -29,7 +29,8 @@ interface OpenLaptop extends Pick<Laptop, "folder" | "restoreKubeconfig" | "clos
 
 export interface Laptops {
   open(owner: LaptopOwner): OpenLaptop;
-  close(): Promise<void>;
+  /** Closes a learner's machine, if it is open. */
+  close(learner: LaptopOwner["learner"]): Promise<void>;
 }
 
 /** The maximum number of terminals that a learner can have open. */
@@ -118,20 +119,15 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         containers,
         openSandbox,
       });
-      // The last one is still open if its lab failed to start.
-      void laptops.get(address)?.close();
       laptops.set(address, laptop);
       return {
         terminals: createTerminals(laptop),
         folder: laptop.folder,
         restoreKubeconfig: laptop.restoreKubeconfig,
-        close: laptop.close,
         home: homeOf(laptop, unsupported),
         run: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),
       };
     },
-    async close() {
-      await Promise.all([...laptops.values()].map((laptop) => laptop.close()));
-    },
+    close: async ({ id }) => laptops.get(addresses.get(id) ?? "")?.close(),
   };
 }

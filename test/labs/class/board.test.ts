@@ -192,7 +192,7 @@ describe("the teacher's board", () => {
     writeFileSync(learnerFile("ben.blocked"), "");
     const { learners } = await start(path.join(folder, "maps"), 0);
     expect(learners.map(({ error }) => error)).toEqual([undefined, expect.stringContaining("could not be prepared")]);
-    await expect(pageOf(1).request("/lab")).rejects.toThrow("ask your teacher to retry");
+    expect(await pageOf(1).request("/run")).toEqual({ error: learners[1].error });
     await createMap("ana");
     rmSync(learnerFile("ben.blocked"));
     await at(opened.boardLink).request("/board/retry", {});

@@ -94,7 +94,7 @@ describe("the panel for a learner's own kubectl", () => {
       terminal: false,
     };
     const page = show(h(KitView, { of: kit, isKnown: false, save: (name, text) => saved.push(name, text) }));
-    expect(page.textContent).toContain("Instead of running mockube why, click the object's name on this page.");
+    expect(page.textContent).toContain("Instead of running mockube why, click the object's name on this page");
     press(page, "⤓ kubeconfig");
     press(page, "⤓ web.yaml");
     expect(saved).toEqual(["kubeconfig", "kind: Config", "web.yaml", "kind: Pod"]);
