@@ -5,7 +5,7 @@
  * - files/ holds the learner's starting files.
  */
 import { existsSync } from "node:fs";
-import { cp, mkdir, readdir, stat } from "node:fs/promises";
+import { chmod, cp, lstat, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Document, isAlias, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
@@ -326,7 +326,13 @@ export async function builtInLabs(): Promise<readonly Lab[]> {
 export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<void> {
   await mkdir(workDir);
   const files = path.join(folder, "files");
-  if (await stat(files).catch(() => undefined)) await cp(files, workDir, { recursive: true });
+  if (!(await stat(files).catch(() => undefined))) return;
+  await cp(files, workDir, { recursive: true });
+  // The copies have the modes of the originals, which a read-only installation has made unwritable.
+  for (const name of await readdir(workDir, { recursive: true })) {
+    const stats = await lstat(path.join(workDir, name));
+    if (!stats.isSymbolicLink()) await chmod(path.join(workDir, name), stats.mode | 0o200);
+  }
 }
 
 /** Returns the texts in the wanted language, else in English, else in any language. */
