@@ -39,7 +39,7 @@ import { isExpensiveWrite } from "../replica/cost.js";
 import type { ReplicaPool } from "../replica/index.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import { auditId, startAudit } from "./audit.js";
-import { configureConnections, handleClientError, MAX_REQUEST_HEADER_BYTES } from "./connection.js";
+import { closeHandshakesToo, configureConnections, handleClientError, MAX_REQUEST_HEADER_BYTES } from "./connection.js";
 import { dispatch } from "./dispatch.js";
 import { serveWithFaults } from "./fault-injection.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
@@ -132,7 +132,10 @@ export function createApp(options: AppOptions): FastifyInstance & { closeStreams
     tls ? { https: { ...tlsSettings(tls), ...HTTP_SERVER_OPTIONS } } : { http: HTTP_SERVER_OPTIONS },
   );
   configureConnections(app.server);
-  if (tls) trackClientCertificates(app.server, tls);
+  if (tls) {
+    trackClientCertificates(app.server, tls);
+    closeHandshakesToo(app.server);
+  }
   routeUpgrades(app.server, app.routing);
   return Object.assign(app, { closeStreams: context.closeStreams });
 }

@@ -70,3 +70,20 @@ export function configureConnections(server: Server, connectionEvent?: "secureCo
   server.maxHeadersCount = 0;
   keepParsing(server, connectionEvent);
 }
+
+/**
+ * Makes `closeAllConnections` include connections that are still in their TLS handshake. Node's does not know them yet,
+ * so closing the server would wait until their clients leave.
+ */
+export function closeHandshakesToo(server: Server): void {
+  const sockets = new Set<Socket>();
+  server.on("connection", (socket) => {
+    sockets.add(socket);
+    socket.once("close", () => sockets.delete(socket));
+  });
+  const closeEstablished = server.closeAllConnections.bind(server);
+  server.closeAllConnections = () => {
+    closeEstablished();
+    for (const socket of sockets) socket.destroy();
+  };
+}
