@@ -217,7 +217,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     ...labActions,
     ...player,
     ...createTerminalActions(server, getState, setState),
-    ...createFileActions(server, token, store),
+    ...createFileActions(server, splitRunToken(token).token, store),
     maximize: (maximized) => setState({ maximized }),
     setLanguage(language) {
       saveLanguage({ language, overrides: presetLanguage });

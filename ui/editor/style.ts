@@ -17,6 +17,7 @@ export const STYLE = `.editor {
   [data-problem] { box-shadow: inset 3px 0 var(--failing); background: color-mix(in srgb, var(--failing) 8%, transparent); }
   [data-problem]::after { content: attr(data-problem); display: block; max-width: calc(100cqi - 3rem); padding: 0.2rem;
     color: var(--failing); font-family: system-ui, sans-serif; white-space: pre-wrap; overflow-wrap: anywhere; }
+  .undone { width: 100%; }
   #editor-keys { width: 100%; color: var(--quiet); font-size: 0.75rem; }
   @media (pointer: coarse) { .cm-editor, select:not(.tool) { font-size: 1rem; } #editor-keys { display: none; } }
 }`;
