@@ -130,7 +130,7 @@ function usePages(): (url: string, options?: BrowserContextOptions) => Promise<P
     page.setDefaultTimeout(WAIT_MS);
     await page.goto(url);
     // the terminal is not drawn while it is out of view, as on a phone
-    await page.locator(".terminals").scrollIntoViewIfNeeded();
+    await page.locator(".terminals:not(.mirror)").scrollIntoViewIfNeeded();
     await onScreen(page, /[$#]/);
     return page;
   };

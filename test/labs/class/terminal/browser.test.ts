@@ -15,7 +15,7 @@ const STEPS = 3;
 const shown = (page: Page, text: string): Promise<void> => page.getByText(text).first().waitFor(PATIENCE);
 const press = (page: Page, name: string): Promise<void> => page.getByRole("button", { name, exact: true }).click();
 const onScreen = (page: Page, text: string | RegExp): Promise<void> =>
-  page.locator(".xterm-rows", { hasText: text }).waitFor(PATIENCE);
+  page.locator(".terminals .screen .xterm-rows", { hasText: text }).waitFor(PATIENCE);
 
 /** A check waits only some seconds for the cluster. On a busy machine, the learner has to ask again. */
 function checked(page: Page): Promise<void> {
@@ -92,7 +92,7 @@ async function play(page: Page): Promise<void> {
       await page.goto(pages[0].url());
       await shown(page, "✓ All steps are done.");
       await onScreen(page, "~$");
-      await page.locator(".xterm-helper-textarea").focus();
+      await page.locator(".terminals .screen textarea").focus();
       await page.keyboard.press("ArrowUp");
       await onScreen(page, `echo ended-$((${STEPS} * 7))`);
       expect(await accessibilityViolations(page)).toEqual([]);
@@ -105,7 +105,7 @@ async function play(page: Page): Promise<void> {
         board.getByRole("link", { name: "View 김민수's page" }).click(),
       ]);
       await onScreen(page, "~$");
-      await page.locator(".xterm-helper-textarea").focus();
+      await page.locator(".terminals .screen textarea").focus();
       await page.keyboard.type("echo teacher-$((6 * 7))\n");
       await onScreen(page, "teacher-42");
     });
