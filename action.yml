@@ -4,14 +4,14 @@ description: Puts mockube on the PATH, and optionally starts a cluster. The job'
 inputs:
   archive:
     description: >-
-      The path of an archive from `scripts/release.mjs --standalone`, for the runner's platform. Without it, the action
+      The exact path of an archive from `scripts/release.mjs --standalone`, for the runner's platform. Without it, the action
       builds its own checkout with the Node and npm on the PATH.
     default: ""
   start:
     description: If `true`, starts a cluster, and sets KUBECONFIG and MOCKUBE_STATE for the following steps.
     default: "false"
   args:
-    description: Flags of `mockube up`. Quotes group words, and nothing is expanded.
+    description: Flags of `mockube up`, except those that choose the state folder. Quotes group words, and nothing is expanded.
     default: ""
 
 outputs:
@@ -58,6 +58,6 @@ runs:
         # A new folder and free ports, because jobs can share a self-hosted runner.
         folder=$(mktemp -d "$RUNNER_TEMP/mockube.XXXXXX")
         export MOCKUBE_STATE=$folder/state
-        echo "--port 0 --dns-port 0 --no-page $ARGS" | xargs mockube up --detach --kubeconfig "$folder/kubeconfig"
+        echo "--port 0 --dns-port 0 --no-page $ARGS" | xargs mockube up --detach --state "$MOCKUBE_STATE" --kubeconfig "$folder/kubeconfig"
         printf 'KUBECONFIG=%s\nMOCKUBE_STATE=%s\n' "$folder/kubeconfig" "$MOCKUBE_STATE" >>"$GITHUB_ENV"
         echo "kubeconfig=$folder/kubeconfig" >>"$GITHUB_OUTPUT"

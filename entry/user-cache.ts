@@ -48,7 +48,7 @@ const TEMPORARY_NAME = /^[0-9a-f]{64}\.v8\.[0-9a-f-]{36}$/;
 /** Returns the folder of the entries, or undefined if the cache is off. */
 export function userCacheFolder(env: NodeJS.ProcessEnv, platform: NodeJS.Platform): string | undefined {
   // Node cannot read the permissions of a folder on Windows.
-  if (env.MOCKUBE_CODE_CACHE === "off" || platform === "win32") return undefined;
+  if (/^(?:off|0|false)$/i.test(env.MOCKUBE_CODE_CACHE ?? "") || platform === "win32") return undefined;
   const { XDG_CACHE_HOME = "", HOME = "" } = env;
   // The XDG Base Directory Specification says to ignore a relative path.
   if (path.isAbsolute(XDG_CACHE_HOME)) return path.join(XDG_CACHE_HOME, "mockube");

@@ -11,7 +11,7 @@ const LITERAL_BACKTICK = "\0";
 
 /** Returns the wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
 const wrapWidth = (): number =>
-  process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
+  process.stdout.isTTY ? Math.min(process.stdout.columns || 80, 100) : Number.POSITIVE_INFINITY;
 
 /** Returns a node's text. Code spans and emphasis keep their Markdown delimiters. */
 function inlineText({ token, children }: MarkdownNode): string {

@@ -66,7 +66,7 @@ export function chooseDriver(choices: readonly DriverCandidate[] = candidates): 
   const [cause] = (lastError as Error).message.split("\n");
   throw new StorageError(
     "no-sqlite",
-    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages (${cause})`,
+    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages, or as the archive or platform wheel (${cause})`,
     lastError,
   );
 }

@@ -14,6 +14,7 @@ describe("userCacheFolder", () => {
     [{ HOME: "/home/you", XDG_CACHE_HOME: "/cache" }, "linux", "/cache/mockube"],
     [{ HOME: "/home/you", XDG_CACHE_HOME: "cache" }, "linux", "/home/you/.cache/mockube"],
     [{ HOME: "/home/you", MOCKUBE_CODE_CACHE: "off" }, "linux", undefined],
+    [{ HOME: "/home/you", MOCKUBE_CODE_CACHE: "0" }, "linux", undefined],
     [{ HOME: "/home/you" }, "win32", undefined],
     [{ HOME: "" }, "linux", undefined],
     [{}, "linux", undefined],

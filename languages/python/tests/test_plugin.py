@@ -147,6 +147,16 @@ def test_finds_a_mockube_behind_its_own_command(wheel, pytester, monkeypatch):
     assert find_command() == [str(other)]
 
 
+def test_skips_an_npm_copy_that_has_no_node(wheel, pytester, monkeypatch):
+    npm = pytester.path / "node_modules" / ".bin" / "mockube"
+    npm.parent.mkdir(parents=True)
+    npm.write_text("#!/usr/bin/env node\n")
+    npm.chmod(0o755)
+    assert find_command() == wheel
+    monkeypatch.setenv("PATH", os.path.dirname(wheel[0]))
+    assert find_command() == [str(npm)]
+
+
 def test_command_becomes_the_bundled_server(wheel, monkeypatch):
     monkeypatch.setenv("MOCKUBE_COMMAND", "mockube")
     monkeypatch.setenv("PYTHONPATH", os.path.dirname(pytest_mockube.__path__[0]))

@@ -30,7 +30,7 @@ describe("chooseDriver", () => {
 
   it("explains what to install when no driver loads", () => {
     expect(() => chooseDriver([{ name: "libsql", load: isMissing("libsql") }])).toThrow(
-      /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages \(Cannot find module 'libsql'\)$/,
+      /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages, or as the archive or platform wheel \(Cannot find module 'libsql'\)$/,
     );
   });
 });

@@ -42,6 +42,9 @@ def find_command(named: str | None = None) -> list[str]:
             raise MockubeError(f"The command {named!r} was not found. It was set as the command that starts mockube.\n{HELP}")
         return [program, *words[1:]]
     found = _in_project(Path.cwd()) or _on_path()
+    # A copy from npm cannot run without Node, but a platform wheel's can.
+    if found and OWN_NODE.exists() and not shutil.which("node") and _script_contains(found, b"#!/usr/bin/env node"):
+        return _bundled()
     return [found] if found else _bundled()
 
 
@@ -77,15 +80,15 @@ def _on_path() -> str | None:
     """Search the PATH. A wheel skips the command that wheels install, which must not hide a mockube further on."""
     for folder in os.get_exec_path():
         found = shutil.which("mockube", path=folder)
-        if found and not (OWN.exists() and _is_wheel_command(found)):
+        if found and not (OWN.exists() and _script_contains(found, b"from pytest_mockube.command import")):
             return found
     return None
 
 
-def _is_wheel_command(program: str) -> bool:
+def _script_contains(program: str, text: bytes) -> bool:
     try:
         with open(program, "rb") as file:
-            return b"from pytest_mockube.command import" in file.read(MAX_SCRIPT_BYTES)
+            return text in file.read(MAX_SCRIPT_BYTES)
     except OSError:
         return False
 
