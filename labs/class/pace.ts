@@ -27,7 +27,7 @@ export function standingInClass(notes: LearnerNotes, lab: Lab, isSelfPaced: bool
   const last = attempts.at(-1);
   const isCurrent = notes.lab?.name === lab.name;
   return {
-    status: bestStatus(attempts),
+    status: isCurrent && lab.exam && !notes.exam ? "started" : bestStatus(attempts),
     stepsDone: last && !lab.exam ? completionOf(last, lab.steps.length).stepsDone : undefined,
     isCurrent,
     // A learner has one cluster, which the next lab empties.

@@ -38,7 +38,9 @@ async function apply(
   isNew: boolean,
 ) {
   const failure = (field: string, message: string) => ({ details: { causes: [{ field, message }] } });
-  if (!apiVersion || !kind) return { message: `${kind ? "apiVersion" : "kind"} not set` };
+  const missing = kind ? "apiVersion" : "kind";
+  const misspelled = Object.keys(rest).find((key) => key.toLowerCase() === missing.toLowerCase());
+  if (!apiVersion || !kind) return { message: `${missing} not set`, field: misspelled };
   const parts = String(apiVersion).split("/");
   const root = parts.length <= 2 && pathOf(parts.length === 1 ? "api" : "apis", ...parts);
   const served = root ? await api.request("GET", root).catch(() => undefined) : undefined;
@@ -53,7 +55,8 @@ async function apply(
   const collection = pathOf(...(resource.namespaced ? ["namespaces", namespace] : []), resource.name);
   if (!collection) return failure("metadata.namespace", "invalid namespace");
 
-  const object = { apiVersion, kind, metadata: { ...metadata, ...(resource.namespaced && { namespace }) }, ...rest };
+  const placed = resource.namespaced && isRecord(metadata) ? { ...metadata, namespace } : metadata;
+  const object = { apiVersion, kind, metadata: placed, ...rest };
   let response = await api.request("POST", root + collection + DRY_RUN, object);
   // Decoding errors, which have the code 400, are the same for an update.
   const name = response.code > 400 && !isNew && pathOf(metadata?.name);
@@ -100,7 +103,7 @@ async function check(
   const unknown = [...message.matchAll(/unknown field "([^"]+)"/g)].map(([text, field]) => ({ message: text, field }));
   const field =
     status.details?.kind === "namespaces" ? "metadata.namespace" : /struct field \w*\.(\S+) of/.exec(message)?.[1];
-  return unknown.length > 0 ? unknown : [{ message, field }];
+  return unknown.length > 0 ? unknown : [{ message, field: field ?? status.field }];
 }
 
 /** Follows a path such as `.ports[0].name` or `.data[a.b]` as far as it exists. */
@@ -138,15 +141,15 @@ export async function dryRun(api: ClusterApi, text: string): Promise<DryRun> {
       const value = await parseDocument(document, "");
       if (JSON.stringify(value).length > MAX_EXPANDED_LENGTH) return { problems: [], isPartial: true };
       // Other YAML, such as a patch, a kustomization or a kubeconfig, is not for the API server.
-      if (isRecord(value) && (value.kind || value.apiVersion) && !/^(?:Kustomization|Config)$/.test(`${value.kind}`))
-        objects.set(document, value);
+      const hasType = isRecord(value) && Object.keys(value).some((key) => /^(?:kind|apiVersion)$/i.test(key));
+      if (hasType && !/^(?:Kustomization|Config)$/.test(`${value.kind}`)) objects.set(document, value);
     } catch (error) {
       const message = (error as Error).message.replace(/^[:,] /, "");
       return { problems: [{ message, line: Number(/line (\d+):/.exec(message)?.[1]) || undefined }], isPartial: true };
     }
   }
   const problems: ManifestProblem[] = [];
-  let isPartial = documents.length > MAX_DOCUMENTS;
+  let isPartial = documents.length > MAX_DOCUMENTS || objects.size === 0;
   // A webhook may delay each request.
   const deadline = Date.now() + TIME_LIMIT_MS;
   for (const [document, object] of objects) {

@@ -186,6 +186,8 @@ describe("the editor's dry run", () => {
     ["a wrong version", "apps/v1", "v1", /^2: .*no matches for kind "Deployment" in version "v1"/],
     ["a wrong kind", "Deployment", "Deploymnet", /^2: .*no matches for kind/],
     ["a missing kind", "kind: Deployment\n", "", /^undefined: kind not set/],
+    ["a capitalized field", "apiVersion: apps/v1\nkind", "ApiVersion: apps/v1\nKind", /^2: kind not set/],
+    ["a missing space", "  name: web", "  name:web", /^3: .*cannot unmarshal string/],
     ["a missing namespace", "name: web", "name: web\n  namespace: shop", /^5: namespaces "shop" not found/],
     ["a syntax error", "  selector:", "    selector:", /^7: yaml: line 7: mapping values/],
     ["a path as the version", "apps/v1", "../version", /^1: .*no matches/],
@@ -224,8 +226,8 @@ describe("the editor's dry run", () => {
     expect(await problemsIn(pod("  restartPolicy: Never\n"))).toEqual([expect.stringMatching(/^4: spec: Forbidden/)]);
     await api.request("DELETE", "/api/v1/namespaces/default/pods/p?gracePeriodSeconds=0");
   });
-  it.each(["", "# nothing", "replicas: 2", "- a", "kind: Kustomization"])("sends nothing for %j", async (text) => {
-    expect(await dryRun(api, text)).toEqual({ problems: [], isPartial: false });
+  it.each(["", "replicas: 2", "- a", "kind:Pod", "kind: Kustomization"])("does not claim to check %j", async (text) => {
+    expect(await dryRun(api, text)).toEqual({ problems: [], isPartial: true });
   });
   it("limits its work for hostile text", async () => {
     const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join("\n");

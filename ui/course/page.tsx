@@ -32,6 +32,9 @@ export function startCoursePage(root: HTMLElement, server: PageApi): void {
         page.setState({ texts: textsFor(initialLanguage(defaults)) });
       }
       const course = await server.request<Course>(`/course?language=${page.state.texts.language}`);
+      // Follow the teacher, or another tab, to a lab that has just started.
+      const { course: last, startingId } = page.state;
+      if (last && !startingId && course.run.id && course.run.id !== last.run.id) location.assign(`/${location.hash}`);
       return course.language === page.state.texts.language ? { course } : {};
     },
   );

@@ -102,6 +102,7 @@ export function CoursePage(props: CourseProps) {
         <p role="status">
           {course && (startingId ? texts.starting : texts.summary(labs.length - unfinished.length, labs.length))}
         </p>
+        {course && !labs.some(({ canStart }) => canStart) && <p>{texts.cannotStart}</p>}
         {[...new Set(labs.map(({ level }) => level))].map((level) => (
           <section key={level}>
             <h2>{texts.levels[level] ?? level}</h2>

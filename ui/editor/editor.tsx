@@ -51,7 +51,7 @@ export function Editor({ state, actions, session }: PageProps & { readonly sessi
     void session.save();
   }
   function createFile(): void {
-    const name = prompt(texts.fileName)?.trim();
+    const name = prompt(texts.fileName)?.trim().replace(/^\.\//, "");
     if (name) actions.openEditor(name);
   }
   /** Renders a button that returns the focus to the text, because it may disappear. */

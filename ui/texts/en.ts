@@ -3,7 +3,7 @@ export const en = {
   language: "en",
   live: "live",
   lost: "The cluster is not responding. Retrying…",
-  noToken: "This page needs a link: `mockube ui` opens it.",
+  noToken: "This page needs a link: `mockube ui` opens it. For a course, use the link that `mockube course` printed.",
   namespace: "Namespace",
   ownNamespaces: "all but kube-system",
   past: (time: string) => `as it was at ${time}`,
@@ -174,7 +174,8 @@ export const en = {
   reset: "Restart this step",
   sureToReset: "Restart this step? Your changes to the cluster in this step will be lost. Your files are kept.",
   noResponse: "mockube did not respond. Try again.",
-  useButton: (label: string) => `In a class, use the "${label}" button on the page instead of this command.`,
+  useButton: (label: string) =>
+    `In a class, use the "${label}" button on the page instead of this command. An exam offers no help until it ends.`,
   onlyWhy:
     "This terminal supports only `mockube why TYPE/NAME` and `mockube lab reset`. For the rest of the lab, use the buttons on the page.",
   tasks: "Tasks",

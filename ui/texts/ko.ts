@@ -5,7 +5,8 @@ export const ko: PageTexts = {
   language: "ko",
   live: "실시간",
   lost: "클러스터가 응답하지 않습니다. 다시 연결하는 중입니다.",
-  noToken: "이 페이지는 링크로 열어야 합니다. `mockube ui`가 열어 줍니다.",
+  noToken:
+    "이 페이지는 링크로 열어야 합니다. `mockube ui`가 열어 줍니다. 과정에서는 `mockube course`가 보여 준 링크를 쓰세요.",
   namespace: "네임스페이스",
   ownNamespaces: "kube-system을 뺀 전부",
   past: (time) => `${time}의 모습`,
@@ -171,7 +172,8 @@ export const ko: PageTexts = {
   reset: "이 단계를 처음부터",
   sureToReset: "이 단계를 처음부터 다시 시작할까요? 이 단계에서 클러스터에 한 작업은 사라지고, 파일은 유지됩니다.",
   noResponse: "mockube가 응답하지 않았습니다. 다시 시도하세요.",
-  useButton: (label) => `수업에서는 이 명령 대신 페이지의 "${label}" 버튼을 사용하세요.`,
+  useButton: (label) =>
+    `수업에서는 이 명령 대신 페이지의 "${label}" 버튼을 사용하세요. 시험 중에는 도움을 받을 수 없습니다.`,
   onlyWhy:
     "이 터미널은 `mockube why TYPE/NAME`과 `mockube lab reset`만 지원합니다. 나머지는 페이지의 버튼으로 진행하세요.",
   tasks: "문제",

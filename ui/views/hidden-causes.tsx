@@ -9,12 +9,15 @@ interface HiddenCausesProps {
 }
 
 /** Says that the lab hides causes. Outside an exam, offers to reveal them. */
-export function HiddenCauses({ state: { lab, texts }, actions, nextFocus }: HiddenCausesProps) {
+export function HiddenCauses({ state: { lab, texts, details, history }, actions, nextFocus }: HiddenCausesProps) {
   if (lab?.course.causes !== "hidden") return null;
   const reveal = (): void => {
     if (lab.isBusy) return;
     document.getElementById(nextFocus)?.focus();
     actions.revealCause();
+    // A workload that is ready has its cause only in its details.
+    const subject = lab.course.now?.subjects?.find((key) => history.currentSnapshot.has(key));
+    if (subject && !details) actions.select(subject);
   };
   return (
     <p class="hidden-causes">

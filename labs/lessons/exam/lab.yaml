@@ -132,7 +132,7 @@ steps:
       : !(p.namespace in ["reports", "*"] || p.subject.startsWith("group:system:")))
 - points: 3
   namespace: api
-  lesson: rollouts
+  lesson: first-deployment
   before: |
     kubectl create deployment api --image=nginx:1.26 --replicas=4 -n api
     kubectl rollout status deployment/api -n api --timeout=30s

@@ -203,6 +203,14 @@ describe.runIf(CHROMIUM && hasTool("kubectl"))("mockube course in Chromium", () 
     THREE_LABS_MS,
   );
 
+  it("takes a learner who is looking at the list to the lab that the teacher starts", async () => {
+    await learner.goto(opened.learners[0].link.replace("#", "?course#"));
+    await shown(learner, "Your teacher starts the labs");
+    await teacher.getByLabel("Next lab").selectOption("yaml");
+    await button(teacher, "Start for everyone").click();
+    await learner.locator(".lab-heading", { hasText: "Define objects in YAML" }).waitFor();
+  });
+
   it("shows the learner's terminal only to the teacher, who cannot type into it, and keeps it off the disk", async () => {
     await shown(learner, "Your teacher can see your terminal.");
     await atPrompt(learner);
