@@ -14,7 +14,7 @@ RUN ln -s /app/dist/cli/main.js /usr/local/bin/mockube && install -d -o node -g 
 USER node
 VOLUME /state
 EXPOSE 6443 6480 10053/tcp 10053/udp
-HEALTHCHECK --interval=5s --timeout=3s --start-period=5s --retries=3 \
+HEALTHCHECK --interval=5s --timeout=30s --start-period=60s --retries=3 \
   CMD ["node", "-e", "require('https').get({ host: '127.0.0.1', port: 6443, path: '/readyz', rejectUnauthorized: false }, (r) => process.exit(r.statusCode === 200 ? 0 : 1)).on('error', () => process.exit(1))"]
 ENTRYPOINT ["mockube"]
 CMD ["up", "--host", "0.0.0.0", "--page-host", "0.0.0.0", "--state", "/state"]

@@ -65,3 +65,11 @@ jobs:
           start: true
           args: --from examples/statefulset/corrected.yaml
       - run: mockube check
+
+  compose:
+    # the runner has Docker, kubectl and dig
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - run: bash .ci/compose.sh

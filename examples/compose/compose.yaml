@@ -23,8 +23,6 @@ services:
     healthcheck:
       # unlike /readyz, this also waits for the kubeconfig
       test: [CMD, mockube, status]
-      interval: 2s
-      start_period: 30s
 
   tests:
     # any image with a shell, kubectl and getent
