@@ -37,9 +37,11 @@ async function runTool(name) {
   const harness = createHarness(name, path.resolve(flags.from));
   const missing = harness.missing(tool.needs);
   if (missing.length > 0) return void console.log(`${name}: NOT RUN, missing: ${missing.join(", ")}`);
-  const row = { title: tool.title, version: "", does: tool.does, differs: tool.differs ?? "", rounds: 0 };
+  const { title, does, differs } = tool;
+  const row = { title, does, differs, version: "", mockube: "?", rounds: 0, seconds: 0 };
   try {
     await harness.start(tool.cluster ?? []);
+    row.mockube = (await harness.mockube("--version")).trim();
     row.version = await tool.version(harness);
     const state = await tool.prepare?.(harness);
     const from = Date.now();
@@ -47,7 +49,8 @@ async function runTool(name) {
       if (row.rounds > 0) await sleep(Number(flags.pause) * 1000);
       await tool.round(harness, row.rounds + 1, state);
       row.rounds++;
-    } while (Date.now() - from < Number(flags.minutes) * 60_000);
+      row.seconds = (Date.now() - from) / 1000;
+    } while (row.seconds < Number(flags.minutes) * 60);
     await harness.checkHealth();
   } catch (error) {
     row.failure = error.message.split("\n")[0];
