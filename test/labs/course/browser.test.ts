@@ -31,6 +31,7 @@ async function run(page: Page, command = ""): Promise<void> {
 }
 
 async function runSolution(page: Page): Promise<void> {
+  await atPrompt(page);
   await button(page, "Solution").click();
   const solution = page.locator(".checks .code").last();
   const lines = String(await solution.locator("pre").textContent())
@@ -64,6 +65,7 @@ const YAML_STEPS: Record<number, (page: Page) => Promise<void>> = {
     await replaceLine(page, "replicas: three", "replicas: 3");
     await shown(page, "A dry run found no errors.");
     await button(page, "Close the editor").click();
+    await page.locator("#editor-button:focus").waitFor();
     await run(page, "k apply -f web.yaml");
   },
 };
@@ -143,14 +145,17 @@ describe.runIf(CHROMIUM && hasTool("kubectl"))("mockube course in Chromium", () 
   );
 
   it("moves every open page to the lab that one of them starts, in the language of the list", async () => {
-    const [first, second] = [await openPage(browser, url), await openPage(browser, url)];
-    pages.push(first, second);
+    const first = await openPage(browser, url);
+    pages.push(first);
     await button(first, "Start: Your first pod").click();
     await atPrompt(first);
     await run(first, "k run old --image nginx; mockube lab start yaml");
     await onScreen(first, "this terminal belongs to a running lab");
     await first.locator('[data-choose="Pod/default/old"]').first().waitFor();
 
+    const second = await openPage(browser, url);
+    pages.push(second);
+    await shown(second, "labs finished");
     await second.getByLabel("Language").selectOption("ko");
     await button(second, /^시작: .*YAML/).click();
     await second.locator(".lab-heading", { hasText: /YAML.*단계/ }).waitFor();
