@@ -60,7 +60,6 @@ class PageStateStore {
   private isRenderScheduled = false;
 
   constructor(
-    private readonly server: PageApi,
     private readonly token: string,
     private readonly signal: AbortSignal,
     private readonly draw: () => void,
@@ -71,12 +70,8 @@ class PageStateStore {
   readonly getState = (): PageState => this.state;
 
   readonly setState = (change: Partial<PageState>): void => {
-    const { server, token, state: old } = this;
+    const { token, state: old } = this;
     this.state = { ...old, ...change };
-
-    const { lab } = this.state;
-    // The kit is the kubeconfig and lab files that a learner in a class can download.
-    if (lab && !old.lab && hasKit(token)) server.request<Kit>("/kit").then((kit) => this.setState({ kit }), ignore);
 
     const { namespace, details } = this.state;
     if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
@@ -201,7 +196,7 @@ function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher
 
 /** Runs the web UI until the signal is aborted. `token` comes from the page's URL. */
 export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
-  const store = new PageStateStore(server, token, signal, draw);
+  const store = new PageStateStore(token, signal, draw);
   const { getState, setState } = store;
   function draw(): void {
     const { state, isTokenRejected } = store;
@@ -253,6 +248,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   addSelectionListeners(root, store, actions);
   const listener = createHistoryListener(store, refresher, token);
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
+  // The kit is the kubeconfig and lab files that a learner in a class can download.
+  if (hasKit(token)) server.request<Kit>("/kit").then((kit) => setState({ kit }), ignore);
   labActions
     .loadLab((course) => {
       presetLanguage = presetLanguageOf(course);

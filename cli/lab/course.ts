@@ -1,5 +1,5 @@
 /** Implements `mockube course`. Loaded on demand, to keep other commands fast. */
-import { openCourse } from "../../labs/course/index.js";
+import { type CourseOptions, openCourse } from "../../labs/course/index.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { findProgram } from "../find-program.js";
@@ -8,12 +8,7 @@ import { untilSignal } from "../signals.js";
 import { openInBrowser } from "../ui.js";
 import { assertOutsideLab } from "./nesting.js";
 
-export interface CourseFlags {
-  readonly port?: number;
-  readonly open: boolean;
-  readonly language: string;
-  readonly isLanguageSet: boolean;
-}
+export type CourseFlags = Omit<CourseOptions, "executable"> & { readonly open: boolean };
 
 export async function startCourse({ open, ...flags }: CourseFlags): Promise<void> {
   requirePosixShell("mockube course");

@@ -95,13 +95,6 @@ async function createCourse(lab: Lab, roster: Roster | undefined): Promise<Class
   return { labs, isSelfPaced: roster?.isSelfPaced ?? false };
 }
 
-/** Returns a function that creates rounds. All rounds share the limits on concurrent checks and setups. */
-function createRoundFactory({ language, isLanguageSet }: ClassSettings): (lab: Lab, number: number) => ClassRound {
-  const checkLimiter = createCheckLimiter();
-  const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
-  return (lab, number) => ({ number, lesson: { lab, language, isLanguageSet, checkLimiter, setupLimiter } });
-}
-
 /** Enrolls the learners and starts their clusters. */
 function enrollAll(
   { folder, address, pace, again = false, onProgress, openSandbox }: ClassSettings,
@@ -131,7 +124,7 @@ function enrollAll(
 
 /** Starts a class. Throws UserError for invalid settings, or a system error for a port or folder. */
 export async function openClass(settings: ClassSettings): Promise<LabClass> {
-  const { folder, address, again = false } = settings;
+  const { folder, address, language, isLanguageSet, again = false } = settings;
   await makeFolder(folder);
   const roster = await readRoster(folder);
   const names = settings.names ?? roster?.names ?? [];
@@ -141,8 +134,9 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const lab = await chooseLab(settings.lab, roster, again);
   const ports = await assignPorts(learnerNames, settings.port, roster, address.bindAddress);
 
-  const createRound = createRoundFactory(settings);
-  const firstRound = createRound(lab, (roster?.round ?? 0) + (again ? 1 : 0));
+  const limiters = { checkLimiter: createCheckLimiter(), setupLimiter: createLimiter(MAX_CONCURRENT_SETUPS) };
+  const lesson = { lab, language, isLanguageSet, ...limiters };
+  const firstRound = { number: (roster?.round ?? 0) + (again ? 1 : 0), lesson };
   // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
   if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: firstRound.number });
 
@@ -169,7 +163,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
       names,
       ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
-  const classroom = createClassroom({ course, learners, firstRound, createRound, commit: saveRoster });
+  const classroom = createClassroom({ course, learners, firstRound, commit: saveRoster });
   const stop = (): Promise<void> => {
     pageServer?.close();
     return classroom.stop();

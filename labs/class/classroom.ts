@@ -29,12 +29,11 @@ interface ClassroomParts {
   readonly course: ClassCourse;
   readonly learners: readonly Enrollment[];
   readonly firstRound: ClassRound;
-  createRound(lab: Lab, number: number): ClassRound;
   /** Saves the class's settings to disk, so that a restart continues with them. */
   commit(lab: Lab, number: number, isSelfPaced: boolean): Promise<void>;
 }
 
-export function createClassroom({ course, learners, firstRound, createRound, commit }: ClassroomParts): Classroom {
+export function createClassroom({ course, learners, firstRound, commit }: ClassroomParts): Classroom {
   let round = firstRound;
   let isStarting = false;
   let isStopped = false;
@@ -66,7 +65,7 @@ export function createClassroom({ course, learners, firstRound, createRound, com
         await forEachLearner((learner) => learner.saveResults());
         // Save the new round before deleting any work. From here on, a restart continues with the new lab.
         await commit(lab, expectedRound + 1, course.isSelfPaced);
-        round = createRound(lab, expectedRound + 1);
+        round = { number: expectedRound + 1, lesson: { ...round.lesson, lab } };
         await forEachLearner((learner) => learner.leave());
         await forEachLearner((learner) => learner.join(round));
       }),

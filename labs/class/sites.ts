@@ -7,7 +7,7 @@ import type { JoinResponse } from "../../ui/class/state.js";
 import { teacherVisitToken } from "../../ui/class/tokens.js";
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
-import { type CourseHost, withCourse, withRunTokens } from "../course/routes.js";
+import { type CourseHost, withCourse } from "../course/routes.js";
 import type { Classroom } from "./classroom.js";
 import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
@@ -64,5 +64,5 @@ export function createSiteFinder({ token, board, classroom, course, learners, co
       },
     },
   });
-  return withRunTokens((presented, address) => (presented === "" ? joinSiteFor(address) : findSiteByToken(presented)));
+  return (presentedToken, address) => (presentedToken === "" ? joinSiteFor(address) : findSiteByToken(presentedToken));
 }

@@ -6,14 +6,13 @@ import { describeError, UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { hasStorageCode } from "../../storage/index.js";
 import { courseToken, isCourseToken } from "../../ui/course/tokens.js";
-import { startOnDefaultPort } from "../../ui/server/index.js";
-import { createSiteLookup } from "../../ui/server/server.js";
+import { servePage } from "../../ui/server/index.js";
 import { labsFolder, readStanding } from "../engine/done.js";
 import { builtInLabs, type Lab } from "../engine/format.js";
 import { type LabOptions, runLab, type StartedLab } from "../engine/start.js";
-import { type CourseHost, withCourse, withRunTokens } from "./routes.js";
+import { type CourseHost, withCourse } from "./routes.js";
 
-interface CourseOptions extends Pick<LabOptions, "language" | "executable" | "onStateLost"> {
+export interface CourseOptions extends Pick<LabOptions, "language" | "executable" | "onStateLost"> {
   readonly isLanguageSet?: boolean;
   readonly port?: number;
 }
@@ -41,18 +40,14 @@ export async function openCourse({ port, isLanguageSet, ...options }: CourseOpti
   let moving: Promise<void> | undefined;
   let error: string | undefined;
 
-  async function stopLab(): Promise<void> {
+  async function moveTo(lab: Lab, { again, language }: Pick<LabOptions, "again" | "language">): Promise<void> {
     const previous = running;
     running = undefined;
-    await previous?.stop();
-  }
-
-  async function moveTo(lab: Lab, { again, language }: Pick<LabOptions, "again" | "language">): Promise<void> {
     error = undefined;
     try {
-      await stopLab();
+      await previous?.stop();
       const settings = { ...options, again, language, isLanguageChosen: true };
-      running = await runLab(lab, settings, { isCourse: true, url: () => pages.urlFor(token) });
+      running = await runLab(lab, settings, { isCourse: true, url: () => page.url });
     } catch (failure) {
       const isElsewhere = hasStorageCode(failure, "locked");
       error = isElsewhere
@@ -80,14 +75,13 @@ export async function openCourse({ port, isLanguageSet, ...options }: CourseOpti
       await moving;
     },
   };
-  const findSite = createSiteLookup([[token, () => withCourse(running?.site, host)]]);
-  const pages = await startOnDefaultPort({ port }, withRunTokens(findSite));
+  const page = await servePage({ port }, token, () => withCourse(running?.site, host));
   return {
-    url: pages.urlFor(token).replace("#", "?course#"),
+    url: page.url.replace("#", "?course#"),
     async stop() {
-      pages.close();
+      page.close();
       await moving;
-      await stopLab();
+      await running?.stop();
     },
   };
 }

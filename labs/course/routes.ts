@@ -2,8 +2,7 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Course, LabRun, LabStanding } from "../../ui/course/state.js";
-import { splitRunToken } from "../../ui/course/tokens.js";
-import type { PageSite, SiteFinder } from "../../ui/server/site.js";
+import type { PageSite } from "../../ui/server/site.js";
 import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
 import { requestedLanguage } from "../engine/routes.js";
 
@@ -24,9 +23,11 @@ export function findListedLab(labs: readonly Lab[], query: URLSearchParams): Lab
   return lab;
 }
 
-function courseRoutes(host: CourseHost): ControlRoutes {
+/** Adds the course's routes to the site of the running lab, if there is one. */
+export function withCourse(site: PageSite | undefined, host: CourseHost): PageSite {
   const languageOf = (query: URLSearchParams): string => requestedLanguage(query) ?? host.language;
-  return {
+  const routes: ControlRoutes = {
+    ...site?.routes,
     "GET run": () => host.run(),
     async "GET course"(query): Promise<Course> {
       const language = languageOf(query);
@@ -47,20 +48,5 @@ function courseRoutes(host: CourseHost): ControlRoutes {
       return host.run();
     },
   };
+  return { ...site, routes, run: host.run().id };
 }
-
-/** Adds the course's routes to the site of the running lab, if there is one. */
-export const withCourse = (site: PageSite | undefined, host: CourseHost): PageSite => ({
-  ...site,
-  routes: { ...site?.routes, ...courseRoutes(host) },
-  run: host.run().id,
-});
-
-/** Makes a site finder accept the tokens of `tokenForRun`, as long as their run lasts. */
-export const withRunTokens =
-  (findSite: SiteFinder): SiteFinder =>
-  (text, address) => {
-    const { token, run } = splitRunToken(text);
-    const site = findSite(token, address);
-    return run === undefined || run === site?.run ? site : undefined;
-  };

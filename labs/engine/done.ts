@@ -3,7 +3,6 @@
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { createLimiter } from "../../client/limiter.js";
 import { mockubeHome } from "../../client/named-clusters.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LabStanding } from "../../ui/course/state.js";
@@ -26,15 +25,9 @@ export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
 
 export const isLabDone = (lab: Pick<Lab, "name">): boolean => existsSync(path.join(stateFolder(lab), FILE));
 
-/** Creates a writer of the lab's progress file. Write errors are ignored, because only the list of labs reads it. */
-export function createProgressCopy(lab: Lab): { save(progress: StepProgress): void; flush(): Promise<void> } {
-  const file = path.join(stateFolder(lab), PROGRESS_FILE);
-  const schedule = createLimiter();
-  return {
-    save: (progress) => void schedule(() => writeFileAtomic(file, JSON.stringify(progress))).catch(() => {}),
-    flush: () => schedule(async () => {}),
-  };
-}
+/** Writes the lab's progress file. Errors are ignored, because only the list of labs reads it. */
+export const copyProgress = (lab: Lab, progress: StepProgress): Promise<void> =>
+  writeFileAtomic(path.join(stateFolder(lab), PROGRESS_FILE), JSON.stringify(progress)).catch(() => {});
 
 export async function readStanding(lab: Lab): Promise<Pick<LabStanding, "status" | "stepsDone" | "canResume">> {
   const canResume = existsSync(path.join(stateFolder(lab), "files"));

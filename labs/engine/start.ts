@@ -9,14 +9,13 @@ import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
-import { assertPortFree, createClusterSite, pageToken, startOnDefaultPort } from "../../ui/server/index.js";
-import { createSiteLookup } from "../../ui/server/server.js";
+import { assertPortFree, createClusterSite, pageToken, servePage } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { createTerminalHandler, type ShellInvocation } from "../../ui/server/terminal.js";
 import { hostFolder } from "../editor/host-folder.js";
 import { editorRoutes } from "../editor/routes.js";
 import { loadSession, nextUnfinishedLab } from "./course.js";
-import { createProgressCopy, stateFolder } from "./done.js";
+import { copyProgress, stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
 import {
   initialProgress,
@@ -59,16 +58,7 @@ export interface StartedLab {
   stop(): Promise<void>;
 }
 
-export interface RunningLab extends StartedLab {
-  readonly pageUrl: string;
-}
-
-/** The page that shows a lab. */
-interface LabPage {
-  /** Whether it is the course page, which also starts other labs. */
-  readonly isCourse: boolean;
-  url(): string | undefined;
-}
+export type RunningLab = StartedLab & { readonly pageUrl: string };
 
 /** Creates a folder with a `mockube` script, because the command may not be on the user's PATH. */
 async function createBin(folder: string, executable: string): Promise<string> {
@@ -122,10 +112,10 @@ export async function openLab(name: string, options: LabOptions): Promise<Runnin
   let pageUrl: string | undefined;
   const started = await runLab(lab, options, { isCourse: false, url: () => pageUrl });
   try {
-    const pages = await startOnDefaultPort({ port }, createSiteLookup([[started.token, () => started.site]]));
-    pageUrl = pages.urlFor(started.token);
+    const page = await servePage({ port }, started.token, () => started.site);
+    pageUrl = page.url;
     const stop = (): Promise<void> => {
-      pages.close();
+      page.close();
       return started.stop();
     };
     return { ...started, pageUrl, stop };
@@ -139,7 +129,7 @@ export async function openLab(name: string, options: LabOptions): Promise<Runnin
 export async function runLab(
   lab: Lab,
   { language, isLanguageChosen, again, state, executable, onStateLost }: LabOptions,
-  { isCourse, url }: LabPage,
+  { isCourse, url }: { readonly isCourse: boolean; url(): string | undefined },
 ): Promise<StartedLab> {
   const folder = path.resolve(state ?? stateFolder(lab));
   if (again) await discardProgress(folder);
@@ -160,11 +150,11 @@ export async function runLab(
     onStateLost,
   });
   const stopped = new AbortController();
-  const progressCopy = createProgressCopy(lab);
+  let copied = Promise.resolve();
   const stop = async (): Promise<void> => {
     stopped.abort();
     await cluster.stop();
-    await progressCopy.flush();
+    await copied;
   };
 
   try {
@@ -187,7 +177,10 @@ export async function runLab(
       ? await resumeProgress(initialSession, saved, chosenLanguage)
       : (await beginStep(initialSession, 0)).progress;
     const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
-    if (state === undefined) watchProgress(cluster, progressCopy.save);
+    if (state === undefined)
+      watchProgress(cluster, (latest) => {
+        copied = copied.then(() => copyProgress(lab, latest));
+      });
 
     const shellEnv = {
       ...env,

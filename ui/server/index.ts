@@ -5,8 +5,8 @@ import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";
-import { createSiteLookup, type PageServer, startPageServer } from "./server.js";
-import type { PageSite, SiteFinder } from "./site.js";
+import { createSiteLookup, startPageServer } from "./server.js";
+import type { PageSite } from "./site.js";
 
 /** The web UI's default port. If it is taken, any free port is used. */
 const DEFAULT_PORT = 6480;
@@ -58,23 +58,24 @@ export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageAddre
   listener.close();
 }
 
-/** Starts the page server on the given port. Without one, it uses the default port, or else any free port. */
-export function startOnDefaultPort({ host = "127.0.0.1", port }: PageAddress, siteOf: SiteFinder): Promise<PageServer> {
-  return startPageServer(host, port ?? DEFAULT_PORT, siteOf).catch((error: NodeJS.ErrnoException) => {
+/** Serves one site. Without a port, it uses the default port, or else any free port. */
+export async function servePage({ host = "127.0.0.1", port }: PageAddress, token: string, site: () => PageSite) {
+  const open = (portToTry: number) => startPageServer(host, portToTry, createSiteLookup([[token, site]]));
+  const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
-    return startPageServer(host, 0, siteOf);
+    return open(0);
   });
+  return { url: pages.urlFor(token), close: pages.close };
 }
 
 export async function serveClusterPage(cluster: Cluster, address: PageAddress = {}): Promise<ClusterPage> {
-  const token = pageToken(cluster);
   const site = createClusterSite(cluster);
-  const pages = await startOnDefaultPort(address, createSiteLookup([[token, () => site]]));
+  const { url, close } = await servePage(address, pageToken(cluster), () => site);
   return {
-    url: pages.urlFor(token),
+    url,
     close() {
       site.stop();
-      pages.close();
+      close();
     },
   };
 }

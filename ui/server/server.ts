@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { describeError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { loadOnce } from "../../server/codec/lazy.js";
+import { splitRunToken } from "../course/tokens.js";
 import type { PageSite, SiteFinder } from "./site.js";
 import { acceptSockets } from "./sockets.js";
 
@@ -31,13 +32,20 @@ const HEADERS = {
   "cache-control": "no-store",
 };
 
-/** Creates a lookup from token to site. Tokens are compared by digest, to prevent timing attacks. */
+/**
+ * Creates a lookup from token to site. Tokens are compared by digest, to prevent timing attacks. A token of
+ * `tokenForRun` is valid only while its run lasts.
+ */
 export function createSiteLookup(
   tokens: readonly (readonly [token: string, site: () => PageSite])[],
 ): (token: string) => PageSite | undefined {
   const digest = (token: string): string => createHash("sha256").update(token).digest("base64");
   const sites = new Map(tokens.map(([token, site]) => [digest(token), site]));
-  return (token) => sites.get(digest(token))?.();
+  return (text) => {
+    const { token, run } = splitRunToken(text);
+    const site = sites.get(digest(token))?.();
+    return run === undefined || run === site?.run ? site : undefined;
+  };
 }
 
 /** Starts the server. Throws if the port cannot be opened. */
