@@ -76,14 +76,12 @@ describe.skipIf(process.platform === "win32")("an installed, read-only package",
   });
 
   it("saves a cache that V8 accepts from `up`, which changes V8's flags", async () => {
-    const cluster = ["--kubeconfig", path.join(home, "kubeconfig")];
-    try {
-      await node(command("up", "--detach", "--memory", "--port", "0", "--dns-port", "0", "--no-page", ...cluster), {
-        NODE_OPTIONS: `--import=${DROP_ROOT}`,
-      });
-    } finally {
-      await node(command("down", ...cluster));
-    }
+    // not with --detach, because the other user may be unable to execute this Node
+    const args = command("up", "--memory", "--port", "0", "--dns-port", "0", "--no-page", "--kubeconfig", "kubeconfig");
+    const options = { cwd: home, env: { PATH: process.env.PATH, HOME: home, TMPDIR: home } };
+    const up = promisify(execFile)(process.execPath, ["--import", DROP_ROOT, ...args], options);
+    up.child.stdout?.once("data", () => up.child.kill("SIGTERM"));
+    expect((await up).stdout).toContain("mockube is ready");
     expect(await isCacheUsed()).toBe(true);
   });
 
