@@ -1,8 +1,8 @@
 /** Builds the release packages, and creates projects outside the repository to install them in. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import os from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { inject } from "vitest";
 import { ROOT } from "../repository/files.js";
 import { buildOnce } from "../support/build.js";
 
@@ -63,10 +63,9 @@ export function surroundings(): NodeJS.ProcessEnv {
   };
 }
 
-/** A temporary folder with these files, which is removed when the process exits. */
+/** A temporary folder with these files, which is removed after the test run. */
 export function project(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-ships-"));
-  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const folder = mkdtempSync(path.join(inject("scratch"), "project-"));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
     writeFileSync(path.join(folder, name), text);

@@ -1,6 +1,7 @@
 /** One build of the current sources for all workers. It is made on demand, because most test files do not need it. */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import os from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { inject } from "vitest";
@@ -13,6 +14,8 @@ declare module "vitest" {
   interface ProvidedContext {
     /** The folder for the build. It is removed after the run. */
     build: string;
+    /** A folder outside the repository. It is removed after the run, because workers end without an `exit` event. */
+    scratch: string;
   }
 }
 
@@ -24,7 +27,13 @@ export default function setup(project: TestProject): (() => void) | undefined {
   mkdirSync(cache, { recursive: true });
   const folder = mkdtempSync(path.join(cache, "mockube-"));
   project.provide("build", folder);
-  return () => rmSync(folder, { recursive: true, force: true });
+  const scratch = mkdtempSync(path.join(os.tmpdir(), "mockube-tests-"));
+  // some tests run programs as another user
+  chmodSync(scratch, 0o711);
+  project.provide("scratch", scratch);
+  return () => {
+    for (const each of [folder, scratch]) rmSync(each, { recursive: true, force: true });
+  };
 }
 
 function build(folder: string): void {
