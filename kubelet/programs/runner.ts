@@ -20,6 +20,7 @@ import {
   PROBE_FIELDS,
   type Probe,
   type ProbeType,
+  START_ERROR,
 } from "../runtime-manager/runtime.js";
 import { classifyContainer, ownsItsPorts } from "./classify.js";
 import { createContainerAccess } from "./container-access.js";
@@ -198,8 +199,10 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
     if (placeholder) this.reportPlaceholder(pod, runtime, c, placeholder);
 
+    // A start error is likely to recur. If the program were deferred, its container would be reported as ready again.
+    const hadStartError = c.lastExit?.reason === START_ERROR;
     const isDeferrable = idle
-      ? c.role !== "ephemeral" && ownsItsPorts(options.containers, c.spec, pod.spec, idle)
+      ? c.role !== "ephemeral" && !hadStartError && ownsItsPorts(options.containers, c.spec, pod.spec, idle)
       : placeholder !== undefined;
     c.program = new ContainerProgram(this.host, runtime, c, {
       snapshot,
