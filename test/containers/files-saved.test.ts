@@ -4,6 +4,8 @@ import path from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { RunningContainer } from "../../containers/container.js";
+import { Disks } from "../../containers/files/disks.js";
+import { ChangeStore } from "../../containers/files/saved/store.js";
 import { cluster, execute } from "./containers.js";
 
 /** Each `resume` starts the container in a new runtime. As in a crash, the earlier one gets no notice. */
@@ -25,7 +27,12 @@ function useState(script = "sleep 9999", options = {}) {
     await advance(0);
     return Object.assign(container, { advance });
   }
-  return { changesFolder, volume, resume };
+  function openStore(): ChangeStore {
+    const store = new ChangeStore(changesFolder, new Disks(state, Date.now));
+    store.load();
+    return store;
+  }
+  return { changesFolder, volume, resume, openStore };
 }
 
 async function sh(container: RunningContainer, script: string): Promise<string> {
@@ -43,6 +50,7 @@ describe("the saved changes of a container", () => {
     ["exec 3>/b 4>/d/a; mv /b /c; rm /d/a; echo c >&3; echo d >&4", "cat /c; ls /d", "c\n"],
     ["mkdir /e; mv /bin/seq /e; mv /e /f", "/f/seq 1; test -e /bin/seq || echo gone", "1\ngone\n"],
     ["mkfifo /p", "test -p /p; echo a >/p & cat /p", "a\n"],
+    [": >/d/a; touch /b", "stat -c %s /d/a /b", "0\n0\n"],
     ["seq 30000 >/b", "wc -l </b", "30000\n"],
   ])("survive repeated crashes: %s", async (change, check, expected) => {
     const { resume } = useState("mkdir /d; echo a >/d/a; sleep 9999");
@@ -98,6 +106,39 @@ describe("the saved changes of a container", () => {
 
     for (const name of readdirSync(changesFolder)) if (name !== "journal") rmSync(path.join(changesFolder, name));
     expect(await sh(await resume(), "cat /a")).toContain("No such file");
+  });
+});
+
+describe("the limits of saved changes", () => {
+  it("allow 10,000 paths, which can still be changed and removed", async () => {
+    const { resume, changesFolder } = useState();
+    await sh(await resume(), "touch /a");
+    const removals = Array.from({ length: 9998 }, (_, i) => `${JSON.stringify({ path: `/${i}`, isNew: false })}\n`);
+    appendFileSync(path.join(changesFolder, "journal"), removals.join(""));
+
+    const container = await resume();
+    expect(await sh(container, "touch /b")).toBe("");
+    expect(await sh(container, "touch /c")).toContain("No space left");
+    expect(await sh(container, "echo a >/a; rm /b; echo d >/d")).toBe("");
+    expect(await sh(await resume(), "cat /a /d; test -e /c || echo unsaved")).toBe("a\nd\nunsaved\n");
+  });
+
+  it("allow 256 MiB, and free the space of a removed file", () => {
+    const { openStore, changesFolder } = useState();
+    const store = openStore();
+    const byte = new Uint8Array(1);
+    const limit = 256 * 1024 * 1024;
+    const entry = { path: "/a", isNew: true, followsListen: false };
+    const content = store.addContent(new Uint8Array());
+    store.put({ ...entry, node: { kind: "file", content, mode: 0o644, uid: 0, gid: 0, modified: 0 } });
+
+    // The file is sparse, so it takes almost no disk space.
+    store.writeContent(content, limit - 1, byte);
+    expect(() => store.writeContent(content, limit, byte)).toThrow("No space left");
+    expect(() => store.addContent(byte)).toThrow("No space left");
+    store.put(entry);
+    expect(readdirSync(changesFolder)).toEqual(["journal"]);
+    expect(store.readContent(store.addContent(byte))).toHaveLength(1);
   });
 });
 
