@@ -49,9 +49,9 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly state?: string;
   /**
-   * Flushes every write to disk, so that a power failure loses no data. Without it, a power failure can lose recent
-   * writes (on Linux, up to about 30 seconds of them). A crashed or killed process loses no writes either way. Default:
-   * `false`.
+   * Flushes every API write to disk, so that it survives a power failure. Without it, a power failure can lose recent
+   * writes (on Linux, up to about 30 seconds of them). The files in volumes are not flushed. A crashed or killed process
+   * loses no writes either way. Default: `false`.
    */
   readonly fsync?: boolean;
   /** The address or host name to listen on. `0.0.0.0` and `::` listen on all interfaces. Default: `127.0.0.1`. */

@@ -62,7 +62,7 @@ const STATE_AND_DATA = {
   },
   fsync: {
     type: types.boolean,
-    description: "flush every write to disk: slower, but no write is lost in a power failure",
+    description: "flush every API write to disk: slower, but it survives a power failure; volumes are not flushed",
     ...IGNORED_BY_EXEC,
   },
   from: {
