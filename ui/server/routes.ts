@@ -20,6 +20,8 @@ import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import type { PageSite, SiteFinder } from "./site.js";
 
 const MAX_BODY_BYTES = 64 * 1024;
+/** Most of the control API is left out, because even a GET can return the administrator's token, as for forks. */
+const CLUSTER_PATHS = ["/api/*", "/apis/*", "/mockube/why", "/mockube/dns/query", "/mockube/page"];
 
 class HttpError extends Error {
   constructor(
@@ -98,8 +100,8 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
  * A site's own route of the same name comes first.
  */
 function addClusterApiRoutes(app: FastifyInstance, host: string, siteOf: SiteFinder): void {
-  for (const prefix of ["api", "apis", "mockube"]) {
-    app.all(`/${prefix}/*`, {
+  for (const path of CLUSTER_PATHS) {
+    app.all(path, {
       async onRequest(request) {
         const { cluster, routes } = authenticate(request.raw, host, siteOf);
         if (!cluster || request.method !== "GET") throw new HttpError(405, "the web UI is read-only here");

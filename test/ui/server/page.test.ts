@@ -131,6 +131,10 @@ describe("access control of the web UI", () => {
       ).status,
     ).toBe(401);
   });
+  it("does not list forks, whose token is the administrator's", async () => {
+    for (const path of ["/mockube/forks", "/mockube/forks/", "/mockube/%66orks", "/api/..%2Fmockube/forks"])
+      expect((await request(path)).status, path).toBe(404);
+  });
   it("rejects writes with 405", async () => {
     for (const method of ["POST", "PUT", "PATCH", "DELETE"])
       expect((await request("/api/v1/nodes/node-0", undefined, method)).status).toBe(405);
