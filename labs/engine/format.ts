@@ -5,7 +5,7 @@
  * - files/ holds the learner's starting files.
  * - scripts/ holds private scripts for setup and checks.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { chmod, cp, lstat, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -302,25 +302,51 @@ function* findMissingTexts({ steps }: Pick<Lab, "steps">, texts: LabTexts): Gene
   }
 }
 
-/** Reads a file that a text includes. A problem is added to `mistakes`. */
-function readIncluded(folder: string, name: string, mistakes: string[]): string {
-  const file = path.resolve(folder, name);
+const MAX_TEXT_MIB = 4;
+const MAX_INCLUDED_MIB = 1;
+
+/** Returns a reader for the files that one text includes. It adds missing files to `mistakes`, and throws at the limit. */
+function createIncludeReader(folder: string, mistakes: string[]): (name: string) => string {
+  let bytesLeft = MAX_INCLUDED_MIB * 2 ** 20;
+  return (name) => {
+    const file = path.resolve(folder, name);
+    try {
+      const stats = isWithin(file, path.resolve(folder)) ? statSync(file) : undefined;
+      if (stats?.isFile()) {
+        bytesLeft -= stats.size;
+        if (bytesLeft >= 0) return decodeText(readFileSync(file));
+      }
+    } catch {
+      // It is reported below.
+    }
+    if (bytesLeft < 0) throw new UserError(`includes more than ${MAX_INCLUDED_MIB} MiB, counting ${name}`);
+    mistakes.push(`{{include ${name}}}: the lab's folder has no such file`);
+    return "";
+  };
+}
+
+const invalidLabError = (folder: string, mistakes: readonly string[]): UserError =>
+  new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+
+/** Reads one language's text. Throws a UserError if it exceeds a limit. */
+async function readTranslation(folder: string, name: string, isExam: boolean, mistakes: string[]): Promise<LabTexts> {
+  const refusal = (reason: string): UserError => invalidLabError(folder, [...mistakes, `${name}: ${reason}`]);
+  const file = path.join(folder, name);
+  if ((await stat(file)).size > MAX_TEXT_MIB * 2 ** 20) throw refusal(`is larger than ${MAX_TEXT_MIB} MiB`);
+  const source = await readTextFile(file);
   try {
-    if (isWithin(file, path.resolve(folder))) return decodeText(readFileSync(file));
-  } catch {
-    // It is reported below.
+    return parseLabTexts(source, { isExam, include: createIncludeReader(folder, mistakes) });
+  } catch (error) {
+    throw error instanceof UserError ? refusal(error.message) : error;
   }
-  mistakes.push(`{{include ${name}}}: the lab's folder has no such file`);
-  return "";
 }
 
 /** Reads en.md and its translations, by their two-letter language code. */
 async function readTranslations(folder: string, isExam: boolean, mistakes: string[]): Promise<Map<string, LabTexts>> {
   const texts = new Map<string, LabTexts>();
-  const options = { isExam, include: (name: string) => readIncluded(folder, name, mistakes) };
   for (const file of (await readdir(folder)).sort()) {
     const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
-    if (language) texts.set(language, parseLabTexts(await readTextFile(path.join(folder, file)), options));
+    if (language) texts.set(language, await readTranslation(folder, file, isExam, mistakes));
   }
   return texts;
 }
@@ -366,8 +392,7 @@ export async function readLab(folder: string): Promise<Lab> {
     }
   }
 
-  if (mistakes.length > 0)
-    throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+  if (mistakes.length > 0) throw invalidLabError(folder, mistakes);
   return { ...(fields as Pick<Lab, "level" | "minutes">), name: path.basename(folder), folder, steps, texts };
 }
 

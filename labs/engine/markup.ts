@@ -4,8 +4,11 @@
  * fenced block of the language `FOLD`. Pure.
  */
 import { posix } from "node:path";
+import { UserError } from "../../client/user-error.js";
 import { FOLD } from "../../ui/lab/markdown-tree.js";
 
+/** Each open block costs another pass over the rest of the text. */
+const MAX_OPEN_BLOCKS = 100;
 /** The start of a line that begins a step or one of its special sections. */
 const NEXT_SECTION = /^(?:## |### (?:Missing:|Hint *$|Why *$))/m;
 const FENCE_START = /^(?<opening>[ \t>]*(?:(?:[-*+]|\d+[.)]) +)?(?<fence>`{3,}(?!.*`)|~{3,}(?!~)).*)/;
@@ -62,7 +65,10 @@ function rewrite(
   return marker ? `${opening} ${marker}${code}` : source;
 }
 
-/** Rewrites a file's markup, and adds its problems to `warnings`. `includedAs` is the path of an included file. */
+/**
+ * Rewrites a file's markup, and adds its problems to `warnings`. `includedAs` is the path of an included file. Throws a
+ * UserError if too many blocks are open.
+ */
 export function normalizeMarkup(source: string, warnings: string[], includedAs?: string): string {
   const text = source.replace(/\r\n?/g, "\n");
   /** The text before each `details` element that is open. */
@@ -83,6 +89,8 @@ export function normalizeMarkup(source: string, warnings: string[], includedAs?:
       outer.push(current);
       current = "";
     } else if (outer.length > 0) current = outer.pop() + formatFold(current);
+    if (outer.length + warnings.length > MAX_OPEN_BLOCKS)
+      throw new UserError(`more than ${MAX_OPEN_BLOCKS} blocks are not closed (code, comments or <details>)`);
   }
   // An element that is not closed ends with its file, or with its section of the lab's own text.
   return outer.reduceRight((rest, before) => {
