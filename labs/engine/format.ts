@@ -302,7 +302,6 @@ function* findMissingTexts({ steps }: Pick<Lab, "steps">, texts: LabTexts): Gene
   }
 }
 
-const MAX_TEXT_MIB = 4;
 const MAX_INCLUDED_MIB = 1;
 
 /** Returns a reader for the files that one text includes. It adds missing files to `mistakes`, and throws at the limit. */
@@ -330,14 +329,11 @@ const invalidLabError = (folder: string, mistakes: readonly string[]): UserError
 
 /** Reads one language's text. Throws a UserError if it exceeds a limit. */
 async function readTranslation(folder: string, name: string, isExam: boolean, mistakes: string[]): Promise<LabTexts> {
-  const refusal = (reason: string): UserError => invalidLabError(folder, [...mistakes, `${name}: ${reason}`]);
-  const file = path.join(folder, name);
-  if ((await stat(file)).size > MAX_TEXT_MIB * 2 ** 20) throw refusal(`is larger than ${MAX_TEXT_MIB} MiB`);
-  const source = await readTextFile(file);
+  const source = await readTextFile(path.join(folder, name));
   try {
     return parseLabTexts(source, { isExam, include: createIncludeReader(folder, mistakes) });
   } catch (error) {
-    throw error instanceof UserError ? refusal(error.message) : error;
+    throw error instanceof UserError ? invalidLabError(folder, [...mistakes, `${name}: ${error.message}`]) : error;
   }
 }
 

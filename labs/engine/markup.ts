@@ -25,7 +25,7 @@ const MARKUP = new RegExp(
     `(?<comment>${COMMENT.source})`,
     /(?<tag><\/?details(?:\s[^<>]*)?>)/.source,
     /(?<spacer>^(?:[ \t]*<br ?\/?>)+[ \t]*$)/.source,
-    /(?<image>!\[[^\]\n]*\]\()(?<file>[^\s:<)]+)(?=[\s)])/.source,
+    /(?<image>!\[[^[\]\n]*\]\()(?<file>[^\s:<)]+)(?=[\s)])/.source,
   ].join("|"),
   "gim",
 );

@@ -29,7 +29,6 @@ describe("a lab's definition", () => {
     ["environment must be one of", {}, {}, { environment: "moon" }],
     ["has no such file", {}, { "en.md": "# A\n## B\n{{include none.md}}" }],
     ["en.md: includes more than 1 MiB", {}, { "en.md": `# A\n## B\n${"{{include en.md}}\n".repeat(300)}` }],
-    ["en.md: is larger than 4 MiB", {}, { "en.md": `# A\n## B\n<!--${"a".repeat(4 * 2 ** 20)}-->` }],
     ["en.md: more than 100 blocks are not closed", {}, { "en.md": `# A\n## B\n${"<details>".repeat(101)}` }],
     ["ko.md: more than 100 blocks are not closed", {}, { "ko.md": `# A\n## B\n${"```sh\n".repeat(101)}` }],
     ["line 2: a code block is not closed", {}, { "en.md": "# A\n```\n## B\n" }],
