@@ -14,10 +14,11 @@ import {
 import { UserError } from "../client/user-error.js";
 import { defaultCorefile } from "../dns/corefile/default.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
-import { type OpenedStore, type Store, startCompaction } from "../storage/index.js";
+import type { OpenedStore, Store } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
 import { bootstrap } from "./components/bootstrap.js";
+import { startClusterCompaction } from "./components/compaction.js";
 import { createDeferredStart, isLargeCluster } from "./components/deferred-start.js";
 import { waitForRest } from "./components/idle.js";
 import { startComponentsAndDns } from "./components/start.js";
@@ -383,11 +384,7 @@ class ClusterStartup {
     if (busy) this.onNotice(`the cluster has started, but has not come to rest: ${busy}`);
     await this.commitUpgrade();
     // This comes last, so that an overdue compaction does not delay the start.
-    const compaction = startCompaction(store, {
-      clock: state.clock,
-      onError: (error) => this.settings.log.error({ error: String(error) }, "compaction failed"),
-    });
-    this.shutdown.add(() => compaction.stop());
+    startClusterCompaction(plane);
     if (folder && !store.findLoss()) setPendingSnapshot(folder, undefined);
 
     let onDataLost = folder ? (this.options.lifecycle?.onDataLost ?? this.onNotice) : undefined;

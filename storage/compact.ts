@@ -14,6 +14,8 @@ export interface CompactionOptions {
    * --etcd-compaction-interval.
    */
   readonly everyMs?: number;
+  /** Makes a write before a run notes the revision, as kube-apiserver does with `compact_rev_key`. It must not reject. */
+  readonly advanceRevision?: (() => Promise<void>) | undefined;
   /** Called when a compaction fails. Later compactions still run. */
   onError?(error: unknown): void;
 }
@@ -33,7 +35,7 @@ const LARGE_STORE = { minBytes: 16 * 1024 * 1024, historyMs: 60_000 };
  */
 export function startCompaction(
   store: Store,
-  { clock, everyMs = FIVE_MINUTES, onError }: CompactionOptions,
+  { clock, everyMs = FIVE_MINUTES, advanceRevision, onError }: CompactionOptions,
 ): Compaction {
   if (everyMs <= 0) return { stop() {} };
   const { savedHistory } = store;
@@ -54,11 +56,15 @@ export function startCompaction(
       // On a full disk, the previous mark stays. It is still true.
     }
   };
+  const updateMark = (): void => {
+    if (!stopped && mark?.revision !== store.revision) setMark({ revision: store.revision, time: clock.now() });
+  };
   const tick = (): void => {
     // Schedule the next run first, so that slow compactions cause no drift.
     timer = clock.setTimeout(tick, everyMs, "periodic");
     if (mark) compact(mark.revision);
-    if (mark?.revision !== store.revision) setMark({ revision: store.revision, time: clock.now() });
+    if (advanceRevision) void advanceRevision().then(updateMark);
+    else updateMark();
   };
 
   // A mark is in the future if the clock was set back.

@@ -1,7 +1,7 @@
 /**
  * Tells the control plane that this process's nodes are alive. Renewing every node's Lease every ten seconds would be
  * most of an idle cluster's work. So kubelets renew their Leases only just before a client reads Leases, or while a
- * client watches them.
+ * client watches them. At the real pace, compaction asks for a renewal too.
  */
 
 /** The kubelets of this process. */

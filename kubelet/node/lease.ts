@@ -1,5 +1,5 @@
 /**
- * Renews node Leases, but only while a client reads or watches them (client/component/heartbeats.ts). Source:
+ * Renews node Leases, but only on demand or while a client watches them (client/component/heartbeats.ts). Source:
  * component-helpers/apimachinery/lease/controller.go.
  */
 

@@ -9,10 +9,10 @@ import type { Server } from "node:http";
 import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
 import { createClient } from "../../../client/index.js";
-import { startCompaction } from "../../../storage/index.js";
 import { createForkAuditLog } from "../../audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "../../cluster.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
+import { startClusterCompaction } from "../../components/compaction.js";
 import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
@@ -76,17 +76,13 @@ function createEndpointsUpdate(whenListening: () => Promise<ControlPlane>): () =
 
 /** Starts a fork's components once its API port is open. A failure is recorded in `plane.haltError`, and not thrown. */
 async function startForkComponents(plane: ControlPlane, listening: Promise<unknown>): Promise<void> {
-  const { store, clock, controllerContext, shutdown } = plane;
+  const { controllerContext, shutdown } = plane;
   const { log, options } = plane.config;
   // Mark the fork as busy, so that callers who wait for it to be idle also wait for the components to start.
   controllerContext.activity.begin();
   try {
     await listening;
-    const compaction = startCompaction(store, {
-      clock,
-      onError: (error) => log.error({ error: String(error) }, "compaction failed"),
-    });
-    shutdown.add(() => compaction.stop());
+    startClusterCompaction(plane);
     await Promise.all([plane.server.start({ bootstrap: false }), plane.updateApiEndpoints?.()]);
     // Unless DNS is turned off, port 0 lets the system choose a free port.
     await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
