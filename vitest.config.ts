@@ -20,6 +20,7 @@ export const SYSTEM_TESTS = [
   "test/labs/engine/exam.test.ts",
   "test/labs/engine/shell.test.ts",
   "test/labs/zsh.test.ts",
+  "test/labs/bugs.test.ts",
   "test/labs/play.test.ts",
   "test/labs/course/course.test.ts",
   "test/labs/course/browser.test.ts",

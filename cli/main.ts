@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from "commander";
 import { UserError } from "../client/user-error.js";
 import { endFailedContainer } from "../cluster/options/flags/image-modules.js";
+import { reportToBoundary } from "../server/error-boundary.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
 import { createProgram, flattenCommands, refuseForeignCommand } from "./commands.js";
 import { print, printStderr, warn } from "./print.js";
@@ -24,7 +25,7 @@ async function loadProgram(): Promise<Command> {
 async function main(): Promise<void> {
   // Node's default handler prints the failing source line, which in the minified bundle is the entire program.
   process.on("uncaughtException", (error) => {
-    if (endFailedContainer(error)) return;
+    if (reportToBoundary(error) || endFailedContainer(error)) return;
     printCrash(error);
     process.exit(1);
   });

@@ -2,7 +2,10 @@
 export interface ShutdownStack {
   /** Registers a shutdown step. After shutdown, the step runs immediately. */
   add(step: () => unknown): void;
-  /** Runs the shutdown steps in reverse order. Repeated calls return the same promise. */
+  /**
+   * Runs the shutdown steps in reverse order. Rejects with the first error, but only after all steps, so that a broken
+   * component cannot keep the ports and the store open. Repeated calls return the same promise.
+   */
   unwind(): Promise<void>;
 }
 
@@ -11,8 +14,16 @@ export function createShutdownStack(): ShutdownStack {
   let unwinding: Promise<void> | undefined;
   let isUnwound = false;
   const unwind = async (): Promise<void> => {
-    for (let step = steps.pop(); step; step = steps.pop()) await step();
+    const errors: unknown[] = [];
+    for (let step = steps.pop(); step; step = steps.pop()) {
+      try {
+        await step();
+      } catch (error) {
+        errors.push(error);
+      }
+    }
     isUnwound = true;
+    if (errors.length > 0) throw errors[0];
   };
   return {
     add(step) {

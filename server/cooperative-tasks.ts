@@ -2,6 +2,7 @@
  * Runs long work in short time slices, so that requests are served in between. All clusters of a process have one event
  * loop.
  */
+import { bindToBoundary } from "./error-boundary.js";
 
 const TIME_SLICE_MS = 4;
 
@@ -10,7 +11,7 @@ let isScheduled = false;
 
 /** Queues a function to run after the event loop has handled pending I/O. */
 export function scheduleTask(run: () => void): void {
-  pendingTasks.push(run);
+  pendingTasks.push(bindToBoundary(run));
   scheduleDrain();
 }
 

@@ -12,7 +12,9 @@ import { assertClassFits } from "../../labs/class/limits.js";
 import { decodeList } from "../../labs/class/list/encoding.js";
 import { readClassList } from "../../labs/class/list/index.js";
 import { numberedNames } from "../../labs/class/names.js";
+import { adoptAcceptedConnections } from "../../server/error-boundary.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
+import { printClusterBug } from "../lab/bugs.js";
 import { dim, print, printStderr, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { createSpinner } from "../spinner.js";
@@ -83,10 +85,12 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     progress.step(`Starting: ${ready} of ${total} clusters are ready`);
   // This is a string with the reason if no sandbox is available.
   const openSandbox = await createLocalSandboxFactory();
+  adoptAcceptedConnections();
   const labClass = await openClass({
     ...listed,
     ...{ folder, address, lab, labs, again, withhold, port, language, isLanguageSet, pace, onProgress },
     ...(typeof openSandbox === "string" ? {} : { openSandbox }),
+    onBug: printClusterBug,
   }).finally(() => progress.fail());
   isStarting = false;
 

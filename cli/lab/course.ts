@@ -1,11 +1,13 @@
 /** Implements `mockube course`. Loaded on demand, to keep other commands fast. */
 import { type CourseOptions, openCourse } from "../../labs/course/index.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
+import { adoptAcceptedConnections } from "../../server/error-boundary.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { isKubectlMissing } from "../find-program.js";
 import { print, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { openInBrowser } from "../ui.js";
+import { printClusterBug } from "./bugs.js";
 import { assertOutsideLab } from "./nesting.js";
 
 export type CourseFlags = Omit<CourseOptions, "executable"> & { readonly open: boolean };
@@ -14,10 +16,12 @@ export async function startCourse({ open, ...flags }: CourseFlags): Promise<void
   requirePosixShell("mockube course");
   await assertOutsideLab(flags);
   const signalled = untilSignal();
+  adoptAcceptedConnections();
   const course = await openCourse({
     ...flags,
     executable: process.argv[1] ?? "",
     isKubectlMissing,
+    onBug: printClusterBug,
     onStateLost: ({ message }) => warn(message),
   });
   try {

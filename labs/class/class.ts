@@ -14,6 +14,7 @@ import { boardToken } from "../../ui/class/tokens.js";
 import { type PageServer, startPageServer } from "../../ui/server/server.js";
 import { absoluteEntry, BUILT_IN, type Catalog, findSavedLab, readCatalog } from "../engine/catalog.js";
 import { findLab, type Lab, labReference } from "../engine/format.js";
+import type { ClusterBug } from "../engine/supervisor.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
@@ -49,6 +50,7 @@ interface ClassSettings {
   readonly openSandbox?: OpenSandbox;
   /** Called with the number of learners' clusters that are ready. */
   readonly onProgress?: (readyCount: number, total: number) => void;
+  readonly onBug?: (learnerName: string, bug: ClusterBug) => void;
 }
 
 export interface LearnerLinks extends LearnerName, Pick<LearnerAccess, "port" | "kubeconfig"> {
@@ -109,7 +111,7 @@ async function chooseLabs(settings: ClassSettings, roster: Roster | undefined) {
 
 /** Enrolls the learners and starts their clusters. */
 function enrollAll(
-  { folder, address, pace, again = false, onProgress, openSandbox }: ClassSettings,
+  { folder, address, pace, again = false, onProgress, onBug, openSandbox }: ClassSettings,
   learnerNames: readonly LearnerName[],
   clusterPorts: readonly (number | undefined)[],
   firstRound: ClassRound,
@@ -122,7 +124,7 @@ function enrollAll(
   return Promise.all(
     learnerNames.map(async (learner, i) => {
       const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homesFolder, learner.id) };
-      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, laptops, ...shared };
+      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, laptops, onBug, ...shared };
       const enrollment = await enroll(seat, firstRound.number);
       await startLimiter(() => enrollment.join(firstRound, again));
       if (!enrollment.error) {

@@ -2,13 +2,13 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
-import type { ControlRoutes } from "../../server/http/control.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 import type { LabRun } from "../../ui/course/state.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { findSavedLab } from "../engine/catalog.js";
 import { clearClusterState } from "../engine/forget.js";
 import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
+import { type ClusterBug, Supervisor } from "../engine/supervisor.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
 import {
@@ -34,7 +34,7 @@ export type LearnerAccess = Pick<Learner, "token" | "port" | "kubeconfig">;
 export interface Enrollment extends LearnerName {
   /** The learner's credentials and port. Undefined until the cluster has started once. */
   readonly access: LearnerAccess | undefined;
-  /** Why the last `join` failed. */
+  /** Why the last `join` failed, or why the cluster has stopped since. */
   readonly error: Error | undefined;
   /**
    * Starts the learner's cluster for a round. It is emptied first if it is from an earlier round, or if `again` is set.
@@ -71,6 +71,7 @@ export interface Enrollment extends LearnerName {
 interface EnrollmentSeat extends Omit<LearnerSeat, keyof ClassRound | "round" | "notebook"> {
   /** The home folder of the learner's terminal. */
   readonly home: string;
+  readonly onBug?: (learnerName: string, bug: ClusterBug) => void;
 }
 
 const NOTES_FILE = "notes.json";
@@ -151,20 +152,10 @@ function rowWithProgress(
 export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
   const { learner, folder } = seat;
   const notebook = await openNotebook(path.join(folder, NOTES_FILE), currentRound);
-  const pendingRequests = new Set<Promise<unknown>>();
-  let runningLearner: Learner | undefined;
+  let supervisor: Supervisor<Learner> | undefined;
   let access: LearnerAccess | undefined;
-  let error: Error | undefined;
   /** Whether `saveResults` has found nothing more to score, which saves starting an absent learner's cluster again. */
   let isScored = false;
-
-  /** Runs a request if `learner` is still running, and tracks it so that `leave` can wait for it. */
-  async function withLearner<T>(learner: Learner | undefined, work: (learner: Learner) => T | Promise<T>): Promise<T> {
-    if (!learner || learner !== runningLearner) throw new UserError("the learner's lab is not running");
-    const request = Promise.resolve(learner).then(work);
-    pendingRequests.add(request);
-    return request.finally(() => pendingRequests.delete(request));
-  }
 
   const enrollment: Enrollment = {
     ...learner,
@@ -172,26 +163,30 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       return access;
     },
     get error() {
-      return error;
+      return supervisor?.error;
     },
     get lab() {
-      return runningLearner?.lab;
+      return supervisor?.current?.lab;
     },
     async join(round, again = false) {
-      error = undefined;
-      try {
-        // Keep the port of the previous round.
-        const port = access?.port ?? seat.port;
-        runningLearner = await startForRound({ ...seat, port }, notebook, round, { again, isScored });
-        access = { token: runningLearner.token, port: runningLearner.port, kubeconfig: runningLearner.kubeconfig };
-      } catch (failure) {
-        error = failure as Error;
-      }
+      supervisor = new Supervisor({
+        async start({ isRestart, log }) {
+          // Keep the port of the previous round.
+          const port = access?.port ?? seat.port;
+          const options = { again: again && !isRestart, isScored };
+          const started = await startForRound({ ...seat, port, log }, notebook, round, options);
+          access = { token: started.token, port: started.port, kubeconfig: started.kubeconfig };
+          return started;
+        },
+        onBug: (bug) => seat.onBug?.(learner.name, bug),
+      });
+      await supervisor.whenStarted();
       isScored = false;
     },
     async moveTo(lab, round) {
       // The teacher can restart an exam that is still running. That attempt keeps its score too.
-      if (runningLearner?.lab.exam) await enrollment.saveResults();
+      await supervisor?.whenStarted();
+      if (enrollment.lab?.exam) await enrollment.saveResults();
       // Save the choice before deleting any work. From here on, a restart continues with the new lab.
       const { chosenLab, isPreparing } = notebook.current;
       try {
@@ -205,61 +200,59 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       await enrollment.join(round);
     },
     async followWithholding(round) {
-      if (!runningLearner || !isWithholdingOutdated(notebook.current, seat)) return;
+      await supervisor?.whenStarted();
+      if (!enrollment.lab || !isWithholdingOutdated(notebook.current, seat)) return;
       await enrollment.leave();
       await enrollment.join(round);
     },
     async addTime(minutes) {
-      const state = runningLearner?.clock()?.state;
+      await supervisor?.whenStarted();
+      const state = supervisor?.current?.clock()?.state;
       if (!state) throw new UserError("this learner is not taking an exam");
       if (state === "scoring" || state === "over") throw new UserError("this exam has ended, but you can restart it");
       await notebook.save((notes) => ({ ...notes, addedMinutes: (notes.addedMinutes ?? 0) + minutes }));
     },
     async waitForScore() {
-      if (runningLearner?.clock()?.state === "scoring") await runningLearner.finishExam().catch(() => {});
+      if (supervisor?.current?.clock()?.state === "scoring")
+        await supervisor.call(({ finishExam }) => finishExam()).catch(() => {});
     },
     async saveResults({ isLeaving = false } = {}) {
+      await supervisor?.whenStarted();
       // One learner's broken cluster must not block the class. `join` scores it again, or keeps its work.
-      const hasEnded = await runningLearner?.finishExam().then(
-        () => true,
-        () => false,
-      );
+      const hasEnded = await supervisor
+        ?.call(({ finishExam }) => finishExam())
+        .then(
+          () => true,
+          () => false,
+        );
       isScored = isLeaving && hasEnded === true;
-      if (runningLearner) await notebook.save();
+      if (enrollment.lab) await notebook.save();
     },
     async leave() {
-      const previous = runningLearner;
-      runningLearner = undefined;
-      await Promise.allSettled(pendingRequests);
       // Ignore errors here. If the cluster keeps running, the next `join` fails and reports it.
-      await previous?.stop().catch(() => {});
+      await supervisor?.stop({ waitsForCalls: true }).catch(() => {});
     },
-    site(isTeacher) {
-      const current = runningLearner;
-      if (!current) return undefined;
-      // An exam records the visit itself, because the list of labs must not start its clock.
-      if (!isTeacher && !current.lab.exam) void notebook.change(recordVisit);
-      const site = current.site(isTeacher);
-      const tracked =
-        (route: ControlRoutes[string]): ControlRoutes[string] =>
-        (query, body) =>
-          withLearner(current, () => route(query, body));
-      return {
-        ...site,
-        routes: Object.fromEntries(Object.entries(site.routes).map(([name, route]) => [name, tracked(route)])),
-      };
+    site: (isTeacher) =>
+      supervisor?.site((running) => {
+        // An exam records the visit itself, because the list of labs must not start its clock.
+        if (!isTeacher && !running.lab.exam) void notebook.change(recordVisit);
+        return running.site(isTeacher);
+      }),
+    boardRow(round) {
+      const { current: running, error, restarts } = supervisor ?? {};
+      const row = running ? rowWithProgress(learner, notebook, running, round) : rowWithoutCluster(learner, error);
+      return restarts ? { ...row, restarts } : row;
     },
-    boardRow: (round) =>
-      runningLearner ? rowWithProgress(learner, notebook, runningLearner, round) : rowWithoutCluster(learner, error),
     notes: () => notebook.current,
     run() {
       const { round, earlier, isWithheld } = notebook.current;
-      if (runningLearner) return { id: `${round}.${earlier.length}${isWithheld ? ".withheld" : ""}` };
+      const { lab, error } = enrollment;
+      if (lab) return { id: `${round}.${earlier.length}${isWithheld ? ".withheld" : ""}` };
       return error ? { error: describeError(error) } : { isStarting: true };
     },
-    reset: () => withLearner(runningLearner, ({ reset }) => reset()),
+    reset: async () => supervisor?.call(({ reset }) => reset()),
     async stop() {
-      await runningLearner?.stop();
+      await supervisor?.stop();
       await notebook.flush();
     },
   };

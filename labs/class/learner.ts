@@ -5,6 +5,7 @@ import { UserError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import type { LauncherOptions } from "../../cluster/launcher-settings.js";
+import { createShutdownStack } from "../../cluster/shutdown-stack.js";
 import { requiredParameter } from "../../server/http/control.js";
 import type { ExamClock, Kit, Withholding } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
@@ -79,6 +80,7 @@ export interface LearnerSeat {
   /** The cluster's port, or 0 for any free port. */
   readonly port: number;
   readonly pace: ClusterOptions["pace"];
+  readonly log?: ClusterOptions["log"];
   readonly lesson: Lesson;
   /** The class's round number, which increases each time the class changes or restarts its lab. */
   readonly round: number;
@@ -92,7 +94,7 @@ export interface LearnerSeat {
 }
 
 export async function startLearner(seat: LearnerSeat): Promise<Learner> {
-  const { folder, address, port, pace, link } = seat;
+  const { folder, address, port, pace, log, link } = seat;
   // The token is derived from the running cluster, so `page` reads it lazily.
   let token = "";
   const { lesson, wrapControlRoutes } = guardCauses(seat.lesson, seat.course);
@@ -102,6 +104,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
     san: [address.host],
     port,
     pace,
+    log,
     ...clusterOptionsOf(seat.lesson.lab, { wrapControlRoutes }),
     ...LEARNER_LIMITS,
     page: () => link(token),
@@ -259,6 +262,12 @@ async function attachLab(
     },
   };
 
+  const shutdown = createShutdownStack();
+  shutdown.add(() => cluster.stop());
+  shutdown.add(() => laptops?.close(learner));
+  shutdown.add(site.stop);
+  shutdown.add(unsubscribe);
+  shutdown.add(() => proctor?.stop());
   return {
     token,
     port: cluster.port,
@@ -271,12 +280,6 @@ async function attachLab(
     clock: () => proctor?.clock(),
     finishExam: async () => proctor?.endIfBegun(),
     reset: resetStep,
-    async stop() {
-      await proctor?.stop();
-      unsubscribe();
-      site.stop();
-      await laptops?.close(learner);
-      await cluster.stop();
-    },
+    stop: shutdown.unwind,
   };
 }

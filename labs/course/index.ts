@@ -13,6 +13,7 @@ import type { Lab } from "../engine/format.js";
 import { phrasesFor } from "../engine/phrases.js";
 import { type LabOptions, runLab, type StartedLab } from "../engine/start.js";
 import { labsFolder, recordMissingOwners } from "../engine/state-folder.js";
+import { type ClusterBug, Supervisor } from "../engine/supervisor.js";
 import { type CourseHost, withCourse } from "./routes.js";
 
 export interface CourseOptions
@@ -21,6 +22,7 @@ export interface CourseOptions
   readonly labs?: readonly string[];
   readonly isLanguageSet?: boolean;
   readonly port?: number;
+  readonly onBug?: (labName: string, bug: ClusterBug) => void;
 }
 
 export interface OpenCourse extends Pick<Catalog, "problems"> {
@@ -43,33 +45,36 @@ export async function openCourse({
   port,
   isLanguageSet,
   labs: entries,
+  onBug,
   ...options
 }: CourseOptions): Promise<OpenCourse> {
   const { labs, problems } = await readCatalog(entries);
   await recordMissingOwners();
   const token = await loadToken();
-  let running: StartedLab | undefined;
-  /** Exists while the page moves to another lab. It never rejects. */
-  let moving: Promise<void> | undefined;
-  let error: string | undefined;
+  let supervisor: Supervisor<StartedLab> | undefined;
+
+  async function explainFailure(failure: unknown, language: string): Promise<never> {
+    if (hasStorageCode(failure, "locked"))
+      throw new UserError("this lab is already running in another mockube: stop that one first");
+    // The setup commands then fail with only "not found".
+    if (await options.isKubectlMissing?.())
+      throw new UserError(`${describeError(failure)}. ${phrasesFor({ language }).noKubectl}`);
+    throw failure;
+  }
 
   async function moveTo(lab: Lab, { again, language }: Pick<LabOptions, "again" | "language">): Promise<void> {
-    const previous = running;
-    running = undefined;
-    error = undefined;
-    try {
-      await previous?.stop();
-      const settings = { ...options, again, language, isLanguageChosen: true };
-      running = await runLab(lab, settings, { course: labs, url: () => page.url });
-    } catch (failure) {
-      const isElsewhere = hasStorageCode(failure, "locked");
-      error = isElsewhere
-        ? "this lab is already running in another mockube: stop that one first"
-        : describeError(failure);
-      // The setup commands then fail with only "not found".
-      if (!isElsewhere && (await options.isKubectlMissing?.())) error += `. ${phrasesFor({ language }).noKubectl}`;
-    }
-    moving = undefined;
+    const stopped = supervisor?.stop();
+    supervisor = new Supervisor({
+      async start({ isRestart, log }) {
+        if (!isRestart) await stopped;
+        const settings = { ...options, log, language, again: again && !isRestart, isLanguageChosen: !isRestart };
+        return runLab(lab, settings, { course: labs, url: () => page.url }).catch((failure) =>
+          explainFailure(failure, language),
+        );
+      },
+      onBug: (bug) => onBug?.(lab.name, bug),
+    });
+    await supervisor.whenStarted();
   }
 
   const host: CourseHost = {
@@ -79,28 +84,34 @@ export async function openCourse({
     keepsWork: true,
     language: options.language,
     isLanguageSet,
-    standingOf: async (lab) => ({ ...(await readStanding(lab)), isCurrent: running?.lab === lab, canStart: true }),
-    run: () => ({
-      // The ID is sent in a header.
-      id: running && `${encodeURIComponent(running.lab.name)}.${running.progress.started}`,
-      isStarting: moving !== undefined,
-      error,
+    standingOf: async (lab) => ({
+      ...(await readStanding(lab)),
+      isCurrent: supervisor?.current?.lab === lab,
+      canStart: true,
     }),
+    run() {
+      const { current: running, isStarting = false, error } = supervisor ?? {};
+      // The ID is sent in a header.
+      const id = running && `${encodeURIComponent(running.lab.name)}.${running.progress.started}`;
+      return { id, isStarting, error: error && describeError(error) };
+    },
     async start(lab, choice) {
-      if (moving) throw new UserError("a lab is already starting");
-      if (running?.lab === lab && !choice.again) return;
-      moving = moveTo(lab, choice);
-      await moving;
+      if (supervisor?.isStarting) throw new UserError("a lab is already starting");
+      if (supervisor?.current?.lab !== lab || choice.again) await moveTo(lab, choice);
     },
   };
-  const page = await servePage({ port }, token, () => withCourse(running?.site, host));
+  const page = await servePage({ port }, token, () =>
+    withCourse(
+      supervisor?.site(({ site }) => site),
+      host,
+    ),
+  );
   return {
     url: page.url.replace("#", "?course#"),
     problems,
     async stop() {
       page.close();
-      await moving;
-      await running?.stop();
+      await supervisor?.stop();
     },
   };
 }

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import type { Logger } from "../../client/component/types.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";
@@ -44,6 +45,7 @@ export interface LabOptions {
   readonly pagePort?: number;
   /** The path of the script that is run when the learner types `mockube` in the lab's shell. */
   readonly executable: string;
+  readonly log?: Logger;
   onStateLost?(error: Error): void;
   /** Called when an exam has reached its time limit and was scored. */
   onTimeUp?(progress: Progress): void;
@@ -142,7 +144,7 @@ export async function openLab(name: string, options: LabOptions): Promise<Runnin
 /** Starts the lab's cluster, and creates its site. A returning learner resumes at the same step. */
 export async function runLab(
   lab: Lab,
-  { language, isLanguageChosen, again, state, executable, onStateLost, onTimeUp, isKubectlMissing }: LabOptions,
+  { language, isLanguageChosen, again, state, executable, log, onStateLost, onTimeUp, isKubectlMissing }: LabOptions,
   { course, url }: { readonly course?: readonly Lab[]; url(): string | undefined },
 ): Promise<StartedLab> {
   const isCourse = course !== undefined;
@@ -161,6 +163,7 @@ export async function runLab(
     pace: "brisk",
     ...clusterOptionsOf(lab),
     page: url,
+    log,
     onStateLost,
   });
   const stopped = new AbortController();

@@ -49,7 +49,9 @@ export interface LearnerRow {
   readonly clock?: ExamClock;
   /** Whether the learner's cluster is still being prepared for the lab. */
   readonly isStarting?: boolean;
-  /** The error that prevented the lab from starting for this learner. */
+  /** How often the cluster has been restarted in this lab, after a bug in mockube. */
+  readonly restarts?: number;
+  /** The error that prevented the lab from starting for this learner, or that stopped it. */
   readonly error?: string;
 }
 

@@ -59,6 +59,7 @@ const en = {
       .filter(Boolean)
       .join(" "),
   notStarted: (names: readonly string[]) => `The lab did not start for ${names.join(", ")}.`,
+  restarted: (count: number) => `Restarted ${count === 1 ? "once" : `${count} times`} after a bug in mockube`,
   retry: "Retry",
   askToRetry: (error: string) => `The lab did not start, so ask your teacher to retry: ${error}`,
   selfPaced: "Learners may go on at their own pace",
@@ -159,6 +160,7 @@ const ko: BoardTexts = {
       .filter(Boolean)
       .join(" "),
   notStarted: (names) => `다음 학습자의 실습을 시작하지 못했습니다: ${names.join(", ")}`,
+  restarted: (count) => `mockube 버그로 ${count}번 다시 시작함`,
   retry: "다시 시도",
   askToRetry: (error) => `실습을 시작하지 못했습니다. 선생님에게 다시 시도해 달라고 하세요: ${error}`,
   selfPaced: "학습자가 자기 속도로 진행할 수 있음",

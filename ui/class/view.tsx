@@ -130,6 +130,7 @@ function Learner({ learner, board, texts, actions }: LearnerProps) {
       <th scope="row">
         {name} <code>{code}</code>
         {isStuck(learner, board) && <span class="sign"> ▲ {texts.stuck}</span>}
+        {learner.restarts && <p class="quiet">{texts.restarted(learner.restarts)}</p>}
       </th>
       <Step learner={learner} board={board} texts={texts} />
       <LastCheck learner={learner} board={board} texts={texts} />

@@ -5,6 +5,7 @@ import type { WebSocket, WebSocketServer } from "ws";
 import { MAX_INPUT_BYTES, SOCKET_PROTOCOL } from "../terminal/protocol.js";
 import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import type { SiteFinder } from "./site.js";
+import { refuseTerminal } from "./terminal.js";
 
 /** The page sends no longer message, even if JSON needs six characters for each byte of input. */
 const MAX_MESSAGE_BYTES = 7 * MAX_INPUT_BYTES;
@@ -50,7 +51,15 @@ export function acceptSockets(server: Server, host: string, siteOf: SiteFinder):
       allowSynchronousEvents: false,
       handleProtocols: () => SOCKET_PROTOCOL,
     });
-    sockets.handleUpgrade(request, connection, head, (socket) => terminals(closeWhenSilent(socket)));
+    sockets.handleUpgrade(request, connection, head, (socket) => {
+      // An invalid frame closes the socket by itself, also before it has a shell.
+      socket.on("error", () => {});
+      try {
+        terminals(closeWhenSilent(socket));
+      } catch (error) {
+        refuseTerminal(socket, error);
+      }
+    });
   });
   return () => {
     for (const socket of sockets?.clients ?? []) socket.terminate();

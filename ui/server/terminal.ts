@@ -1,6 +1,7 @@
 /** Connects the page's terminal to a shell. A local shell has the permissions of the user who started mockube. */
 import type { IPty } from "@lydell/node-pty";
 import type { WebSocket } from "ws";
+import { describeError } from "../../client/user-error.js";
 import { MAX_INPUT_BYTES, type TerminalMessage } from "../terminal/protocol.js";
 import { discardPtyInput, InputQueue, type OfferInput, offerToPty } from "./terminal-input.js";
 
@@ -91,7 +92,6 @@ export function attachShell(socket: WebSocket, shell: TerminalShell, observer?: 
       observer?.onResize(columns, rows);
     }
   };
-  socket.on("error", () => {});
   socket.on("message", (message) => {
     try {
       handle(JSON.parse(String(message)) as TerminalMessage);
@@ -105,6 +105,12 @@ export function attachShell(socket: WebSocket, shell: TerminalShell, observer?: 
     input.clear();
     shell.kill();
   });
+}
+
+/** Shows why a terminal has no shell, and closes it. */
+export function refuseTerminal(socket: WebSocket, error: unknown): void {
+  socket.send(`The terminal could not start: ${describeError(error)}\r\n`);
+  socket.close();
 }
 
 function localShell(pty: IPty): TerminalShell {

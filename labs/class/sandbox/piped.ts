@@ -11,6 +11,8 @@ export async function startPiped(
   nice: number,
 ): Promise<SandboxedProcess> {
   const child = spawn(program, args, { cwd, env, stdio: "pipe", detached: true });
+  // Without a free file descriptor, the child has no streams, and only this wait receives its error.
+  await once(child, "spawn");
   const { pid = 0, stdin, stdout, stderr } = child;
   // Ignore write errors, because a command may exit without reading all of its input.
   stdin.on("error", () => {});
@@ -18,7 +20,6 @@ export async function startPiped(
     // As in a shell, a process that a signal ended has the exit code 128 plus the signal's number.
     child.on("exit", (code, signal) => resolve(signal ? 128 + constants.signals[signal] : (code ?? 0)));
   });
-  await once(child, "spawn");
   lowerPriority(pid, nice);
   return {
     stdout,

@@ -2,6 +2,7 @@
 import { closeSync, writeFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release as kernelRelease } from "node:os";
+import { adoptConnection, bindToBoundary } from "../../../server/error-boundary.js";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import { sandboxCommandLine, sandboxEnvironment } from "./command-line.js";
@@ -30,7 +31,10 @@ interface OpenedSandbox {
 }
 
 /** Disables Nagle's algorithm and ignores socket errors, because kubectl may drop a connection at any time. */
-const configureSocket = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
+function configureSocket(connection: Socket): Socket {
+  adoptConnection(connection);
+  return connection.setNoDelay().on("error", () => {});
+}
 
 async function open(
   tools: SandboxTools,
@@ -47,7 +51,11 @@ async function open(
     const servers = await Promise.all(portHandlers.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
     for (const [i, server] of servers.entries()) {
       const [, handleConnection] = portHandlers[i];
-      server?.on("connection", (connection) => handleConnection(configureSocket(connection)));
+      // A server that another process has sent belongs to no error boundary.
+      server?.on(
+        "connection",
+        bindToBoundary((connection) => handleConnection(configureSocket(connection))),
+      );
       server?.on("error", () => {});
     }
     return { namespaces, broker, servers };

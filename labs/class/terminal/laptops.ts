@@ -8,8 +8,9 @@ import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js"
 import { LAB_SCRIPTS_PATH } from "../../../containers/images/laptop.js";
 import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
+import { bindToBoundary } from "../../../server/error-boundary.js";
 import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
-import { attachShell, type TerminalSocketHandler } from "../../../ui/server/terminal.js";
+import { attachShell, refuseTerminal, type TerminalSocketHandler } from "../../../ui/server/terminal.js";
 import { type ScriptResult, shellOf } from "../../engine/commands.js";
 import type { LearnerHome } from "../../engine/home.js";
 import { commandOf, readScriptsFolder } from "../../engine/scripts.js";
@@ -84,10 +85,7 @@ function createTerminals(laptop: Laptop): TerminalSocketHandler {
     laptop
       .container()
       .then((container) => attachShell(socket, openShell(container, ["bash"]), observer))
-      .catch(({ message }: Error) => {
-        socket.send(`${message}\r\n`);
-        socket.close();
-      })
+      .catch((error) => refuseTerminal(socket, error))
       .finally(() => socket.resume());
   };
 }
@@ -101,9 +99,11 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   const unsupported = new Map<string, Promise<string | undefined>>();
   const addresses = new Map<string, string>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
+  const clock = steadyClock();
   // All learners share one runtime, so that their programs are scheduled fairly.
   const containers = createContainers({
-    clock: steadyClock(),
+    // After a jump, the clock sets all learners' timers again.
+    clock: { ...clock, setTimeout: (run, ...rest) => clock.setTimeout(bindToBoundary(run), ...rest) },
     memoryLimitBytes: DEFAULT_PROGRAM_MEMORY,
     stateFolder: path.dirname(folder),
     // Every DNS query fails.
