@@ -101,6 +101,7 @@ export const SYSTEM_TESTS = [
   "test/dns/fuzz.test.ts",
   "test/histories/histories.test.ts",
   "test/random/advance.test.ts",
+  "test/random/survival/survival.test.ts",
   "test/scripts/bench/bench.test.ts",
   "test/server/http/overload.test.ts",
   "test/server/http/fuzz/fuzz.test.ts",
