@@ -8,7 +8,7 @@ import type { PageSite } from "../../ui/server/site.js";
 import { findSavedLab } from "../engine/catalog.js";
 import { clearClusterState } from "../engine/forget.js";
 import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
-import { type ClusterBug, Supervisor } from "../engine/supervisor.js";
+import { type ClusterBug, LabSupervisor } from "../engine/supervisor.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
 import {
@@ -152,7 +152,7 @@ function rowWithProgress(
 export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
   const { learner, folder } = seat;
   const notebook = await openNotebook(path.join(folder, NOTES_FILE), currentRound);
-  let supervisor: Supervisor<Learner> | undefined;
+  let supervisor: LabSupervisor<Learner> | undefined;
   let access: LearnerAccess | undefined;
   /** Whether `saveResults` has found nothing more to score, which saves starting an absent learner's cluster again. */
   let isScored = false;
@@ -169,7 +169,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       return supervisor?.current?.lab;
     },
     async join(round, again = false) {
-      supervisor = new Supervisor({
+      supervisor = new LabSupervisor({
         async start({ isRestart, log }) {
           // Keep the port of the previous round.
           const port = access?.port ?? seat.port;

@@ -13,7 +13,7 @@ import type { Lab } from "../engine/format.js";
 import { phrasesFor } from "../engine/phrases.js";
 import { type LabOptions, runLab, type StartedLab } from "../engine/start.js";
 import { labsFolder, recordMissingOwners } from "../engine/state-folder.js";
-import { type ClusterBug, Supervisor } from "../engine/supervisor.js";
+import { type ClusterBug, LabSupervisor } from "../engine/supervisor.js";
 import { type CourseHost, withCourse } from "./routes.js";
 
 export interface CourseOptions
@@ -51,7 +51,7 @@ export async function openCourse({
   const { labs, problems } = await readCatalog(entries);
   await recordMissingOwners();
   const token = await loadToken();
-  let supervisor: Supervisor<StartedLab> | undefined;
+  let supervisor: LabSupervisor<StartedLab> | undefined;
 
   async function explainFailure(failure: unknown, language: string): Promise<never> {
     if (hasStorageCode(failure, "locked"))
@@ -64,7 +64,7 @@ export async function openCourse({
 
   async function moveTo(lab: Lab, { again, language }: Pick<LabOptions, "again" | "language">): Promise<void> {
     const stopped = supervisor?.stop();
-    supervisor = new Supervisor({
+    supervisor = new LabSupervisor({
       async start({ isRestart, log }) {
         if (!isRestart) await stopped;
         const settings = { ...options, log, language, again: again && !isRestart, isLanguageChosen: !isRestart };

@@ -19,11 +19,11 @@ export interface ClusterBug {
   readonly outcome: "restarting" | "stopped" | "contained";
 }
 
-interface Stoppable {
+interface SupervisedLab {
   stop(): Promise<void>;
 }
 
-interface SupervisorOptions<Lab> {
+interface LabSupervisorOptions<Lab> {
   /** Starts the lab. `log` is for its cluster. */
   start(attempt: { readonly isRestart: boolean; readonly log: Logger }): Promise<Lab>;
   onBug?(bug: ClusterBug): void;
@@ -31,7 +31,7 @@ interface SupervisorOptions<Lab> {
 }
 
 /** One start of a lab, with the calls that are in progress in it. */
-class Attempt {
+class LabAttempt {
   /** The first uncaught error. Later ones are taken as its consequences. */
   failure: UserError | undefined;
   private readonly pendingCalls = new Map<Promise<unknown>, (error: unknown) => void>();
@@ -71,17 +71,17 @@ class Attempt {
 }
 
 /** Starts a lab at once, and keeps it running until `stop`. */
-export class Supervisor<Lab extends Stoppable> {
+export class LabSupervisor<Lab extends SupervisedLab> {
   /** Why the lab is not running, and will not be started again. */
   error: Error | undefined;
   restarts = 0;
-  private running: { readonly lab: Lab; readonly attempt: Attempt } | undefined;
+  private running: { readonly lab: Lab; readonly attempt: LabAttempt } | undefined;
   /** The latest start or restart. It never rejects. */
   private starting: Promise<void>;
   private isStopping = false;
   private readonly loggedMessages = new Set<string>();
 
-  constructor(private readonly options: SupervisorOptions<Lab>) {
+  constructor(private readonly options: LabSupervisorOptions<Lab>) {
     this.starting = this.start();
   }
 
@@ -139,7 +139,9 @@ export class Supervisor<Lab extends Stoppable> {
   }
 
   private async start(): Promise<void> {
-    const attempt: Attempt = new Attempt(this.options.graceMs ?? GRACE_MS, (error) => this.onFailure(attempt, error));
+    const attempt: LabAttempt = new LabAttempt(this.options.graceMs ?? GRACE_MS, (error) =>
+      this.onFailure(attempt, error),
+    );
     const log: Logger = { ...silentLog, error: (fields, message) => this.onCaughtError(fields, message) };
     try {
       await attempt.call(async () => {
@@ -156,7 +158,7 @@ export class Supervisor<Lab extends Stoppable> {
     }
   }
 
-  private onFailure(attempt: Attempt, error: unknown): void {
+  private onFailure(attempt: LabAttempt, error: unknown): void {
     if (this.isStopping || this.error) {
       this.options.onBug?.({ error, outcome: "contained" });
       return;
@@ -171,7 +173,7 @@ export class Supervisor<Lab extends Stoppable> {
     this.starting = this.restartAfter(attempt);
   }
 
-  private async restartAfter(attempt: Attempt): Promise<void> {
+  private async restartAfter(attempt: LabAttempt): Promise<void> {
     // A step's setup must not go on in the next cluster, which has the same address.
     await attempt.waitForCalls();
     if (this.isStopping || this.restarts === MAX_RESTARTS) {

@@ -1,7 +1,8 @@
 import { EventEmitter } from "node:events";
 import { describe, expect, it, vi } from "vitest";
+import type { Logger } from "../../../client/component/types.js";
 import { createShutdownStack } from "../../../cluster/shutdown-stack.js";
-import { Supervisor } from "../../../labs/engine/supervisor.js";
+import { LabSupervisor } from "../../../labs/engine/supervisor.js";
 import { scheduleTask } from "../../../server/cooperative-tasks.js";
 import { reportToBoundary } from "../../../server/error-boundary.js";
 
@@ -11,18 +12,23 @@ const fail = () => {
   throw new TypeError("planted");
 };
 
-async function supervise({ onStart = (_attempt): unknown => {}, onStop = (): unknown => {} } = {}) {
+interface Hooks {
+  onStart?(attempt: { isRestart: boolean; log: Logger }): unknown;
+  onStop?(): unknown;
+}
+
+async function supervise({ onStart, onStop }: Hooks = {}) {
   const events: string[] = [];
-  const supervisor = new Supervisor({
+  const supervisor = new LabSupervisor({
     graceMs: 1,
     onBug: ({ outcome }) => events.push(outcome),
     async start(attempt) {
       events.push("start");
-      await onStart(attempt);
+      await onStart?.(attempt);
       return {
         async stop() {
           events.push("stop");
-          await onStop();
+          await onStop?.();
         },
       };
     },
@@ -31,7 +37,7 @@ async function supervise({ onStart = (_attempt): unknown => {}, onStop = (): unk
   return { supervisor, events };
 }
 
-describe("Supervisor", () => {
+describe("LabSupervisor", () => {
   it("restarts once for several errors of one cluster", async () => {
     const { supervisor, events } = await supervise({ onStop: crash });
     await supervisor.call(() => [reportToBoundary(undefined), crash()]);

@@ -89,7 +89,7 @@ const podLifeCycle = (container: object, spec?: object, annotations?: object): S
       .catch(String);
     const { status } = await cluster.get("pod/subject");
     await cluster.delete("pod/subject");
-    return status.containerStatuses[0];
+    return status?.containerStatuses?.[0];
   },
   expected: "ready: true",
 });

@@ -28,7 +28,7 @@ beforeAll(async () => {
   const { lookup } = dns;
   vi.spyOn(dns, "lookup").mockImplementation((host, ...rest) => {
     if (host === "127.0.0.1") lookup(host, ...rest);
-    else process.nextTick(rest.at(-1), Object.assign(new Error("no such host"), { code: "ENOTFOUND" }));
+    else process.nextTick(rest[rest.length - 1], Object.assign(new Error("no such host"), { code: "ENOTFOUND" }));
   });
   process.on("unhandledRejection", record).on("uncaughtException", record);
   origin = await startCluster({
