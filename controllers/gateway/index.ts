@@ -9,7 +9,7 @@ import { ROUTE_KINDS } from "../../client/helpers/gateway-api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { externalIPsOf, type GatewayIndex, type GatewayObjects, parentKeysOf } from "./objects.js";
-import { planClassStatus, planGatewayStatus, planRouteStatus } from "./plan.js";
+import { planClassStatus, planGatewayStatus, planRouteStatus, STATUS_MANAGER } from "./plan.js";
 import type { GatewayLookup } from "./types.js";
 
 const NAME = "gateway-controller";
@@ -25,7 +25,7 @@ function createStatusQueue(
   kind: string,
   plan: GatewayStatusPlanner,
 ): WorkQueue {
-  const client = ctx.client.as(`system:serviceaccount:kube-system:${NAME}`, `mockube-${NAME}`);
+  const client = ctx.client.as(`system:serviceaccount:kube-system:${NAME}`, STATUS_MANAGER);
   const withStatus = (object: ApiObject & { readonly status?: object }) => {
     const status = plan(objects, object, formatTimestamp(ctx.clock.now()));
     return !status || semanticEqual(status, object.status) ? undefined : { ...object, status };

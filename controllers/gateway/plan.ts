@@ -61,6 +61,12 @@ const SUPPORTED_FEATURES = [
 /** Load balancers begin with the other network. If one does take a Gateway's address, the Gateway gets a new one. */
 const ADDRESS_POOL = hostAddressesOf(DOCUMENTATION_NETWORKS.toReversed());
 
+export const STATUS_MANAGER = "mockube-gateway-controller";
+
+interface OwnedFields {
+  readonly [key: string]: OwnedFields | undefined;
+}
+
 /** The conditions that mockube owns, by type. An undefined one is removed. */
 type OwnConditions = Readonly<Record<string, Pick<Condition, "status" | "reason" | "message"> | undefined>>;
 
@@ -148,10 +154,20 @@ function describeInvalidListeners(listeners: readonly ListenerPlan[]): GatewayPr
   return failures.length > 0 ? { reason: "ListenersNotValid", message: failures.join("; ") } : undefined;
 }
 
+/** Whether mockube has written the current status. A failure's message does not say so, but its field manager does. */
+function hasOwnStatus({ metadata, status }: Gateway): boolean {
+  const programmed = status?.conditions?.find(({ type }) => type === "Programmed");
+  if (programmed?.status !== "False") return programmed?.message === PROGRAMMED_MESSAGE;
+  return (metadata.managedFields ?? []).some(({ manager, fieldsV1 }) => {
+    const conditions = (fieldsV1 as OwnedFields | undefined)?.["f:status"]?.["f:conditions"];
+    return manager === STATUS_MANAGER && conditions?.['k:{"type":"Programmed"}']?.["f:message"] !== undefined;
+  });
+}
+
 /** A Gateway that mockube no longer serves gets the CRD's default status back. */
 function withdrawStatus(gateway: Gateway, now: string): Gateway["status"] {
   const conditions = gateway.status?.conditions;
-  if (!conditions?.some(({ message }) => message === PROGRAMMED_MESSAGE)) return undefined;
+  if (!hasOwnStatus(gateway)) return undefined;
   const pending = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };
   return { conditions: mergeConditions(gateway, conditions, { Accepted: pending, Programmed: pending }, now) };
 }
