@@ -1,6 +1,7 @@
 /** The ports of probes and hooks, and what is known about the ports of a container without a simulated program. */
 
 import { isSidecar } from "../api/kinds/core/pod/visit.js";
+import { escapedPath, escapePath, parseURL } from "../api/machinery/url.js";
 import type { Pod } from "../client/api.js";
 import type { ContainerSpec, Probe } from "./runtime-manager/runtime.js";
 
@@ -52,14 +53,23 @@ export function isProbeRefused(
   return port !== undefined && !listeningPorts.includes(port);
 }
 
+/**
+ * The request target for the `path` of a probe or hook. The kubelet reads it as a URL, and sends its query unescaped.
+ * Text that is no URL is escaped as a whole. Source: pkg/probe/http formatURL.
+ */
+export function probeTarget(path = "/"): string {
+  const url = parseURL(path);
+  const target = "error" in url ? escapePath(path) : escapedPath(url) + (url.query && `?${url.query}`);
+  return target.startsWith("/") ? target : `/${target}`;
+}
+
 /** The error message of a network probe that got no response. Sources: pkg/probe/http, pkg/probe/tcp, pkg/probe/grpc. */
 export function networkErrorMessage(probe: Probe, host: string, port: number, cause: string): string {
   if (probe.grpc)
     return `timeout: failed to connect service "${host}:${port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
   if (!probe.httpGet) return cause;
-  const { scheme = "HTTP", path = "/" } = probe.httpGet;
-  const absolutePath = path.startsWith("/") ? path : `/${path}`;
-  return `Get "${scheme.toLowerCase()}://${host}:${port}${absolutePath}": ${cause}`;
+  const { scheme = "HTTP", path } = probe.httpGet;
+  return `Get "${scheme.toLowerCase()}://${host}:${port}${probeTarget(path)}": ${cause}`;
 }
 
 export const connectionRefusedMessage = (probe: Probe, ip: string, port: number): string =>

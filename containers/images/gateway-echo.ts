@@ -1,4 +1,6 @@
 /** The backend of the Gateway API's conformance suite. It describes each request in JSON. */
+
+import { canonicalHeaderName, fromHeaderBytes } from "../../api/http/headers.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { executable, folder } from "../files/layer.js";
 import { notSimulatedMessage } from "../kernel/unsimulated.js";
@@ -26,7 +28,7 @@ function groupValues(pairs: readonly (readonly string[])[]): [string, string[]][
 
 function describeRequest(request: WebRequest, process: Process): object {
   const headers = request.rawHeaders
-    .map(([name, value]) => [name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase()), value])
+    .map(([name, value]) => [canonicalHeaderName(name), fromHeaderBytes(value)])
     .filter(([name]) => name !== "Host" && name !== "Transfer-Encoding");
   const variable = (name: string): string => process.env.get(name) ?? "";
   return {

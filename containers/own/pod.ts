@@ -23,7 +23,13 @@ export const createProgramContext = (process: Process, signal: AbortSignal): Pro
       ...(body.length > 0 ? [["Content-Length", String(body.length)]] : []),
     ] as const;
     const headers = [...defaultHeaders, ...request.headers] as readonly (readonly [string, string])[];
-    const reply = await sendRequest(process, { method: request.method, url: target, headers, body });
+    const reply = await sendRequest(process, {
+      method: request.method,
+      url: target,
+      headers,
+      body,
+      headerEncoding: "latin1",
+    });
 
     const responseHeaders = reply.headers.map(([name, value]): [string, string] => [name, value]);
     const content = NULL_BODY_STATUSES.has(reply.status)

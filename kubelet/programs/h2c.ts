@@ -1,15 +1,15 @@
 /** HTTP probes with `protocol: HTTP2`, which is HTTP/2 without TLS or an upgrade. Source: pkg/probe/http ProbeH2C. */
 import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
-import { MAX_BODY_BYTES, NotHttp2Error, type ProbeRequest, type ProbeResponse } from "./http.js";
+import { escapeNonAscii } from "../../api/http/outgoing.js";
+import { MAX_BODY_BYTES, NotHttp2Error, type ProbeRequest, type ProbeResponse, probeHeaders } from "./http.js";
+
+/** HTTP/2 has no Host header, and none that describes the connection. */
+const HTTP1_HEADERS = ["Host", "Connection", "Proxy-Connection", "Keep-Alive"];
 
 /** Sends a GET request over a new connection. Rejects if there is no response, or when `signal` aborts. */
-export function sendH2cGet(
-  connection: Duplex,
-  { address, port, path, headers, agent }: ProbeRequest,
-  signal: AbortSignal,
-): Promise<ProbeResponse> {
-  return new Promise((resolve, reject) => {
+export function sendH2cGet(connection: Duplex, request: ProbeRequest, signal: AbortSignal): Promise<ProbeResponse> {
+  return new Promise<ProbeResponse>((resolve, reject) => {
     let isHttp1 = false;
     connection.once("data", (bytes: Buffer) => {
       isHttp1 = bytes.toString("latin1", 0, 9) === "HTTP/1.1 ";
@@ -26,15 +26,13 @@ export function sendH2cGet(
     session.on("error", fail).on("close", fail);
     signal.addEventListener("abort", fail, { once: true });
 
-    // HTTP/2 has no Host header, and none that describes the connection.
-    const custom = Object.fromEntries(headers.map(({ name, value }) => [name.toLowerCase(), value]));
-    const { host = `${address}:${port}`, connection: _, ...others } = custom;
+    const headers = probeHeaders(request);
+    const authority = headers.get("Host");
+    for (const name of HTTP1_HEADERS) headers.delete(name);
     const stream = session.request({
-      ":path": path,
-      ":authority": host,
-      "user-agent": agent,
-      accept: "*/*",
-      ...others,
+      ":path": escapeNonAscii(request.path),
+      ":authority": authority,
+      ...Object.fromEntries(headers),
     });
     stream.on("error", fail);
     stream.on("response", ({ ":status": status = 0, location }) => {
@@ -48,5 +46,5 @@ export function sendH2cGet(
         if (body.length >= MAX_BODY_BYTES) finish();
       });
     });
-  });
+  }).finally(() => connection.destroy());
 }

@@ -3,7 +3,7 @@
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import { httpFallbackEvent, type PodEvent } from "../events.js";
 import { execID } from "../identity.js";
-import { networkErrorMessage, portNameError, probeHost, probePort } from "../ports.js";
+import { networkErrorMessage, portNameError, probeHost, probePort, probeTarget } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import { formatPod, type PodRuntime } from "../runtime-manager/runtime.js";
 import { dialFromNode, UnknownTargetError } from "./dial.js";
@@ -25,13 +25,13 @@ async function runHttpHook(
   { recordEvent }: HookContext,
 ): Promise<string | undefined> {
   const { container, runtime, kubernetesVersion, onSkipped } = target;
-  const { path = "/", scheme, httpHeaders: headers = [] } = handler.httpGet ?? {};
+  const { path, scheme, httpHeaders: headers = [] } = handler.httpGet ?? {};
   const host = probeHost(handler) ?? runtime.ip ?? "";
   const port = probePort(container.spec, handler);
   if (port === undefined) return portNameError(container.spec, handler);
 
   const agent = `kube-lifecycle/${kubernetesVersion}`;
-  const request = { isSecure: scheme === "HTTPS", address: host, port, path, headers, agent };
+  const request = { isSecure: scheme === "HTTPS", address: host, port, path: probeTarget(path), headers, agent };
   const send = async (next: ProbeRequest): Promise<unknown> =>
     sendHttpGet(await dialFromNode(target, host, port), next, new AbortController().signal);
   try {

@@ -1,13 +1,22 @@
 /** HTTP requests to programs in pods, over the simulated network. */
-import { request } from "node:http";
-import type { Duplex } from "node:stream";
+import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
+import {
+  canonicalHeaderName,
+  describeInvalidHeader,
+  toAsciiHost,
+  toHeaderBytes,
+  UnsendableError,
+} from "../../api/http/headers.js";
+import { escapeNonAscii, sendHttpRequest } from "../../api/http/outgoing.js";
+import { UnknownTargetError } from "./dial.js";
 
 export interface ProbeRequest {
   /** Uses TLS. The kubelet does not verify the certificate. */
   readonly isSecure: boolean;
   readonly address: string;
   readonly port: number;
+  /** The path and query, from `probeTarget`. */
   readonly path: string;
   readonly headers: readonly { readonly name: string; readonly value: string }[];
   /** The User-Agent, such as `kube-probe/1.36`. */
@@ -67,44 +76,53 @@ export function startTls(connection: Duplex, protocol: "http/1.1" | "h2" = "http
   });
 }
 
-/** Sends a GET request over a new connection. Rejects on a TLS error, or when `signal` aborts. */
-export async function sendHttpGet(
-  socket: Duplex,
-  { isSecure, address, port, path, headers, agent }: ProbeRequest,
-  signal: AbortSignal,
-): Promise<ProbeResponse> {
-  const end = (): void => void socket.destroy();
-  signal.addEventListener("abort", end, { once: true });
-  const connection = isSecure ? await startTls(socket) : socket;
-  return new Promise((resolve, reject) => {
-    const customHeaders = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
-    const outgoing = request({
-      createConnection: () => connection as never,
-      host: address,
-      port,
-      path: path.startsWith("/") ? path : `/${path}`,
-      headers: { "User-Agent": agent, Accept: "*/*", ...customHeaders },
-      // Go's client accepts lines that end with a bare LF, as scripts around `nc` often send them.
-      insecureHTTPParser: true,
-      signal,
-    });
-    outgoing.on("error", reject);
-    outgoing.on("response", (response) => {
-      const chunks: Buffer[] = [];
-      let size = 0;
-      const finishResponse = (): void => {
-        const body = Buffer.concat(chunks).subarray(0, MAX_BODY_BYTES).toString();
-        resolve({ status: response.statusCode ?? 0, location: response.headers.location, body });
-        connection.destroy();
-      };
-      response.on("data", (chunk: Buffer) => {
-        chunks.push(chunk);
-        size += chunk.length;
-        if (size >= MAX_BODY_BYTES) finishResponse();
-      });
-      response.on("end", finishResponse);
-      response.on("error", reject);
-    });
-    outgoing.end();
-  });
+/** Go derives these from the body, and ignores the user's. */
+const FRAMING_HEADERS = ["Content-Length", "Transfer-Encoding", "Trailer"];
+
+/** Returns the headers to send. Throws UnsendableError. Sources: pkg/probe/http/request.go, Go's net/http Request. */
+export function probeHeaders({ address, port, headers, agent }: ProbeRequest): Map<string, string[]> {
+  const custom = new Map<string, string[]>();
+  for (const { name, value } of headers) {
+    const key = canonicalHeaderName(name);
+    custom.set(key, [...(custom.get(key) ?? []), toHeaderBytes(key === "Host" ? toAsciiHost(value) : value)]);
+  }
+  const problem = describeInvalidHeader(custom);
+  if (problem) throw new UnsendableError(`net/http: ${problem}`);
+
+  const all = new Map([["Host", []], ["User-Agent", [agent]], ["Accept", ["*/*"]], ...custom]);
+  all.set("Host", [custom.get("Host")?.[0] || `${address.includes(":") ? `[${address}]` : address}:${port}`]);
+  for (const name of FRAMING_HEADERS) all.delete(name);
+  for (const name of ["User-Agent", "Accept"]) if (all.get(name)?.[0] === "") all.delete(name);
+  return all;
+}
+
+async function readBodyStart(response: Readable): Promise<string> {
+  let body = Buffer.alloc(0);
+  for await (const chunk of response) {
+    body = Buffer.concat([body, chunk]);
+    if (body.length >= MAX_BODY_BYTES) break;
+  }
+  return body.toString("utf8", 0, MAX_BODY_BYTES);
+}
+
+/** Sends a GET request over a new connection, and closes it. Rejects if there is no response, or when `signal` aborts. */
+export async function sendHttpGet(socket: Duplex, request: ProbeRequest, signal: AbortSignal): Promise<ProbeResponse> {
+  let connection = socket;
+  signal.addEventListener("abort", () => socket.destroy(), { once: true });
+  try {
+    const headers = probeHeaders(request);
+    // With a space in the query, the kubelet sends a malformed request line, which Node cannot.
+    if (request.path.includes(" ")) throw new UnknownTargetError();
+    const path = escapeNonAscii(request.path);
+    if (request.isSecure) connection = await startTls(socket);
+    // Go's client accepts lines that end with a bare LF, as scripts around `nc` often send them.
+    const { response } = await sendHttpRequest({ connection, path, headers, signal, insecureHTTPParser: true }).reply;
+    return {
+      status: response.statusCode ?? 0,
+      location: response.headers.location,
+      body: await readBodyStart(response),
+    };
+  } finally {
+    connection.destroy();
+  }
 }

@@ -1,10 +1,18 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
+import { fromHeaderBytes, UnsendableError } from "../../api/http/headers.js";
 import type { Pod } from "../../client/api.js";
 import type { Containers, OnSkipped } from "../../containers/container.js";
 import { execID, resolveImage } from "../identity.js";
 import type { SkippedCommands } from "../logs/skipped.js";
-import { connectionRefusedMessage, networkErrorMessage, ownProbePort, probeHost, probePort } from "../ports.js";
+import {
+  connectionRefusedMessage,
+  networkErrorMessage,
+  ownProbePort,
+  probeHost,
+  probePort,
+  probeTarget,
+} from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { ProbeFailure } from "../runtime-manager/evidence.js";
 import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/runtime.js";
@@ -116,16 +124,19 @@ async function httpProbe(
   port: number,
   signal: AbortSignal,
 ): Promise<ProbeResult> {
-  const { path = "/", scheme = "HTTP", httpHeaders: headers = [] } = httpGet ?? {};
+  const { scheme = "HTTP", httpHeaders: headers = [] } = httpGet ?? {};
   const h2c = httpGet?.protocol === "HTTP2" ? await import("./h2c.js") : undefined;
-  let url = new URL(path, `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`);
+  let path = probeTarget(httpGet?.path);
+  const origin = `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`;
+  if (!URL.canParse(origin)) throw new UnsendableError(`invalid host ${JSON.stringify(host)}`);
+  let url = new URL(origin + path);
   for (let redirects = 0; ; redirects++) {
     const isSecure = url.protocol === "https:";
     const request = {
       isSecure,
       address: host,
       port: Number(url.port || (isSecure ? 443 : 80)),
-      path: `${url.pathname}${url.search}`,
+      path,
       headers,
       agent: userAgent(target),
     };
@@ -133,18 +144,19 @@ async function httpProbe(
     const reply = await send(await dialFromNode(target, host, request.port), request, signal);
     if (!isRedirect(reply.status) || !reply.location) return httpResult(target, reply);
 
-    const next = new URL(reply.location, url);
+    const next = new URL(fromHeaderBytes(reply.location), url);
     if (next.hostname !== url.hostname) return httpResult(target, reply);
     if (redirects === MAX_REDIRECTS) return failed(`Get "${next.href}": stopped after ${MAX_REDIRECTS} redirects`);
     url = next;
+    path = url.pathname + url.search;
   }
 }
 
 /** Describes why a request got no response, in the words of Go's net packages. */
 export function describeNetworkError(error: unknown, hasTimedOut = false): string {
   if (hasTimedOut) return "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
-  const isKnown = error instanceof DialError || error instanceof NotTlsError || error instanceof NotHttp2Error;
-  return isKnown ? error.message : "EOF";
+  const isKnown = [DialError, NotTlsError, NotHttp2Error, UnsendableError].some((type) => error instanceof type);
+  return isKnown ? (error as Error).message : "EOF";
 }
 
 /** Whether a real server of the pod may accept the HTTP/2 request that a simulated one has not. */

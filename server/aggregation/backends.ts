@@ -2,12 +2,14 @@
  * The servers behind aggregated APIs: how to connect to them, and how the API server authenticates itself and its
  * users. Source: kube-aggregator BuildTransportConfig.
  */
+
+import { canonicalHeaderName, toHeaderBytes } from "../../api/http/headers.js";
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { StoreView } from "../../storage/store.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
-import { canonicalHeaderName, escapeExtraKey, type ProxyHeaders } from "../proxy/headers.js";
+import { escapeExtraKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";
 import { createServiceResolver, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { type ClientIdentity, TrustCache } from "../webhooks/trust.js";
@@ -20,11 +22,11 @@ export type BackendResolver = (spec: APIServiceSpec, user: UserInfo) => ProxyTra
  * Source: transport SetAuthProxyHeaders.
  */
 function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }: UserInfo): void {
-  headers.set("X-Remote-User", [name]);
-  if (uid) headers.set("X-Remote-Uid", [uid]);
-  if (groups.length > 0) headers.set("X-Remote-Group", [...groups]);
+  headers.set("X-Remote-User", [toHeaderBytes(name)]);
+  if (uid) headers.set("X-Remote-Uid", [toHeaderBytes(uid)]);
+  if (groups.length > 0) headers.set("X-Remote-Group", groups.map(toHeaderBytes));
   for (const [key, values] of Object.entries(extra))
-    headers.set(canonicalHeaderName(`X-Remote-Extra-${escapeExtraKey(key)}`), [...values]);
+    headers.set(canonicalHeaderName(`X-Remote-Extra-${escapeExtraKey(key)}`), values.map(toHeaderBytes));
 }
 
 /**

@@ -59,9 +59,7 @@ export async function send(
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
     transport.addHeaders?.(headers);
-    const { request, response: answer } = sendProxyRequest(connection, { method, target, headers, addsGzip: true });
-    request.end();
-    const response = (await answer) as IncomingMessage;
+    const { response } = await sendProxyRequest(connection, { method, target, headers, addsGzip: true }).reply;
     return {
       status: response.statusCode ?? 0,
       contentType: response.headers["content-type"] ?? "",

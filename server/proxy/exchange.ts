@@ -1,7 +1,7 @@
 /** Sends one request to a proxied server, over its own connection. */
-import { type ClientRequest, type IncomingMessage, request } from "node:http";
-import type { Duplex } from "node:stream";
+import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
+import { type HttpExchange, sendHttpRequest } from "../../api/http/outgoing.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import { dialError, formatHost, portOf } from "./errors.js";
 import { type ProxyHeaders, sortHeaders } from "./headers.js";
@@ -52,42 +52,18 @@ interface ProxyRequest {
   readonly headers: ProxyHeaders;
   /** Whether the proxy requests gzip itself, and so must decompress the response. */
   readonly addsGzip?: boolean;
+  readonly body?: Readable | Buffer;
+  readonly allowsUpgrade?: boolean;
 }
 
-interface UpgradedResponse {
-  readonly response: IncomingMessage;
-  readonly connection: Duplex;
-  /** The bytes that the server sent after the response headers. */
-  readonly head: Buffer;
-}
-
-export interface ProxyExchange {
-  /** The outgoing request. The caller must write the body and end it. */
-  readonly request: ClientRequest;
-  readonly response: Promise<IncomingMessage | UpgradedResponse>;
-}
-
+/** Throws UnsendableError. */
 export function sendProxyRequest(
   connection: Duplex,
-  { method, target, headers, addsGzip }: ProxyRequest,
-): ProxyExchange {
-  const outgoing = request({
-    createConnection: () => connection,
-    method,
-    path: target,
-    setHost: false,
-    maxHeaderSize: MAX_HEAD_BYTES,
-  });
+  { target, headers, addsGzip, ...options }: ProxyRequest,
+): HttpExchange {
   // Node adds `Connection: keep-alive`, but Go sends no such header.
-  outgoing.removeHeader("connection");
-  for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? values[0] : values);
+  const entries: [string, string[]][] = [["Connection", []], ...sortHeaders(headers)];
   // Go adds this header last
-  if (addsGzip) outgoing.setHeader("Accept-Encoding", "gzip");
-  const response = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {
-    outgoing.on("response", resolve);
-    outgoing.on("upgrade", (response, socket, head) => resolve({ response, connection: socket, head }));
-    outgoing.on("error", reject);
-    outgoing.on("close", () => reject(Object.assign(new Error("EOF"), { code: "ECONNRESET" })));
-  });
-  return { request: outgoing, response };
+  if (addsGzip) entries.push(["Accept-Encoding", ["gzip"]]);
+  return sendHttpRequest({ ...options, connection, path: target, headers: entries, maxHeaderSize: MAX_HEAD_BYTES });
 }

@@ -1,10 +1,9 @@
 /** Forwards HTTP requests. Bodies are streamed at the speed of their reader. */
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
-import type { Readable } from "node:stream";
 import { hasBodyHeaders } from "../http/receive-body.js";
 import { responseError } from "./errors.js";
-import { ProxyDialError, type ProxyExchange, type ProxyTransport, sendProxyRequest } from "./exchange.js";
+import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchange.js";
 import { type ProxyHeaders, readRequestHeaders, toForwardedHeaders } from "./headers.js";
 import { serviceUnavailable } from "./location.js";
 import { type ProxyCall, sendProxyResponse, toProxyResponse } from "./response.js";
@@ -57,19 +56,24 @@ export async function forward(
   };
 
   transport.addHeaders?.(headers);
-  const connection = await transport.connect().catch(throwUnreachable);
-  const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, addsGzip });
+  // If the request's path was unusually encoded, the server has already read the body into a buffer, so it cannot be
+  // streamed.
+  const bufferedBody = Buffer.isBuffer(request.body) ? request.body : undefined;
+  const body = bufferedBody ?? (hasBody ? raw : undefined);
+  const outgoing = { method: request.method, target: target + query, headers, addsGzip, body };
+  const exchange = await transport
+    .connect()
+    .then((connection) => sendProxyRequest(connection, outgoing))
+    .catch(throwUnreachable);
   reply.raw.once("close", () => exchange.request.destroy());
-  sendBody(exchange, hasBody ? raw : undefined, request.body);
 
   const timer =
     transport.timeoutMs &&
     setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
-  const response = (await exchange.response
-    .catch(throwUnreachable)
-    .finally(() => clearTimeout(timer))) as IncomingMessage;
+  const { response } = await exchange.reply.catch(throwUnreachable).finally(() => clearTimeout(timer));
 
   const { statusCode = 0 } = response;
+  if (statusCode < 200) throwUnreachable(new Error(`unexpected status code ${statusCode}`));
   const isRedirect = statusCode >= 300 && statusCode < 400 && Boolean(response.headers.location);
   if (transport.rejectsRedirects && isRedirect) {
     response.destroy();
@@ -77,12 +81,4 @@ export async function forward(
   }
   const origin = { host: transport.host, requestHost: raw.headers.host ?? "", prefix };
   sendProxyResponse(call, toProxyResponse(response, addsGzip, origin));
-}
-
-function sendBody({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
-  // If the request's path was unusually encoded, the server has already read the body into a buffer, so it cannot be
-  // streamed.
-  if (!body || Buffer.isBuffer(bufferedBody)) return void request.end(bufferedBody);
-  body.on("error", () => request.destroy());
-  body.pipe(request);
 }

@@ -4,13 +4,10 @@
  */
 
 import type { IncomingMessage } from "node:http";
+import { canonicalHeaderName } from "../../api/http/headers.js";
 
 /** Header values keyed by canonical name. */
 export type ProxyHeaders = Map<string, string[]>;
-
-/** Canonicalizes a header name, as in `X-Forwarded-For`. Source: net/textproto CanonicalMIMEHeaderKey. */
-export const canonicalHeaderName = (name: string): string =>
-  name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 
 /**
  * Characters that are not allowed in a header's name. Source: client-go transport legalHeaderByte, which also escapes

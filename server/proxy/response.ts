@@ -2,6 +2,8 @@
 import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { fromHeaderBytes, toHeaderBytes } from "../../api/http/headers.js";
+import { flushHead, writeResponseHead } from "../../api/http/outgoing.js";
 import { internalError } from "../errors.js";
 import type { PodCall } from "../streams/call.js";
 import { type ProxyHeaders, toClientHeaders } from "./headers.js";
@@ -35,9 +37,9 @@ export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, or
 
   const [location] = headers.get("Location") ?? [];
   if (location) {
-    const link = rewriteUrl(Buffer.from(location, "latin1").toString(), origin);
+    const link = rewriteUrl(fromHeaderBytes(location), origin);
     if (typeof link !== "string") throw internalError(`error trying to parse Location header: ${link.error}`);
-    headers.set("Location", [link]);
+    headers.set("Location", [toHeaderBytes(link)]);
     return { ...base, body };
   }
 
@@ -56,7 +58,7 @@ export function sendProxyResponse(
   // both values.
   for (const [name, value] of Object.entries(reply.getHeaders()))
     if (value !== undefined) response.setHeader(name, value as string);
-  for (const [name, values] of headers) response.appendHeader(name, values);
+  writeResponseHead(response, status, headers);
   reply.hijack();
   const stop = (): void => void response.destroy();
   openStreams.add(stop);
@@ -64,8 +66,7 @@ export function sendProxyResponse(
     openStreams.delete(stop);
     body.destroy();
   });
-  response.writeHead(status);
-  response.flushHeaders();
+  flushHead(response);
   // abort the connection, so that the client notices the truncated response
   body.on("error", stop);
   body.on("end", () => {

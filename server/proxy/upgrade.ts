@@ -28,11 +28,10 @@ export async function proxyUpgrade(
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);
   transport.addHeaders?.(headers);
   const connection = await transport.connect().catch(throwBackendError);
-  const exchange = sendProxyRequest(connection, { method: request.method, target, headers });
-  exchange.request.end();
-
-  const result = await exchange.response.catch(throwBackendError);
-  const response = "response" in result ? result.response : result;
+  socket.once("close", () => connection.destroy());
+  const send = async () =>
+    sendProxyRequest(connection, { method: request.method, target, headers, allowsUpgrade: true }).reply;
+  const { response, upgradeHead } = await send().catch(throwBackendError);
   const { statusCode = 0 } = response;
   if (statusCode !== 101 && statusCode < 400) {
     connection.destroy();
@@ -46,18 +45,15 @@ export async function proxyUpgrade(
     connection.destroy();
   };
   openStreams.add(stop);
-  socket.on("close", () => {
-    openStreams.delete(stop);
-    connection.destroy();
-  });
+  socket.on("close", () => openStreams.delete(stop));
 
   // If the backend switched protocols, pipe both directions. Otherwise, relay its error response.
-  if ("response" in result) {
-    socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), result.head]));
-    pipeConnections(socket, head, result.connection);
+  if (upgradeHead) {
+    socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), upgradeHead]));
+    pipeConnections(socket, head, connection);
   } else {
     socket.write(serializeResponseHead(response, withoutFraming(response.rawHeaders)));
-    response.pipe(socket);
+    response.on("error", stop).pipe(socket);
   }
 }
 

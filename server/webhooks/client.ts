@@ -4,6 +4,7 @@
  * net/http Client.
  */
 
+import { toAsciiHost } from "../../api/http/headers.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import {
   connectThrough,
@@ -46,6 +47,7 @@ const REDIRECT_CODES = [301, 302, 303, 307, 308];
 /** The maximum number of requests in one chain of redirects. */
 const MAX_REQUESTS = 10;
 const MAX_RETRIES = 10;
+const MAX_PORT = 65535;
 /** The timeout of Go's HTTP client. */
 const CLIENT_TIMEOUT_SECONDS = 30;
 
@@ -159,7 +161,8 @@ class RetryingWebhookRequest {
     if (protocol !== "https:" && protocol !== "http:")
       throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
     // Split off an optional ":port", then remove the brackets of an IPv6 address.
-    const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(host) ?? [];
+    const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(toAsciiHost(host)) ?? [];
+    if (Number(port) > MAX_PORT) throw new Error(`dial tcp: address ${port}: invalid port`);
     const defaultPort = protocol === "https:" ? 443 : 80;
     const to = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || defaultPort) };
     return protocol === "https:" ? { ...to, name: to.host, trust: this.trust } : to;

@@ -70,7 +70,7 @@ export async function dial(
   protocol = "http/1.1",
 ): Promise<Socket> {
   const customSocket = (await customConnect?.()) as Socket | undefined;
-  return new Promise((resolve, reject) => {
+  return new Promise<Socket>((resolve, reject) => {
     let socketAddresses = "";
     const fail = (reason: string): void => {
       clearTimeout(timer);
@@ -84,13 +84,13 @@ export async function dial(
     };
     const onError = (error: Error): void => fail(formatGoNetworkError(error, host, socketAddresses));
 
-    // This timer first limits the time to connect. `onConnected` replaces it with a timer for the TLS handshake.
-    let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_TIMEOUT_MS);
     const useTls = name !== undefined && trust !== undefined;
     const to = customSocket ? { socket: customSocket } : { host, port };
     const socket = useTls
       ? handshake(to, name, trust, protocol, (error) => (error === undefined ? onReady() : fail(error)))
       : (customSocket ?? connect({ host, port }));
+    // This timer first limits the time to connect. `onConnected` replaces it with a timer for the TLS handshake.
+    let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_TIMEOUT_MS);
     const onConnected = (): void => {
       socketAddresses = formatSocketAddresses(socket);
       clearTimeout(timer);
@@ -103,6 +103,9 @@ export async function dial(
     socket.on("error", onError);
     if (customSocket) onConnected();
     else socket.once("connect", onConnected);
+  }).catch((error) => {
+    customSocket?.destroy();
+    throw error;
   });
 }
 

@@ -2,9 +2,11 @@
  * One HTTP request and its response. Sources: Go's net/http Client and Transport; client-go rest/request.go
  * transformResponse.
  */
-import { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
+import type { IncomingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { toAsciiHost } from "../../api/http/headers.js";
+import { type HttpExchange, sendHttpRequest } from "../../api/http/outgoing.js";
 import { type ConnectionPeer, GoDialError, type WebhookAgent } from "./connections.js";
 import { WebhookError } from "./errors.js";
 import { formatGoNetworkError, formatSocketAddresses, MAX_HEADER_BYTES } from "./go-errors.js";
@@ -66,23 +68,18 @@ export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: b
   );
 }
 
-function createRequest(agent: WebhookAgent, call: WebhookCall): ClientRequest {
-  const { method, host, path, body, peer, headers: extraHeaders } = call;
-  const options = {
-    agent,
-    peer,
-    method,
-    path,
-    maxHeaderSize: MAX_HEADER_BYTES,
-    headers: {
-      host,
-      ...HEADERS,
-      ...extraHeaders,
-      "accept-encoding": "gzip",
-      ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
-    },
-  };
-  return request(options);
+function startExchange(agent: WebhookAgent, call: WebhookCall): HttpExchange {
+  const { method, host, path, peer, headers: extraHeaders } = call;
+  const body = Buffer.from(call.body);
+  const headers = Object.entries({
+    host: toAsciiHost(host),
+    ...HEADERS,
+    ...extraHeaders,
+    "accept-encoding": "gzip",
+    ...(method === "POST" ? { "content-length": String(body.length) } : {}),
+  });
+  const options = { agent, peer, method, path, headers, body, maxHeaderSize: MAX_HEADER_BYTES };
+  return sendHttpRequest(options);
 }
 
 /** Gives a connection error Go's wording, unless it already has that. */
@@ -94,14 +91,17 @@ function toGoError(error: NodeJS.ErrnoException, host: string, socketAddresses: 
 /** Sends a request, retrying if a reused idle connection was closed. Errors use Go's wording. */
 export function sendWebhookRequest(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   return new Promise((resolve, reject) => {
+    const { request: clientRequest, reply } = startExchange(agent, call);
     let hasResponse = false;
+    let hasFailed = false;
     let socketAddresses = "";
-    const succeed = (reply: WebhookReply): void => {
+    const succeed = (result: WebhookReply): void => {
       clearTimeout(timer);
-      resolve(reply);
+      resolve(result);
     };
     const fail = (error: Error): void => {
       clearTimeout(timer);
+      hasFailed = true;
       reject(error);
       clientRequest.destroy();
     };
@@ -114,28 +114,24 @@ export function sendWebhookRequest(agent: WebhookAgent, call: WebhookCall, deadl
       Math.max(deadline.expiresAt - performance.now(), 0),
     );
 
-    const clientRequest = createRequest(agent, call);
     clientRequest.on("socket", (socket) => {
       socketAddresses = formatSocketAddresses(socket);
     });
-    clientRequest.on("error", (error: NodeJS.ErrnoException) => {
-      if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
-      else if (clientRequest.reusedSocket && error.code === "ECONNRESET") retry();
-      else fail(toGoError(error, call.peer.host, socketAddresses));
-    });
-
-    const onResponse = (response: IncomingMessage): void => {
+    clientRequest.once("response", () => {
       hasResponse = true;
-      const { statusCode: code = 0, headers } = response;
-      const isSuccess = code < 300;
-      readResponseBody(response, headers, isSuccess).then((text) => succeed({ code, headers, text }), fail);
-    };
-    clientRequest.on("response", onResponse);
-    clientRequest.on("upgrade", (response, socket) => {
-      socket.destroy();
-      onResponse(response);
+      clientRequest.on("error", ({ code }: NodeJS.ErrnoException) => fail(readBodyError(bodyErrorText(code))));
     });
-    clientRequest.end(call.body);
+    reply.then(
+      ({ response }) => {
+        const { statusCode: code = 0, headers } = response;
+        const isSuccess = code < 300;
+        readResponseBody(response, headers, isSuccess).then((text) => succeed({ code, headers, text }), fail);
+      },
+      (error: NodeJS.ErrnoException) => {
+        if (!hasFailed && clientRequest.reusedSocket && error.code === "ECONNRESET") retry();
+        else fail(toGoError(error, call.peer.host, socketAddresses));
+      },
+    );
   });
 }
 
@@ -200,6 +196,7 @@ export async function readResponseBody(
   isSuccess: boolean,
 ): Promise<string> {
   const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
+  if (gunzip) response.on("error", (error) => gunzip.destroy(error));
   const body = new WebhookBodyBuffer();
   let nextYieldAt = TURN_BYTES;
   try {

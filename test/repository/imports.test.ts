@@ -27,13 +27,14 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
   "controllers/statefulset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/daemonset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/*": ["controllers/runtime", "client", ...KNOWLEDGE],
-  kubelet: ["client", "containers/container.ts", "containers/syntax.ts", ...KNOWLEDGE],
+  kubelet: ["client", "api/http", "containers/container.ts", "containers/syntax.ts", ...KNOWLEDGE],
   dns: ["client", "api"],
-  containers: KNOWLEDGE,
+  containers: ["api/http", ...KNOWLEDGE],
   "storage/etcd": ["storage", "api/grpc", "api/machinery"],
   storage: [],
   "api/kinds": KNOWLEDGE,
   "api/cel": ["api/regexp", "api/machinery"],
+  "api/http": ["api/machinery"],
   "api/*": [],
 };
 

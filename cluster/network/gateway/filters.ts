@@ -1,4 +1,7 @@
 /** The effects of an HTTPRoute's filters on headers and URLs. */
+
+import { canonicalHeaderName, toHeaderBytes } from "../../../api/http/headers.js";
+import { escapeNonAscii } from "../../../api/http/outgoing.js";
 import type {
   GatewayListener,
   HTTPHeaderFilter,
@@ -6,18 +9,15 @@ import type {
   HTTPRouteMatch,
   HTTPURLRewrite,
 } from "../../../client/helpers/gateway-api.js";
-import { canonicalHeaderName, type ProxyHeaders } from "../../../server/proxy/headers.js";
+import type { ProxyHeaders } from "../../../server/proxy/headers.js";
 import { type GatewayRequest, withoutTrailingSlash } from "./match.js";
-
-/** Node sends each character of a header as one byte. */
-const toUtf8Bytes = (value: string): string => Buffer.from(value).toString("latin1");
 
 export function modifyHeaders(headers: ProxyHeaders, { set = [], add = [], remove = [] }: HTTPHeaderFilter = {}): void {
   for (const name of remove) headers.delete(canonicalHeaderName(name));
-  for (const { name, value } of set) headers.set(canonicalHeaderName(name), [toUtf8Bytes(value)]);
+  for (const { name, value } of set) headers.set(canonicalHeaderName(name), [toHeaderBytes(value)]);
   for (const { name, value } of add) {
     const key = canonicalHeaderName(name);
-    headers.set(key, [...(headers.get(key) ?? []), toUtf8Bytes(value)]);
+    headers.set(key, [...(headers.get(key) ?? []), toHeaderBytes(value)]);
   }
 }
 
@@ -27,7 +27,7 @@ export function rewritePath(path: string, match: HTTPRouteMatch, modifier: HTTPU
   const { replaceFullPath, replacePrefixMatch = "" } = modifier;
   const rest = path.slice(withoutTrailingSlash(match.path?.value ?? "/").length);
   const rewritten = replaceFullPath ?? withoutTrailingSlash(replacePrefixMatch) + rest;
-  return rewritten.replace(/^\/?/, "/").replace(/[^!-~]+/g, encodeURIComponent);
+  return escapeNonAscii(rewritten.replace(/^\/?/, "/"));
 }
 
 const WELL_KNOWN_PORTS: Readonly<Record<string, number>> = { http: 80, https: 443 };

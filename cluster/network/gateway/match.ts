@@ -1,4 +1,6 @@
 /** Pure functions that find the listener and the rule for a request. */
+
+import { canonicalHeaderName } from "../../../api/http/headers.js";
 import { compareValues } from "../../../api/machinery/compare.js";
 import { RegExpError } from "../../../api/regexp/index.js";
 import { keyOf } from "../../../client/api.js";
@@ -10,7 +12,7 @@ import type {
   HTTPValueMatch,
 } from "../../../client/helpers/gateway-api.js";
 import { compileMatchPattern } from "../../../controllers/gateway/routes.js";
-import { canonicalHeaderName, type ProxyHeaders } from "../../../server/proxy/headers.js";
+import type { ProxyHeaders } from "../../../server/proxy/headers.js";
 
 export interface GatewayRequest {
   readonly method: string;

@@ -4,6 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { UnsendableError } from "../../../api/http/headers.js";
+import { writeResponseHead } from "../../../api/http/outgoing.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { keyOf } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
@@ -24,7 +26,7 @@ import { attachedListeners, checkExtensionRefs, describeUnsupported } from "../.
 import { GATEWAY_PROXY } from "../../../kubelet/policies/index.js";
 import { type ProxyHeaders, parseRawHeaders } from "../../../server/proxy/headers.js";
 import { createEndpointResolver } from "../reverse-proxy/endpoints.js";
-import { dialUpstream, forwardableHeaders, relayExchange } from "../reverse-proxy/relay.js";
+import { dialUpstream, forwardableHeaders, relayExchange, sendFailure } from "../reverse-proxy/relay.js";
 import { BackendBalancer } from "./balancer.js";
 import { modifyHeaders, redirectLocation, rewritePath } from "./filters.js";
 import { type GatewayRequest, hostnamesMatching, type MatchedRule, matchListener, matchRules } from "./match.js";
@@ -115,12 +117,7 @@ export class GatewayProxy {
     try {
       await this.respond(message, response, arrival);
     } catch (error) {
-      if (response.headersSent) return void response.destroy();
-      for (const name of response.getHeaderNames()) response.removeHeader(name);
-      response.statusCode = error instanceof GatewayError ? error.status : 500;
-      response.setHeader("Content-Type", "text/plain; charset=utf-8").setHeader("X-Content-Type-Options", "nosniff");
-      response.end(`${errorMessage(error)}\n`);
-      message.resume();
+      sendFailure(message, response, error instanceof GatewayError ? error.status : 500, error);
     }
   }
 
@@ -138,7 +135,19 @@ export class GatewayProxy {
   private async respond(message: IncomingMessage, response: ServerResponse, arrival: GatewayArrival): Promise<void> {
     const request = parseRequest(message);
     const listener = selectListener(arrival, request.host);
-    const { route, rule, match } = this.findRule(arrival.gateway, listener, request);
+    const matched = this.findRule(arrival.gateway, listener, request);
+    await this.applyRule(message, response, arrival, { ...matched, request, listener }).catch((error) => {
+      if (!(error instanceof UnsendableError)) throw error;
+      throw new GatewayError(500, `HTTPRoute ${keyOf(matched.route)}: ${error.message}`);
+    });
+  }
+
+  private async applyRule(
+    message: IncomingMessage,
+    response: ServerResponse,
+    arrival: GatewayArrival,
+    { route, rule, match, request, listener }: MatchedRule & { request: GatewayRequest; listener: GatewayListener },
+  ): Promise<void> {
     const choice = this.balancer.next(rule.backendRefs);
     const unresolved = checkExtensionRefs(rule) ?? (choice && checkBackendRef(this.objects, route, choice.backend));
     const problem = describeUnsupported(rule) ?? unresolved?.message;
@@ -152,7 +161,8 @@ export class GatewayProxy {
     if (redirect) {
       const headers = new Map([["Location", [redirectLocation(redirect, request, match, listener)]]]);
       editResponseHeaders(headers);
-      response.writeHead(redirect.statusCode ?? 302, { ...Object.fromEntries(headers), "Content-Length": 0 }).end();
+      writeResponseHead(response, redirect.statusCode ?? 302, headers.set("Content-Length", ["0"]));
+      response.end();
       return;
     }
     if (!choice)
@@ -171,16 +181,16 @@ export class GatewayProxy {
 
   private async dial({ namespace = "", name = "", port }: HTTPBackendRef, turn: number): Promise<Connected> {
     const endpoints = this.endpointsOf({ namespace, name, port: { number: port } });
-    let cause = "it has no ready endpoints";
-    const connection = await dialUpstream(endpoints, turn, (address, targetPort) =>
-      this.options.connect(address, targetPort, GATEWAY_PROXY).catch((error) => {
-        const isDenied = error instanceof ConnectError && error.refusal.reason === "policy";
-        cause = `${address}:${targetPort}: ${isDenied ? "a NetworkPolicy blocks the connection" : errorMessage(error)}`;
-        throw error;
-      }),
+    const { connection, lastFailure } = await dialUpstream(endpoints, turn, (address, targetPort) =>
+      this.options.connect(address, targetPort, GATEWAY_PROXY),
     );
-    if (!connection) throw new GatewayError(503, `cannot reach Service ${namespace}/${name}: ${cause}`);
-    return connection;
+    if (connection) return connection;
+    const problem = `cannot reach Service ${namespace}/${name}`;
+    if (!lastFailure) throw new GatewayError(503, `${problem}: it has no ready endpoints`);
+    const { error } = lastFailure;
+    const isDenied = error instanceof ConnectError && error.refusal.reason === "policy";
+    const cause = isDenied ? "a NetworkPolicy blocks the connection" : errorMessage(error);
+    throw new GatewayError(503, `${problem}: ${lastFailure.address}:${lastFailure.port}: ${cause}`);
   }
 
   /** The timeout follows the cluster's clock, as the backends do. It also cuts off a response that has begun. */

@@ -2,11 +2,12 @@
  * Sends one HTTP request over an existing connection. Node's `fetch` cannot use a given connection without the undici
  * package.
  */
-import { type IncomingMessage, request } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import { type Duplex, pipeline, type Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { createBrotliDecompress, createUnzip } from "node:zlib";
+import { sendHttpRequest } from "../../../api/http/outgoing.js";
 
 export interface OutgoingRequest {
   readonly url: URL;
@@ -67,11 +68,8 @@ export async function sendRequest(connection: Duplex, outgoing: OutgoingRequest)
       ? connectTls({ socket: connection, host, servername: isIP(host) ? undefined : host, ca })
       : connection;
   try {
-    const message = await new Promise<IncomingMessage>((resolve, reject) =>
-      request({ method, path: url.pathname + url.search, headers, signal, createConnection }, resolve)
-        .on("error", reject)
-        .end(body),
-    );
+    const options = { method, path: url.pathname + url.search, headers: Object.entries(headers), body, signal };
+    const { response: message } = await sendHttpRequest({ ...options, connection: createConnection() }).reply;
     message.once("close", () => connection.destroy());
     return toResponse(message, method);
   } catch (error) {

@@ -3,6 +3,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
+import { H2cDecliningRequest } from "../../../api/http/h2c.js";
 import { SECRETS } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
@@ -10,6 +11,7 @@ import { routeUpgrades } from "../../../server/http/upgrade.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import type { ControlPlane } from "../../types.js";
 import { createEndpointResolver } from "../reverse-proxy/endpoints.js";
+import { sendFailure } from "../reverse-proxy/relay.js";
 import { assertNoListener } from "../tcp-listener.js";
 import { matchHost } from "./match.js";
 import { createIngressProxy } from "./proxy.js";
@@ -21,6 +23,7 @@ export { ensureIngressClass } from "./status.js";
 
 /** Ingress ports accept only local clients, even if the API server listens on other addresses. */
 const HOST = "127.0.0.1";
+const SERVER_OPTIONS = { IncomingMessage: H2cDecliningRequest };
 
 const listen = (server: Server, port: number): Promise<number> =>
   new Promise((resolve, reject) => {
@@ -75,7 +78,7 @@ export async function openIngress(
   let securePort: number | undefined;
   const proxy = createIngressProxy({
     getRoutingTable,
-    endpoints: createEndpointResolver(informers),
+    endpoints: createEndpointResolver(informers, { matchesTargetPort: true }),
     connect: (address, portNumber) =>
       pods?.streamingRuntime.connect(address, portNumber, INGRESS_CONTROLLER) ??
       Promise.reject(new Error("no pod runs here")),
@@ -89,7 +92,7 @@ export async function openIngress(
   ): Promise<number> => {
     const isSecure = protocol === "https";
     const serve: RequestListener = (request, response) =>
-      void proxy(request, response, isSecure).catch(() => response.destroy());
+      void proxy(request, response, isSecure).catch((error) => sendFailure(request, response, 500, error));
     const server = create(serve);
     server.requestTimeout = 0;
     routeUpgrades(server, serve);
@@ -112,7 +115,9 @@ export async function openIngress(
         done(null);
       }
     };
-    securePort = await startServer("https", tlsPort, (serve) => createSecureServer({ cert, key, SNICallback }, serve));
+    securePort = await startServer("https", tlsPort, (serve) =>
+      createSecureServer({ ...SERVER_OPTIONS, cert, key, SNICallback }, serve),
+    );
   }
-  return { port: await startServer("http", port, createServer), tlsPort: securePort };
+  return { port: await startServer("http", port, (serve) => createServer(SERVER_OPTIONS, serve)), tlsPort: securePort };
 }

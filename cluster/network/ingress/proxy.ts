@@ -46,7 +46,7 @@ function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressReq
 function sendErrorPage(response: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
   const page = defaultStatusPage(status, "nginx");
   response.writeHead(status, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), ...headers });
-  response.end(page);
+  response.end(Buffer.from(page));
 }
 
 /** How long a client may keep uploading after its request body has been rejected. Source: nginx's `lingering_time`. */
@@ -110,8 +110,8 @@ export function createIngressProxy({ getRoutingTable, endpoints, connect, secure
   ): Promise<void> => {
     const addresses = endpoints(route.backend);
     if (addresses.length === 0) return sendErrorPage(response, 503);
-    const connection = await dialUpstream(addresses, roundRobinIndex++, connect);
-    if (!connection) return sendErrorPage(response, 502);
+    const { connection, lastFailure } = await dialUpstream(addresses, roundRobinIndex++, connect);
+    if (!connection) return sendErrorPage(response, lastFailure?.error.code === "ETIMEDOUT" ? 504 : 502);
 
     const target =
       route.rewrittenPath === undefined ? (request.url ?? "/") : escapePath(route.rewrittenPath || "/") + query;

@@ -29,15 +29,24 @@ function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): Backend
   return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: targetPort }] : []));
 }
 
-export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
+/** With `matchesTargetPort`, a backend may also name a port by its `targetPort`. Source: ingress-nginx serviceEndpoints. */
+export function createEndpointResolver(
+  informers: Informers,
+  { matchesTargetPort = false } = {},
+): (backend: ServiceBackend) => readonly BackendAddress[] {
   const services = informers.informer(SERVICES);
   const slices = informers.informer<EndpointSlice>(ENDPOINT_SLICES);
   slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);
   return ({ namespace, name, port }) => {
     const ports: ServicePort[] = services.get(namespace, name)?.spec?.ports ?? [];
-    const servicePort = ports.find((candidate) =>
-      port?.name ? candidate.name === port.name : candidate.port === port?.number && candidate.protocol === "TCP",
-    );
+    const wanted = port?.name || port?.number;
+    const servicePort = ports.find((candidate) => {
+      if (port?.name && candidate.name === port.name) return true;
+      return (
+        candidate.protocol === "TCP" &&
+        (candidate.port === wanted || (matchesTargetPort && candidate.targetPort === wanted))
+      );
+    });
     if (!servicePort) return [];
     return slices.byIndex(BY_SERVICE, `${namespace}/${name}`).flatMap((slice) => readyAddresses(slice, servicePort));
   };

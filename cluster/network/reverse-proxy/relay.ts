@@ -1,6 +1,9 @@
 /** Relays one HTTP exchange, or an upgraded connection, to a backend. Ingresses and Gateways share this. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { flushHead, writeResponseHead } from "../../../api/http/outgoing.js";
+import { errorMessage } from "../../../client/errors.js";
+import { hasBodyHeaders } from "../../../server/http/receive-body.js";
 import { getUpgradeConnection, type UpgradeConnection } from "../../../server/http/upgrade.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
@@ -27,18 +30,36 @@ export function forwardableHeaders(request: IncomingMessage): ProxyHeaders {
   return headers;
 }
 
+interface UpstreamDialResult {
+  readonly connection?: Duplex;
+  readonly lastFailure?: BackendAddress & { readonly error: NodeJS.ErrnoException };
+}
+
 /** Connects to the first endpoint that accepts. The starting endpoint rotates (round robin). */
 export async function dialUpstream(
   addresses: readonly BackendAddress[],
   roundRobinIndex: number,
   connect: (address: string, port: number) => Promise<Duplex>,
-): Promise<Duplex | undefined> {
+): Promise<UpstreamDialResult> {
+  let lastFailure: UpstreamDialResult["lastFailure"];
   for (let i = 0; i < addresses.length; i++) {
     const { address, port } = addresses[(roundRobinIndex + i) % addresses.length];
-    const connection = await connect(address, port).catch(() => undefined);
-    if (connection) return connection;
+    try {
+      return { connection: await connect(address, port) };
+    } catch (error) {
+      lastFailure = { address, port, error: error as Error };
+    }
   }
-  return undefined;
+  return { lastFailure };
+}
+
+/** Responds with the reason for a failure, or cuts off a response that has begun. */
+export function sendFailure(request: IncomingMessage, response: ServerResponse, status: number, error: unknown): void {
+  if (response.headersSent) return void response.destroy();
+  response.statusCode = status;
+  response.setHeader("Content-Type", "text/plain; charset=utf-8").setHeader("X-Content-Type-Options", "nosniff");
+  response.end(`${errorMessage(error)}\n`);
+  request.resume();
 }
 
 function relayResponse(
@@ -49,16 +70,15 @@ function relayResponse(
   const responseHeaders = parseRawHeaders(upstreamResponse.rawHeaders);
   removeHopByHop(responseHeaders);
   editHeaders(responseHeaders);
-  for (const [name, values] of responseHeaders) response.setHeader(name, values);
-  response.writeHead(upstreamResponse.statusCode ?? 502);
-  response.flushHeaders();
+  writeResponseHead(response, upstreamResponse.statusCode ?? 502, responseHeaders);
+  flushHead(response);
   upstreamResponse.on("error", () => response.destroy());
   upstreamResponse.pipe(response);
 }
 
 /**
  * Streams the client's request body to the backend, and the backend's response to the client. Resolves when the
- * response has begun, or to a failure for which the caller must respond.
+ * response has begun, or to a failure for which the caller must respond. Rejects with UnsendableError.
  */
 export async function relayExchange(
   request: IncomingMessage,
@@ -67,9 +87,10 @@ export async function relayExchange(
   { target, headers, maxBodyBytes = Number.POSITIVE_INFINITY, editResponseHeaders }: RelayedRequest,
 ): Promise<"bodyTooLarge" | "noResponse" | undefined> {
   const upgrade = getUpgradeConnection(request);
-  const upstream = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
+  const body = !upgrade && hasBodyHeaders(request) ? request : undefined;
+  const { method = "GET" } = request;
+  const upstream = sendProxyRequest(connection, { method, target, headers, body, allowsUpgrade: Boolean(upgrade) });
   response.once("close", () => upstream.request.destroy());
-  request.on("error", () => upstream.request.destroy());
 
   let receivedBytes = 0;
   const enforceBodyLimit = (chunk: Buffer): void => {
@@ -79,18 +100,17 @@ export async function relayExchange(
     upstream.request.destroy();
     if (response.headersSent) response.destroy();
   };
-  if (upgrade) upstream.request.end();
-  else request.on("data", enforceBodyLimit).pipe(upstream.request);
+  // The limit must apply before the chunk is passed on.
+  body?.prependListener("data", enforceBodyLimit);
 
-  const upstreamResponse = await upstream.response.catch(() => undefined);
+  const reply = await upstream.reply.catch(() => undefined);
   if (receivedBytes > maxBodyBytes) return "bodyTooLarge";
-  if (!upstreamResponse) return "noResponse";
-  // The result has a `response` field only if the backend has switched protocols (status 101).
-  if (!("response" in upstreamResponse)) return void relayResponse(upstreamResponse, response, editResponseHeaders);
-
-  if (!upgrade) return void upstreamResponse.connection.destroy();
-  const responseHeaders = parseRawHeaders(upstreamResponse.response.rawHeaders);
-  return void completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);
+  if (upgrade && reply?.upgradeHead) {
+    const responseHeaders = parseRawHeaders(reply.response.rawHeaders);
+    return void completeUpgrade(response, upgrade, connection, reply.upgradeHead, responseHeaders);
+  }
+  if (!reply || (reply.response.statusCode ?? 0) < 200) return "noResponse";
+  return void relayResponse(reply.response, response, editResponseHeaders);
 }
 
 /** Sends the backend's 101 response to the client, and then joins the two connections. */

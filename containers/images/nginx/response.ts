@@ -4,6 +4,8 @@
  * the last entry of `outerDirectives`.
  */
 
+import { fromHeaderBytes, toHeaderBytes } from "../../../api/http/headers.js";
+import { escapePath } from "../../../api/machinery/url.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../program.js";
@@ -50,7 +52,7 @@ const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
   document_uri: ({ request }) => request.path,
   request_uri: ({ request }) => request.target,
   args: ({ request }) => request.query.toString(),
-  host: hostOf,
+  host: (context) => fromHeaderBytes(hostOf(context)),
   hostname: ({ process }) => process.machine.hostname,
   scheme: ({ isSecure }) => (isSecure ? "https" : "http"),
   https: ({ isSecure }) => (isSecure ? "on" : ""),
@@ -59,7 +61,7 @@ const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
   server_protocol: ({ request }) => `HTTP/${request.version}`,
   server_port: ({ port }) => String(port),
   server_addr: ({ process }) => process.machine.network.address,
-  server_name: hostOf,
+  server_name: (context) => fromHeaderBytes(hostOf(context)),
   remote_addr: ({ request }) => request.remoteAddress,
   remote_port: ({ request }) => request.remoteEndpoint.slice(request.remoteEndpoint.lastIndexOf(":") + 1),
   remote_user: () => "",
@@ -69,22 +71,27 @@ const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
 };
 
 /** Replaces `$uri`, `${host}` and other variables with their values. */
-export function expandVariables(
+export const expandVariables = (text: string, context: NginxRequest): string =>
+  text.includes("$") ? fromHeaderBytes(expandHeader(text, context)) : text;
+
+/** Like `expandVariables`, but returns bytes, so that those of `$http_…` pass unchanged. */
+export function expandHeader(
   text: string,
   context: NginxRequest,
   extraVariables: Readonly<Record<string, string>> = {},
 ): string {
-  if (!text.includes("$")) return text;
-  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, bareName: string | undefined) =>
-    variableValue(braced ?? bareName ?? "", context, extraVariables),
+  return toHeaderBytes(text).replace(
+    /\$(?:\{(\w+)\}|(\w+))/g,
+    (_, braced: string | undefined, bareName: string | undefined) =>
+      variableValue(braced ?? bareName ?? "", context, extraVariables),
   );
 }
 
-/** Returns the value of a variable, or "" if the variable is unknown. */
+/** Returns the bytes of a variable, or "" if the variable is unknown. */
 function variableValue(name: string, context: NginxRequest, extraVariables: Readonly<Record<string, string>>): string {
   if (Object.hasOwn(extraVariables, name)) return extraVariables[name];
-  if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
-  if (name.startsWith("arg_")) return context.request.query.get(name.slice("arg_".length)) ?? "";
+  if (Object.hasOwn(VARIABLES, name)) return toHeaderBytes(VARIABLES[name](context));
+  if (name.startsWith("arg_")) return toHeaderBytes(context.request.query.get(name.slice("arg_".length)) ?? "");
   if (name.startsWith("http_"))
     return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
 
@@ -93,7 +100,7 @@ function variableValue(name: string, context: NginxRequest, extraVariables: Read
   const setDirective = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
   // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
   // recursion.
-  return setDirective ? expandVariables(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
+  return setDirective ? expandHeader(setDirective.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
 }
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
@@ -111,7 +118,7 @@ function handleReturn(context: NginxRequest, { args }: NginxDirective, defaultTy
   const hasStatusCode = /^\d{3}$/.test(args[0] ?? "");
   const status = hasStatusCode ? Number(args[0]) : 302;
   const text = expandVariables((hasStatusCode ? args[1] : args[0]) ?? "", context);
-  if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: text } };
+  if ([301, 302, 303, 307, 308].includes(status)) return { status, headers: { Location: toHeaderBytes(text) } };
   return { status, headers: { "Content-Type": defaultType }, ...(args.length > 1 ? { body: text } : {}) };
 }
 
@@ -145,7 +152,7 @@ function serveStatic(
   const names = effectiveDirectives(site, location, "index")[0]?.args ?? ["index.html"];
   try {
     if (files.kind(path) !== "directory") return fileReply(files, path, defaultType);
-    if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${uri}/` } };
+    if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${escapePath(uri)}/` } };
     const index = names
       .map((name) => (name.startsWith("/") ? base + name : path + name))
       .find((candidate) => files.kind(candidate) === "file");
@@ -241,7 +248,7 @@ function errorPage(
   const { args } = errorPageDirective;
   const target = args.at(-1) ?? "";
   if (/^https?:/.test(target))
-    return { status: args.includes("=301") ? 301 : 302, headers: { Location: expandVariables(target, context) } };
+    return { status: args.includes("=301") ? 301 : 302, headers: { Location: expandHeader(target, context) } };
   const customPage = serveStatic(context, selectLocation(context.site, target), target, "text/html");
   if (customPage.status !== 200 || customPage.body === undefined) return undefined;
   // `=404` replaces the status, and a bare `=` takes that of the page.
@@ -256,7 +263,7 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
   const { status } = response;
   const addedHeaders = effectiveDirectives(site, location, "add_header")
     .filter(({ args }) => status < 400 || args[2] === "always")
-    .map(({ args: [name = "", value = ""] }) => [name, expandVariables(value, context)] as const);
+    .map(({ args: [name = "", value = ""] }) => [name, expandHeader(value, context)] as const);
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
     ...response.headers,

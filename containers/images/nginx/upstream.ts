@@ -2,6 +2,9 @@
  * Passes requests on to other servers: `proxy_pass` and `upstream`. Sources: ngx_http_proxy_module.c,
  * ngx_http_upstream.c, ngx_http_upstream_round_robin.c.
  */
+
+import { describeInvalidHeader, toHeaderBytes } from "../../../api/http/headers.js";
+import { escapeNonAscii } from "../../../api/http/outgoing.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import type { NetworkAddress } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
@@ -15,7 +18,7 @@ import { isAddress, resolveAddresses } from "../../shell/system/dns/resolver.js"
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { readResponseBody } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
-import { expandVariables, type LocationResult, type NginxRequest } from "./response.js";
+import { expandHeader, expandVariables, type LocationResult, type NginxRequest } from "./response.js";
 import { effectiveDirectives, type NginxLocation } from "./sites.js";
 
 /** Servers that are selected round-robin. */
@@ -46,6 +49,8 @@ function splitHostPort(host: string, scheme: string): { readonly name: string; r
   return { name, port: Number(port ?? (scheme === "https" ? 443 : 80)) };
 }
 
+const isValidPort = (port: number): boolean => port >= 1 && port <= 65535;
+
 const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
   config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
@@ -58,6 +63,7 @@ async function resolveHost(
   configLocation: string,
 ): Promise<readonly NetworkAddress[]> {
   const { name, port } = splitHostPort(host, scheme);
+  if (!isValidPort(port)) throw new NginxConfigError(`invalid port in upstream "${host}" in ${configLocation}`);
   const addresses = await resolveAddresses(process, name);
   if (addresses.length === 0)
     throw new NginxConfigError(`host not found in upstream "${displayName}" in ${configLocation}`);
@@ -148,7 +154,7 @@ function buildUpstreamHeaders(
     proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.remoteAddress].filter(Boolean).join(", "),
   };
   const configured = effectiveDirectives(site, location, "proxy_set_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expandVariables(value, context, extraVariables)] as const,
+    ({ args: [name = "", value = ""] }) => [name, expandHeader(value, context, extraVariables)] as const,
   );
   const configuredNames = new Set(configured.map(([name]) => name.toLowerCase()));
   const defaultHeaders = Object.entries({ Host: host, Connection: "close" }).filter(
@@ -222,11 +228,16 @@ export async function proxyRequest(
   const expanded = expandVariables(rawUrl, context);
   const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, errorLogMessage: `invalid URL prefix in "${expanded}"` };
+  if (!isValidPort(splitHostPort(target.host, target.scheme).port))
+    return { status: 500, location, errorLogMessage: `invalid port in upstream "${target.host}${target.uri}"` };
   const group = upstreams.get(target.host) ?? (await resolveDynamicUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, errorLogMessage: group };
 
   const uri = upstreamUri(context, location, target, hasVariables);
   const headers = buildUpstreamHeaders(context, location, target.host);
+  const problem = describeInvalidHeader(headers);
+  if (problem)
+    return { status: 500, location, errorLogMessage: `mockube: a malformed request is not simulated: ${problem}` };
   const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
   // Try each server at most once, in round-robin order.
@@ -237,8 +248,10 @@ export async function proxyRequest(
       const pendingReply = sendRequest(process, {
         method: request.method,
         url,
+        target: escapeNonAscii(uri.replace(/^\?/, "/?")),
         version,
         headers,
+        headerEncoding: "latin1",
         body: request.body,
         tls: { skipsVerification: true },
       });
@@ -277,7 +290,7 @@ function toProxiedResponse(
     const headerName = CANONICAL_HEADER_NAMES.get(lowerName) ?? name;
     const rewritten =
       headerName === "Location" && rewritesRedirects && value.startsWith(upstreamPrefix)
-        ? location.path + value.slice(upstreamPrefix.length)
+        ? toHeaderBytes(location.path) + value.slice(upstreamPrefix.length)
         : value;
     const existing = headers[headerName];
     headers[headerName] = existing === undefined ? rewritten : [existing, rewritten].flat();

@@ -1,6 +1,9 @@
 /** HTTP servers on the ports of a pod. */
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
+import { H2cDecliningRequest } from "../../../api/http/h2c.js";
+import { UnsendableError } from "../../../api/http/headers.js";
+import { writeResponseHead } from "../../../api/http/outgoing.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, peerCertificatesOf, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
@@ -31,6 +34,7 @@ export interface WebRequest {
 export interface WebResponse {
   /** The status code. Default: 200. */
   readonly status?: number;
+  /** The values are bytes, like those of a request. Encode text with `toHeaderBytes`. */
   readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly body?: string | Uint8Array;
 }
@@ -101,10 +105,17 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
 
 function send(response: ServerResponse, { status = 200, headers = {}, body = "" }: WebResponse, now: number): void {
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
-  const defaultHeaders = { Date: new Date(now).toUTCString(), "Content-Length": bytes.length };
+  const defaultHeaders = { Date: new Date(now).toUTCString(), "Content-Length": String(bytes.length) };
   // The handler's headers come first, in their own order. If the handler sets Date, no default headers are added.
-  response.writeHead(status, { ...headers, ...(headers.Date === undefined ? defaultHeaders : {}) });
-  response.end(bytes);
+  const allHeaders = { ...headers, ...(headers.Date === undefined ? defaultHeaders : {}) };
+  try {
+    writeResponseHead(response, status, Object.entries(allHeaders));
+    response.end(bytes);
+  } catch (error) {
+    if (!(error instanceof UnsendableError)) throw error;
+    response.writeHead(500, { "Content-Type": "text/plain; charset=utf-8" });
+    response.end(`mockube: a malformed response is not simulated: ${error.message}\n`);
+  }
 }
 
 /** Handles a request in a child process of the server. */
@@ -159,7 +170,9 @@ export function serveHttp(
   handler: WebHandler,
   { identity, allowsPlaintext, hosts, onUpgrade }: WebServerOptions = {},
 ): () => void {
-  const server = createServer((message, response) => respondInChildProcess(process, handler, message, response));
+  const server = createServer({ IncomingMessage: H2cDecliningRequest }, (message, response) =>
+    respondInChildProcess(process, handler, message, response),
+  );
   server.keepAliveTimeout = 0;
   if (onUpgrade) server.on("upgrade", onUpgrade);
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);

@@ -14,8 +14,12 @@ import { dialHost, wrapConnection } from "./connection.js";
 export interface HttpRequest {
   readonly method: string;
   readonly url: URL;
+  /** Replaces the path and query of `url`, which are normalized. */
+  readonly target?: string;
   /** The request headers in order. A name can appear more than once. */
   readonly headers: readonly (readonly [string, string])[];
+  /** For both the request and the response. With `latin1`, each character is one byte. Default: `utf8`. */
+  readonly headerEncoding?: "utf8" | "latin1";
   readonly body?: Uint8Array;
   /** The HTTP version; 1.1 when absent. */
   readonly version?: string;
@@ -68,18 +72,23 @@ const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
-async function readHttpLine(input: ProgramInput): Promise<string> {
+async function readHttpLine(input: ProgramInput, encoding?: BufferEncoding): Promise<string> {
   const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
-  return line.at(-1) === NEWLINE ? line.toString("latin1").replace(/\r?\n$/, "") : throwConnectionReset();
+  return line.at(-1) === NEWLINE ? line.toString(encoding).replace(/\r?\n$/, "") : throwConnectionReset();
 }
 
-async function readHeaders(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
+async function readHeaders(
+  input: ProgramInput,
+  encoding?: BufferEncoding,
+): Promise<readonly (readonly [string, string])[]> {
   const headers: (readonly [string, string])[] = [];
-  for (let line = await readHttpLine(input); line !== ""; line = await readHttpLine(input)) {
+  for (let line = await readHttpLine(input, encoding); line !== ""; line = await readHttpLine(input, encoding)) {
     const index = line.indexOf(":");
     if (index < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
-    headers.push([line.slice(0, index), line.slice(index + 1).trim()]);
+    // `trim` would also remove the byte 0xA0, in which many UTF-8 characters end.
+    const [value = ""] = /[^ \t](?:.*[^ \t])?/s.exec(line.slice(index + 1)) ?? [];
+    headers.push([line.slice(0, index), value]);
   }
   return headers;
 }
@@ -97,21 +106,29 @@ async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array,
   await readHeaders(input);
 }
 
-function encodeRequest({ method, url, headers, body, version = "1.1" }: HttpRequest): Buffer {
-  const lines = [`${method} ${url.pathname}${url.search} HTTP/${version}`, ...headers.map((pair) => pair.join(": "))];
+function encodeRequest({
+  method,
+  url,
+  target = url.pathname + url.search,
+  headers,
+  headerEncoding,
+  body,
+  version = "1.1",
+}: HttpRequest): Buffer {
+  const lines = [`${method} ${target} HTTP/${version}`, ...headers.map((pair) => pair.join(": "))];
   const head = lines.map((line) => `${line.replace(/[\r\n]/g, " ")}\r\n`).join("");
-  return Buffer.concat([Buffer.from(`${head}\r\n`), body ?? Buffer.alloc(0)]);
+  return Buffer.concat([Buffer.from(`${head}\r\n`, headerEncoding), body ?? Buffer.alloc(0)]);
 }
 
 type ShellResponseHead = Omit<HttpResponse, "address" | "body">;
 
 /** Reads the status line and the headers. Skips interim responses, such as 100 Continue. */
-async function readResponseHead(input: ProgramInput): Promise<ShellResponseHead> {
+async function readResponseHead(input: ProgramInput, encoding?: BufferEncoding): Promise<ShellResponseHead> {
   for (;;) {
     const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
     if (version === undefined) throw new HttpProtocolError("no status line");
     const status = Number(digits);
-    const headers = await readHeaders(input);
+    const headers = await readHeaders(input, encoding);
     const isInterim = status < 200 && status !== 101;
     if (isInterim) continue;
     const header = (name: string): string | undefined =>
@@ -151,7 +168,7 @@ export async function sendRequest(
   const { input, output, end } = wrapConnection(process, wire, address);
   await output.write(encodeRequest(request));
 
-  const head = await readResponseHead(input);
+  const head = await readResponseHead(input, request.headerEncoding);
   const error = head.status >= 400 ? `${head.status} ${head.reason}`.trim() : undefined;
   // The query is left out, because it often has a token.
   const target = `${method} ${url.origin}${url.pathname}`;

@@ -35,16 +35,16 @@ describe("the Ingress controller under NetworkPolicies", () => {
     [200, namespace("ingress-nginx")],
     [200, { ...namespace("ingress-nginx"), ...component("controller") }],
     [200, { ipBlock: { cidr: "172.18.0.1/32" } }],
-    [502, { ...namespace("ingress-nginx"), ...component("default-backend") }],
-    [502, component("controller")],
-    [502, namespace("monitoring")],
+    [504, { ...namespace("ingress-nginx"), ...component("default-backend") }],
+    [504, component("controller")],
+    [504, namespace("monitoring")],
   ])("responds with %i if a policy allows %j", async (status, peer) => {
     expect(await statusAllowing(peer)).toBe(status);
   });
 
   it("has the labels of its namespace, if that exists", async () => {
     const peer = { namespaceSelector: { matchLabels: { role: "edge" } } };
-    expect(await statusAllowing(peer)).toBe(502);
+    expect(await statusAllowing(peer)).toBe(504);
     const metadata = { name: "ingress-nginx", labels: { role: "edge" } };
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata });
     expect(await statusAllowing(peer)).toBe(200);

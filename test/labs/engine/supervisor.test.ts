@@ -58,7 +58,7 @@ describe("LabSupervisor", () => {
   });
 
   it("abandons a start, a request and a stop that the error has left hanging", async () => {
-    const onStart = ({ isRestart }) => isRestart || (crash() && never());
+    const onStart: Hooks["onStart"] = ({ isRestart }) => isRestart || (crash() && never());
     const { supervisor } = await supervise({ onStart, onStop: never });
     await expect(supervisor.call(() => crash() && never())).rejects.toThrow("because of a bug in mockube");
     await supervisor.whenStarted();
@@ -94,7 +94,7 @@ describe("LabSupervisor", () => {
   });
 
   it("reports an error that the cluster has caught once, without a restart", async () => {
-    const onStart = ({ log }) => [1, 2].map((delay) => log.error({ delay }, "reconcile failed"));
+    const onStart: Hooks["onStart"] = ({ log }) => [1, 2].map((delay) => log.error({ delay }, "reconcile failed"));
     expect((await supervise({ onStart })).events).toEqual(["start", "contained"]);
   });
 });
