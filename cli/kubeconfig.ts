@@ -61,6 +61,8 @@ async function show({ state, internal, path: pathOnly, kubeconfig }: KubeconfigF
   // Only warn: without output, `KUBECONFIG=$(mockube kubeconfig --path)` would select the user's default cluster.
   const foreignServer = await describeForeignServer(path.resolve(state));
   if (foreignServer) warn(foreignServer);
+  if (!text.replaceAll("\0", "").includes("current-context"))
+    warn(`${file} is incomplete: it has no current-context. The cluster writes it again when it starts`);
   if (pathOnly) print(file);
   else printFile(internal ? await renderInternal(state) : text);
 }

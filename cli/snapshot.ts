@@ -1,12 +1,13 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { print, printJson, printStderr } from "./print.js";
+import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface SnapshotRow {
   readonly name: string;
   /** The creation time, in RFC 3339 format. */
   readonly created: string;
+  readonly problem?: string;
 }
 
 const EXAMPLES = `
@@ -72,8 +73,9 @@ async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
   if (flags.json) return printJson(JSON.stringify(snapshots));
   if (snapshots.length === 0) printStderr("there are no snapshots");
   const width = Math.max(...snapshots.map(({ name }) => name.length));
-  for (const { name, created } of snapshots) {
+  for (const { name, created, problem } of snapshots) {
     const wholeSeconds = created.slice(0, "YYYY-MM-DDThh:mm:ss".length);
     print(`${name.padEnd(width)}  ${wholeSeconds}Z`);
+    if (problem) warn(problem);
   }
 }

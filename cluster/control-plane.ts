@@ -49,6 +49,7 @@ import { isHeapLow } from "./options/heap-limits.js";
 import { randomUuid, seededRandom } from "./random.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { ShutdownStack } from "./shutdown-stack.js";
+import { flushInVolume } from "./state/flush.js";
 import { watchRelevantChanges } from "./time/changes.js";
 import { createManualTime } from "./time/settle.js";
 import { isSkipping } from "./time/skipping/clock.js";
@@ -243,6 +244,7 @@ function createClusterPods(
     journal,
     startupGate,
     folder,
+    flushFile: store.fsync ? (file) => flushInVolume(folder, file) : undefined,
     isFolderLost: () => store.findLoss?.() !== undefined,
     serviceCidr: serviceRanges.clusterIPs,
     clusterDomain: config.clusterDomain,

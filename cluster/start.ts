@@ -25,6 +25,7 @@ import { startComponentsAndDns } from "./components/start.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
 import { createControlRoutes } from "./control/index.js";
 import { createControlPlane } from "./control-plane.js";
+import { createPrivatePodData } from "./copies/fork/folder.js";
 import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
 import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
@@ -179,6 +180,7 @@ class ClusterStartup {
     if (isStoreEmpty(store)) this.removeNewFiles = removeNewFiles;
     const clusterDomain = this.applyClusterDomain(folder, store);
     if (folder) {
+      if (isStoreEmpty(store)) createPrivatePodData(folder);
       await cleanUpInterruptedRestore(folder, store, this.onNotice);
       await this.applyRelease(folder, store);
     }

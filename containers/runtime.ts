@@ -30,6 +30,8 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly stateFolder: string;
   /** True once the state folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
+  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
+  readonly flushFile?: (path: string) => void;
   /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
   readonly hasDiskRoom?: HasDiskRoom;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
@@ -64,6 +66,7 @@ export function createContainers({
   stateFolder,
   isFolderLost,
   hasDiskRoom,
+  flushFile,
   ask,
   serveNames,
   activity = noopTracker,
@@ -82,7 +85,8 @@ export function createContainers({
     killsSingleProcess: laptopCommands !== undefined,
   };
 
-  const openDisks = (): Disks => new Disks(stateFolder, () => clock.now(), undefined, isFolderLost, hasDiskRoom);
+  const openDisks = (): Disks =>
+    new Disks(stateFolder, () => clock.now(), undefined, { isFolderLost, hasDiskRoom, flushFile });
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => clock.now());
   const quota = new FileQuota({

@@ -79,7 +79,7 @@ export function openStore({
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
   const database = openDatabase(file, schema, { fsync, sqlite, onNotice, onLost, isLockedByCaller });
   try {
-    return new LogStore(new SqliteLog(database, live), options(file, RECENT));
+    return new LogStore(new SqliteLog(database, live), { ...options(file, RECENT), fsync });
   } catch (error) {
     database.close();
     throw toStorageError(file, error);

@@ -27,6 +27,7 @@ import { Watchers } from "./watch.js";
 import { WriteQueue } from "./write-queue.js";
 
 export interface LogStoreOptions {
+  readonly fsync?: boolean;
   /** The name of the store in messages. */
   readonly name: string;
   /** Limits the buffer of recent events, from which watches are served without reading the log. */
@@ -158,7 +159,7 @@ export class LogStore implements OpenedStore {
     // Fork the index before the log. Forking the index loads its lazy key ranges, and forking the log reads values only
     // for keys that are loaded.
     const keys = this.#keys.fork();
-    const fork = new LogStore(this.#log.fork(), this.#options, keys);
+    const fork = new LogStore(this.#log.fork(), { ...this.#options, fsync: false }, keys);
     this.#forkRevision = this.#revision;
     fork.#forkRevision = this.#revision;
     return fork;
@@ -175,6 +176,10 @@ export class LogStore implements OpenedStore {
   copyTo(file: string): void {
     this.#checkOpen();
     this.#log.copyTo(file);
+  }
+
+  get fsync(): boolean {
+    return this.#options.fsync === true;
   }
 
   findLoss(): StorageError | undefined {

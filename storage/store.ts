@@ -181,6 +181,8 @@ export interface WatchOptions {
 }
 
 export interface Store {
+  /** Whether each commit is flushed to the disk. Files that belong to the objects should then be flushed too. */
+  readonly fsync?: boolean;
   /** Checks the store's files, and returns an error if one was removed, moved or replaced while it was open. */
   findLoss?(): Error | undefined;
   /** The revision of the last commit. An empty store has revision 1. */

@@ -31,7 +31,8 @@ const SERVER_LINE = /^ {4}server: .*$/m;
 function hasNothingToPreserve(oldText: string, newText: string): boolean {
   if (/^[\s\0]*$/.test(oldText)) return true;
   const newServerLine = SERVER_LINE.exec(newText)?.[0] ?? "";
-  return oldText.replace(SERVER_LINE, newServerLine) === newText;
+  // A power failure can cut the file short, or fill its end with zeros.
+  return newText.startsWith(oldText.replaceAll("\0", "").replace(SERVER_LINE, newServerLine));
 }
 
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */

@@ -40,6 +40,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly folder: string;
   /** True once the folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
+  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
+  readonly flushFile?: (path: string) => void;
   /** The Service CIDR. */
   readonly serviceCidr: string;
   readonly clusterDomain: string;
@@ -256,6 +258,7 @@ export function createSimulatedPods({
     serveNames: createPodDnsFactory(dns),
     isFolderLost: options.isFolderLost,
     hasDiskRoom,
+    flushFile: options.flushFile,
     activity,
     programs,
     memoryLimitBytes: programMemory,

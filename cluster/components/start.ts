@@ -7,6 +7,7 @@ import { signRequest } from "../../server/auth/sign.js";
 import { certificateClock } from "../identity/credential-clock.js";
 import { seededRandom } from "../random.js";
 import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
+import { flushCopy } from "../state/flush.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";
 import type { ControlPlane } from "../types.js";
@@ -98,6 +99,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
     issueToken: tokens.issueForSecret,
     volumesDir,
+    flushCopy: plane.store.fsync ? (copy) => flushCopy(plane.folder, copy) : undefined,
     environment,
     pace: config.options.pace,
     kubelet: pods?.kubelet,

@@ -49,8 +49,8 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly state?: string;
   /**
-   * Flushes every API write to disk, so that it survives a power failure. Without it, a power failure can lose recent
-   * writes (on Linux, up to about 30 seconds of them). The files in volumes are not flushed. A crashed or killed process
+   * Flushes every API write, SQL commit, named snapshot and restore to disk, so that it survives a power failure. Without
+   * it, a power failure can lose recent writes (on Linux, up to about 30 seconds of them). A crashed or killed process
    * loses no writes either way. Default: `false`.
    */
   readonly fsync?: boolean;

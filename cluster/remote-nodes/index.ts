@@ -227,7 +227,7 @@ async function startKubelets(
   const activity = createActivity();
   const journal = createJournal(clock);
   const usage = createUsageProvider(pace, () => informers);
-  await mkdir(folder, { recursive: true });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
   const dns = await startDns({
     informers: clusterInformers,
     clock,

@@ -93,6 +93,10 @@ abstract class DiskNode {
     this.disk.touch(this, modified);
   }
 
+  flush(): void {
+    this.disk.flush(this, this.kind);
+  }
+
   protected toContainerStat(stats: Stats): Stat {
     const { size, mtimeMs, ino, nlink } = stats;
     const { uid, gid, mode } = this.disk.getOwnership(this.path, stats);

@@ -30,6 +30,7 @@ interface DiskEnvironment {
   /** Throws EIO if the cluster no longer owns its state folder. */
   assertAvailable(): void;
   hasDiskRoom(path: string, bytes: number): boolean;
+  readonly flushFile: (path: string) => void;
 }
 
 /**
@@ -54,12 +55,18 @@ export class DiskRoot {
     private readonly environment: DiskEnvironment,
     readonly names: HostFileNames,
   ) {
-    this.owners = new OwnershipJournal(journalFile(journalPath, () => this.assertRoom(0)));
+    this.owners = new OwnershipJournal(journalFile(journalPath, () => this.assertRoom(0), environment.flushFile));
   }
 
   /** Throws ENOSPC unless the host's disk has room for `bytes` of file content, or for metadata if it is 0. */
   assertRoom(bytes: number): void {
     if (!this.environment.hasDiskRoom(this.folder, bytes)) throw new SystemError("ENOSPC");
+  }
+
+  /** A folder's entries include their owners, which are in the journal. */
+  flush({ hostPath }: DiskPath, kind: Stat["kind"]): void {
+    for (const path of kind === "directory" ? [this.journalPath, hostPath] : [hostPath])
+      callHost(() => this.environment.flushFile(path));
   }
 
   /** Whether the disk has no ownership journal yet. */

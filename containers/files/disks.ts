@@ -14,6 +14,13 @@ const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 /** Whether `bytes` of file content, or metadata if it is 0, may be written to the host's disk at `path`. */
 export type HasDiskRoom = (path: string, bytes: number) => boolean;
 
+/** How a cluster protects its state folder. The options of `containers/runtime.ts` describe them. */
+interface DiskGuards {
+  readonly isFolderLost?: () => boolean;
+  readonly hasDiskRoom?: HasDiskRoom;
+  readonly flushFile?: (path: string) => void;
+}
+
 /**
  * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
  * `nodes/worker`. Its parent folder (`volumes`, `nodes`) is its "group". All users of a disk share one `DiskRoot`.
@@ -31,16 +38,18 @@ export class Disks {
     readonly root: string,
     readonly now: () => number,
     private readonly host: HostFileSystem = LOCAL_FILE_SYSTEM,
-    private readonly isFolderLost?: () => boolean,
-    readonly hasDiskRoom: HasDiskRoom = () => true,
+    private readonly guards: DiskGuards = {},
   ) {}
+
+  readonly hasDiskRoom: HasDiskRoom = (path, bytes) => this.guards.hasDiskRoom?.(path, bytes) ?? true;
+  readonly flushFile = (path: string): void => this.guards.flushFile?.(path);
 
   /**
    * Throws EIO if this cluster no longer owns its state folder, for example because it was deleted. The same paths may
    * now hold another cluster's files.
    */
   assertAvailable(): void {
-    if (this.isFolderLost?.()) throw new SystemError("EIO");
+    if (this.guards.isFolderLost?.()) throw new SystemError("EIO");
   }
 
   /**

@@ -128,6 +128,8 @@ export interface ProcessFiles {
   setMode(path: string, mode: number): void;
   setOwner(path: string, uid: number, gid: number): void;
   setTime(path: string, modified: number): void;
+  /** @internal Makes a file's content or a folder's entries survive a power failure, if the cluster has `fsync`. */
+  flush(path: string): void;
   mounts(): readonly MountInfo[];
   /** Mounts a volume at `path`. Pass `{ from }` to bind-mount a folder instead. */
   mount(path: string, what: ContainerVolume | { readonly from: string }): void;

@@ -4,7 +4,7 @@ import { callHost, lstatIfExists } from "./host-calls.js";
 import type { LineJournal } from "./owners.js";
 
 /** `assertRoom` throws ENOSPC if the journal may not grow. */
-export function journalFile(path: string, assertRoom: () => void): LineJournal {
+export function journalFile(path: string, assertRoom: () => void, flush?: (path: string) => void): LineJournal {
   /** Ends a partial last line, which a crash or an earlier release can have left. It would swallow the next one. */
   let separator = "";
   return {
@@ -30,6 +30,7 @@ export function journalFile(path: string, assertRoom: () => void): LineJournal {
       callHost(() => {
         try {
           writeFileSync(temporary, text, { mode: 0o600 });
+          flush?.(temporary);
           renameSync(temporary, path);
         } catch (error) {
           rmSync(temporary, { force: true });

@@ -8,6 +8,8 @@ interface BaseFileNode {
   setMode(mode: number): void;
   setOwner(uid: number, gid: number): void;
   setTime(modified: number): void;
+  /** Absent for nodes in memory. */
+  flush?(): void;
 }
 
 /** An open file. It stays valid after it is unlinked or replaced. */

@@ -274,6 +274,10 @@ export class FileTreeView implements ProcessFiles {
     this.changesAt(place)?.save(place.path);
   }
 
+  flush(path: string): void {
+    this.tryFind(path)?.node.flush?.();
+  }
+
   mounts(): readonly MountInfo[] {
     return this.tree.listMounts();
   }

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import type { Handle, ProcessFiles } from "../files/files.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramOutput } from "../program.js";
@@ -44,7 +45,9 @@ export function replaceFile(
 ): void {
   try {
     files.write(temporary, content, { mode: 0o644 });
+    files.flush(temporary);
     files.rename(temporary, path);
+    files.flush(posix.dirname(path));
   } catch (error) {
     // Remove the partial temporary file, which would otherwise keep using space on a full disk.
     if (files.kind(temporary)) files.remove(temporary);

@@ -87,6 +87,7 @@ async function startForRound(
   { number: roundNumber, lesson: classLesson }: ClassRound,
   { again, isScored }: { readonly again: boolean; readonly isScored: boolean },
 ): Promise<Learner> {
+  if (notebook.damage) throw notebook.damage;
   const { folder, home } = seat;
   const { round: savedRound, lab, hasOpenedPage, isPreparing, chosenLab } = notebook.current;
   const hasChosen = chosenLab !== undefined && savedRound === roundNumber;

@@ -4,7 +4,9 @@
  */
 import { readFile } from "node:fs/promises";
 import { isRecord } from "../../api/machinery/exact.js";
+import { parseJsonRecord } from "../../client/helpers/json-record.js";
 import { createLimiter } from "../../client/limiter.js";
+import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 import { completionOf } from "../../ui/lab/completion.js";
@@ -207,6 +209,8 @@ const renaming =
 /** Holds a learner's notes in memory, and writes each change to the file. */
 export interface Notebook {
   readonly current: LearnerNotes;
+  /** Set if the file cannot be read. It is then never overwritten, and the learner must not start. */
+  readonly damage?: UserError;
   /** Updates and saves the notes. Write errors are ignored, because the board works without the file. */
   change(change: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
   /** Like `change`, but rejects if the file cannot be written. */
@@ -220,7 +224,7 @@ export interface Notebook {
  * count.
  */
 function restoreNotes(saved: Partial<LearnerNotes> | undefined, currentRound: number): LearnerNotes {
-  // Without a readable file, assume the current round. An older round would cause the learner's work to be deleted.
+  // Without a file, assume the current round. An older round would cause the learner's work to be deleted.
   if (!saved) return emptyNotes(currentRound, Date.now());
 
   // Files from earlier releases have no `round`, and count as round 0.
@@ -232,23 +236,50 @@ function restoreNotes(saved: Partial<LearnerNotes> | undefined, currentRound: nu
   return hasUncountedPass ? recordPassedSteps(notes, notes.step + 1) : notes;
 }
 
+function areNotesIntact({
+  step,
+  round = 0,
+  addedMinutes = 0,
+  sitting = { usedMs: 0 },
+  help = [],
+  earlier = [],
+}: Partial<LearnerNotes>): boolean {
+  return [step, round, addedMinutes, sitting?.usedMs].every(Number.isFinite) && [help, earlier].every(Array.isArray);
+}
+
+async function readNotes(file: string): Promise<{ saved?: Partial<LearnerNotes>; damage?: UserError }> {
+  try {
+    const saved = parseJsonRecord<LearnerNotes>(await readFile(file, "utf8"), renaming("hasCome", "hasOpenedPage"));
+    if (saved && areNotesIntact(saved)) return { saved };
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === "ENOENT" || code === "ENOTDIR" ? {} : { damage: new UserError(`${file} cannot be read (${code})`) };
+  }
+  const loss =
+    "the learner keeps the cluster, but loses earlier results, and an unfinished exam gets its whole time again";
+  return {
+    damage: new UserError(`${file} is damaged. Restore or delete it, and restart the class. If you delete it, ${loss}`),
+  };
+}
+
 /** Loads a learner's notes. `round` is the class's current round. */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const schedule = createLimiter();
-  const saved = await readFile(file, "utf8")
-    .then((text) => JSON.parse(text, renaming("hasCome", "hasOpenedPage")) as Partial<LearnerNotes>)
-    .catch(() => undefined);
+  const { saved, damage } = await readNotes(file);
   let notes = restoreNotes(saved, round);
 
   let lastWrite = Promise.resolve();
   function write(next: LearnerNotes): Promise<void> {
     notes = next;
-    const written = schedule(() => writeFileAtomic(file, JSON.stringify(next, renaming("hasOpenedPage", "hasCome"))));
+    const written = damage
+      ? Promise.reject(damage)
+      : schedule(() => writeFileAtomic(file, JSON.stringify(next, renaming("hasOpenedPage", "hasCome"))));
     lastWrite = written.catch(() => {});
     return written;
   }
 
   return {
+    damage,
     get current() {
       return notes;
     },

@@ -4,6 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { parseJsonRecord } from "../../client/helpers/json-record.js";
 import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { Withholding } from "../../ui/class/state.js";
@@ -42,11 +43,13 @@ export async function readRoster(folder: string): Promise<Roster | undefined> {
     throw error;
   });
   if (text === undefined) return undefined;
-  try {
-    return JSON.parse(text) as Roster;
-  } catch {
-    throw new UserError(`${file} is damaged. Delete it: learners keep their work, but get new links and kubeconfigs`);
-  }
+  const roster = parseJsonRecord<Roster>(text) ?? {};
+  const { token, lab, names, ports, round = 0 } = roster;
+  const isComplete = typeof token === "string" && typeof lab === "string" && [names, ports].every(Array.isArray);
+  if (isComplete && Number.isInteger(round)) return roster as Roster;
+  throw new UserError(
+    `${file} is damaged. Delete it, and start the class with its names, its current --lab and any --withhold: learners keep their work, but get new links and kubeconfigs`,
+  );
 }
 
 export const writeRoster = (folder: string, roster: Roster): Promise<void> =>

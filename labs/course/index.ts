@@ -35,8 +35,9 @@ export interface OpenCourse extends Pick<Catalog, "problems"> {
 async function loadToken(): Promise<string> {
   const file = path.join(labsFolder(), "course-token");
   const saved = await readFile(file, "utf8").catch(() => "");
-  if (isCourseToken(saved)) return saved;
   const token = courseToken(randomBytes(24).toString("base64url"));
+  // A truncated token would be easy to guess.
+  if (isCourseToken(saved) && saved.length === token.length) return saved;
   await writeFileAtomic(file, token);
   return token;
 }

@@ -105,13 +105,7 @@ describe("a volume on a full disk", () => {
   it("refuses content that would use the store's headroom, also in a hole, but lets files be overwritten", () => {
     const { state, folder } = machine();
     let hasRoom = true;
-    const disks = new Disks(
-      state,
-      () => TIME,
-      undefined,
-      undefined,
-      () => hasRoom,
-    );
+    const disks = new Disks(state, () => TIME, undefined, { hasDiskRoom: () => hasRoom });
     const files = mounted([{ path: "/data", source: { kind: "folder", folder } }], { disks });
     files.write("/data/file", "old");
     const sparse = files.open("/data/sparse", { write: true, create: true });

@@ -1,10 +1,21 @@
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { copyTree } from "../../../controllers/volume/provisioner/copy-tree.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../state/temporary/index.js";
 
 /** The folders that pods write to: logs, volumes and the disks of nodes. */
 export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
+
+/**
+ * Creates the missing pod data folders, closed to other users. The state folder itself may already exist, or hold a
+ * kubeconfig for another user.
+ */
+export function createPrivatePodData(folder: string): void {
+  for (const part of POD_DATA_FOLDERS.map((name) => path.join(folder, name)))
+    if (!lstatSync(part, { throwIfNoEntry: false })) mkdirSync(part, { mode: 0o700 });
+}
+
+const isEmptyFolder = (folder: string): boolean => statSync(folder).isDirectory() && readdirSync(folder).length === 0;
 
 /**
  * Copies the pod data folders synchronously, so that no simulated program can write during the copy. `to` is the new
@@ -15,7 +26,8 @@ export function copyPodData(from: string, to: string | ((part: string) => string
     const source = path.join(from, part);
     // Resolve the folder first, in case the user made it a symlink. A copied symlink would still point to the original
     // files.
-    if (existsSync(source)) copyTree(realpathSync(source), typeof to === "string" ? path.join(to, part) : to(part));
+    if (existsSync(source) && !isEmptyFolder(source))
+      copyTree(realpathSync(source), typeof to === "string" ? path.join(to, part) : to(part));
   }
 }
 

@@ -1,14 +1,16 @@
 import { randomUUID } from "node:crypto";
 import { mkdirSync, mkdtempSync } from "node:fs";
-import { open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { open, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import { assertDiskRoom } from "../../../client/helpers/disk-headroom.js";
+import { parseJsonRecord } from "../../../client/helpers/json-record.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { isDiskFullError, openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
+import { flushCopy } from "../../state/flush.js";
 import { assertFolderOwned } from "../../state/store.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
@@ -25,13 +27,17 @@ const listFolderNames = (folder: string): Promise<string[]> =>
 
 /** Reads a snapshot's summary, or returns undefined if the entry `name` in the folder is not a snapshot. */
 async function readSummary(folder: string, name: string): Promise<SnapshotSummary | undefined> {
-  const text = await readFile(path.join(folder, name, "snapshot.json"), "utf8").catch(
-    (error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
-      throw error;
-    },
+  const file = path.join(folder, name, "snapshot.json");
+  const text = await readFile(file, "utf8").catch(({ code }: NodeJS.ErrnoException) =>
+    code === "ENOENT" || code === "ENOTDIR" ? undefined : "",
   );
-  return text === undefined ? undefined : { ...JSON.parse(text), name };
+  if (text === undefined) return undefined;
+  const { revision, created = "" } = parseJsonRecord<SnapshotSummary>(text) ?? {};
+  if (typeof revision === "number" && Date.parse(created) >= 0) return { revision, created, name };
+
+  const { mtime } = await stat(path.dirname(file));
+  const problem = `${file} is damaged or unreadable, so the snapshot's time is that of its folder`;
+  return { revision: 0, created: mtime.toISOString(), name, problem };
 }
 
 /** Removes the incomplete snapshots that a killed process has left. */
@@ -88,6 +94,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
         store.copyTo(path.join(partialFolder, "store.db"));
         assertDiskRoom(partialFolder, 1);
         copyPodData(plane.folder, partialFolder);
+        if (store.fsync) flushCopy(plane.folder, partialFolder);
 
         const { revision, created } = summary;
         await writeFileAtomic(path.join(partialFolder, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);

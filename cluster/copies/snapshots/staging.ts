@@ -9,7 +9,8 @@
  * 4. `.restore-ID` is removed, and then the key.
  *
  * After a crash, a staging folder is rolled back if its key is missing, and is simply deleted if the key
- * exists. Everything that needs space or permissions happens before the commit.
+ * exists. Everything that needs space or permissions happens before the commit. With `fsync`, each step is on the
+ * disk before the next begins.
  *
  * A rename cannot cross mounts, so a folder such as `volumes` on another mount gets a `.restore-ID` of its own.
  */
@@ -20,6 +21,7 @@ import path from "node:path";
 import { replaceFileSync } from "../../../client/helpers/replace-file.js";
 import type { Store } from "../../../storage/index.js";
 import { clusterEntryPredicates } from "../../state/entries.js";
+import { flushCopy, flushEntry, flushParents } from "../../state/flush.js";
 import { removeTree } from "../../state/remove-tree.js";
 import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
@@ -92,7 +94,7 @@ function move([dataFolder, name]: PodDataEntry, from: Location, to: Location): v
  */
 function createStaging(folder: string, id: string): void {
   const mainStaging = stagingFolder(folder, id);
-  mkdirSync(mainStaging, { recursive: true });
+  mkdirSync(mainStaging, { recursive: true, mode: 0o700 });
   for (const dataFolder of POD_DATA_FOLDERS.filter((name) => existsSync(path.join(folder, name)))) {
     const innerStaging = stagingFolder(path.join(folder, dataFolder), id);
     mkdirSync(innerStaging);
@@ -101,6 +103,27 @@ function createStaging(folder: string, id: string): void {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EXDEV") throw error;
     }
+  }
+}
+
+/** Flushes the folders between which a restore moves entries. */
+function flushMoves({ folder, store }: FilesAndStore, id: string): void {
+  if (!store.fsync) return;
+  const locations = [stagingLocation(folder, id, "old"), stagingLocation(folder, id, "new"), liveLocation(folder)];
+  for (const parent of locations.flatMap((location) => POD_DATA_FOLDERS.map(location))) {
+    flushEntry(parent);
+    flushParents(folder, parent);
+  }
+  flushEntry(stagingFolder(folder, id));
+}
+
+/** Returns undefined if a power failure has damaged the list. */
+function readAddedList(file: string): PodDataEntry[] | undefined {
+  const text = readFileSync(file, "utf8");
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
   }
 }
 
@@ -113,6 +136,7 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
   assertFolderOwned(cluster.store);
   createStaging(cluster.folder, id);
   copyPodData(snapshot.folder, staged);
+  if (cluster.store.fsync) for (const copy of POD_DATA_FOLDERS.map(staged)) flushCopy(cluster.folder, copy);
   return {
     commitKey: KEY_PREFIX + id,
     swap() {
@@ -123,11 +147,14 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
 
       const old = stagingLocation(cluster.folder, id, "old");
       for (const entry of listEntries(current).filter(belongsToCluster)) move(entry, current, old);
+      flushMoves(cluster, id);
 
       // Write the list atomically before moving anything in, so that a rollback knows what to remove.
       const added = listEntries(staged).filter(belongsToCluster);
-      replaceFileSync(addedListFile, JSON.stringify(added));
+      replaceFileSync(addedListFile, JSON.stringify(added), { flush: cluster.store.fsync });
+      flushMoves(cluster, id);
       for (const entry of added) move(entry, staged, current);
+      flushMoves(cluster, id);
     },
   };
 }
@@ -140,15 +167,19 @@ export function rollBackFiles(folder: string, store: Store): void {
     if (isCommitted) continue;
 
     const addedListFile = path.join(stagingFolder(folder, id), ADDED_LIST_FILE);
+    const old = stagingLocation(folder, id, "old");
     if (existsSync(addedListFile)) {
-      const added: PodDataEntry[] = JSON.parse(readFileSync(addedListFile, "utf8"));
+      // All old entries had been moved away before the list was written, so whatever has their names now was added.
+      const added = readAddedList(addedListFile) ?? listEntries(old);
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
       // Remove the list before moving the old files back. Otherwise a retry would delete old files that have the same
       // names as added ones.
+      flushMoves({ folder, store }, id);
       rmSync(addedListFile);
+      flushMoves({ folder, store }, id);
     }
-    const old = stagingLocation(folder, id, "old");
     for (const entry of listEntries(old)) move(entry, old, liveLocation(folder));
+    flushMoves({ folder, store }, id);
   }
 }
 
@@ -167,6 +198,8 @@ export async function removeStagingFolders(folder: string): Promise<void> {
 export async function removeStaging(folder: string, store: Store): Promise<void> {
   assertFolderOwned(store);
   await removeStagingFolders(folder);
+  // A staging folder that came back without its key would be rolled back.
+  if (store.fsync) flushEntry(folder);
   for (const { key } of store.list(KEY_PREFIX).entries)
     await store.write(key, () => ({ action: "delete", encode: () => ({ bytes: "" }) }));
 }

@@ -24,6 +24,8 @@ export interface SnapshotSummary {
   readonly revision: number;
   /** The creation time by the system clock, in RFC 3339 format. */
   readonly created: string;
+  /** Set if the file with this summary is damaged. A restore does not need that file. */
+  readonly problem?: string;
 }
 
 /** Storage for snapshots. Callers must serialize their calls. */

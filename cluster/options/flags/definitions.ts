@@ -62,7 +62,7 @@ const STATE_AND_DATA = {
   },
   fsync: {
     type: types.boolean,
-    description: "flush every API write to disk: slower, but it survives a power failure; volumes are not flushed",
+    description: "flush API writes, SQL commits and snapshots to disk: slower, but they survive a power failure",
     ...IGNORED_BY_EXEC,
   },
   from: {

@@ -2,6 +2,7 @@
  * Loads SQLite, compiled to WebAssembly, and lets it keep its files in a container's file system. WebAssembly has no
  * access to the machine, so these are the only files that a statement can reach.
  */
+import { posix } from "node:path";
 import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import { SystemError } from "../../errors.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
@@ -12,6 +13,11 @@ export interface SqliteFile {
   connect(): Database;
   /** Cuts all connections off from the file, because another server may now own it. */
   detach(): void;
+}
+
+interface OpenSqliteFile {
+  readonly handle: Handle;
+  flush(): void;
 }
 
 const VFS_NAME = "container";
@@ -52,10 +58,11 @@ function withResultCodes(
 }
 
 /** Implements `sqlite3_io_methods`, the operations on an open file. */
-function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, Handle>): SqliteVfsMethods {
+function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, OpenSqliteFile>): SqliteVfsMethods {
   const seek = (file: number, position: number): Handle => {
-    handles.get(file)?.seek(Number(position));
-    return handles.get(file) as Handle;
+    const { handle } = handles.get(file) as OpenSqliteFile;
+    handle.seek(Number(position));
+    return handle;
   };
   const noop = (): void => {};
   return {
@@ -72,12 +79,12 @@ function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, H
     xTruncate: (file, size) => seek(file, 0).truncate(Number(size)),
     xFileSize: (file, result) => wasm.poke(result, BigInt(seek(file, 0).stat().size) as never, "i64"),
     xClose(file) {
-      handles.get(file)?.close();
+      handles.get(file)?.handle.close();
       handles.delete(file);
     },
     xCheckReservedLock: (_, result) => wasm.poke32(result, 0),
     xFileControl: () => capi.SQLITE_NOTFOUND,
-    xSync: noop,
+    xSync: (file) => handles.get(file)?.flush(),
     xLock: noop,
     xUnlock: noop,
     xSectorSize: noop,
@@ -88,7 +95,7 @@ function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, H
 /** Implements the methods of `sqlite3_vfs`, the operations on file names. */
 function createFileSystemMethods(
   { wasm }: Sqlite3Static,
-  handles: Map<number, Handle>,
+  handles: Map<number, OpenSqliteFile>,
   fileMethodsPointer: number,
 ): SqliteVfsMethods {
   const resolveFileName = (name: number): { files: ProcessFiles; path: string } => {
@@ -102,7 +109,14 @@ function createFileSystemMethods(
       // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
       const { files, path } = resolveFileName(name);
-      handles.set(file, files.open(path, { read: true, write: true, create: true, mode: 0o660 }));
+      let isNew = files.kind(path) === undefined;
+      const handle = files.open(path, { read: true, write: true, create: true, mode: 0o660 });
+      const flush = (): void => {
+        files.flush(path);
+        if (isNew) files.flush(posix.dirname(path));
+        isNew = false;
+      };
+      handles.set(file, { handle, flush });
       wasm.pokePtr(file, fileMethodsPointer);
     },
     xDelete(_vfs, name) {
@@ -121,7 +135,7 @@ function createFileSystemMethods(
 function installVfs(sqlite: Sqlite3Static): void {
   const { capi, vfs } = sqlite;
   /** The open files, keyed by the pointer to SQLite's file struct. */
-  const handles = new Map<number, Handle>();
+  const handles = new Map<number, OpenSqliteFile>();
   const io = Object.assign(new capi.sqlite3_io_methods(), { $iVersion: 1 });
   const fileMethods = withResultCodes(sqlite, createFileMethods(sqlite, handles));
   const methods = withResultCodes(sqlite, createFileSystemMethods(sqlite, handles, io.pointer));
@@ -158,7 +172,7 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
         // `cache_spill = OFF` makes SQLite write to the file only during a commit. A commit is synchronous, so readers
         // and snapshots always see a consistent file. The journal matters only if mockube dies during a commit.
         database.exec(`PRAGMA hard_heap_limit = ${HEAP_BYTES}; PRAGMA cache_size = -512; PRAGMA cache_spill = OFF;
-          PRAGMA page_size = 4096; PRAGMA journal_mode = TRUNCATE; PRAGMA temp_store = MEMORY`);
+          PRAGMA page_size = 4096; PRAGMA journal_mode = TRUNCATE; PRAGMA synchronous = FULL; PRAGMA temp_store = MEMORY`);
         return database;
       } catch (error) {
         database.close();

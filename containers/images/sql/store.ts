@@ -88,6 +88,13 @@ export class SqlStore {
     if (!this.file && this.process.files.kind(`${this.folder}/${DATA_FILE}`)) await this.open();
   }
 
+  /** Commits are of no use without the other files, which an entrypoint or a restored backup may have just written. */
+  private flushFolder(): void {
+    const { files } = this.process;
+    const names = files.may(this.folder, "read") ? files.names(this.folder) : [];
+    for (const name of [...names, "."]) files.flush(`${this.folder}/${name}`);
+  }
+
   async open(): Promise<void> {
     if (this.file) return;
     const file = await openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`);
@@ -96,6 +103,7 @@ export class SqlStore {
     const product = this.seed.release.split(" ")[0] as SqlProduct;
     const connect = () => new SqlConnection(file, product, this.nextSequenceValue);
     try {
+      this.flushFolder();
       this.writer = connect();
       const isNewFile = this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0;
       if (isNewFile) this.createFromSeed();

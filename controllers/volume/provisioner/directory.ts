@@ -4,7 +4,7 @@ import { join, sep } from "node:path";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
 import { moveToTrash } from "../../../client/helpers/trash.js";
 import type { PersistentVolume } from "../api.js";
-import { createSnapshotFolders, type SnapshotFolders } from "./snapshot-folders.js";
+import { createSnapshotFolders, type FlushCopy, type SnapshotFolders } from "./snapshot-folders.js";
 
 export interface VolumeDirectories {
   /** The volume's directory, whether or not it exists. */
@@ -27,7 +27,7 @@ export interface VolumeDirectories {
  * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
  * no path can escape `root`.
  */
-export function createDirectories(root: string): VolumeDirectories {
+export function createDirectories(root: string, flushCopy?: FlushCopy): VolumeDirectories {
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);
     return join(root, name);
@@ -72,6 +72,6 @@ export function createDirectories(root: string): VolumeDirectories {
     },
     contains: (candidate) => candidate.startsWith(root + sep),
     disks,
-    snapshots: createSnapshotFolders(root, path),
+    snapshots: createSnapshotFolders(root, path, flushCopy),
   };
 }

@@ -8,6 +8,7 @@
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseJsonRecord } from "../../../client/helpers/json-record.js";
 import { copyTree } from "./copy-tree.js";
 
 /** A folder, and the record of its files' owners (containers/files/disks.ts). */
@@ -34,8 +35,15 @@ function copyWithOwners(from: FolderWithOwners, to: FolderWithOwners): void {
   if (existsSync(from.owners)) copyFileSync(from.owners, to.owners);
 }
 
+/** Makes a file, or a folder with its contents, survive a power failure. */
+export type FlushCopy = (path: string) => void;
+
 /** Creates the snapshot storage under `root`. `path` maps a volume name to its directory there. */
-export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
+export function createSnapshotFolders(
+  root: string,
+  path: (volumeName: string) => string,
+  flush?: FlushCopy,
+): SnapshotFolders {
   const volumeFolder = (name: string): FolderWithOwners => ({
     files: path(name),
     owners: join(root, `.${name}.owners`),
@@ -55,14 +63,18 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   const createAtomically = (name: string, fill: (folder: string) => void): void => {
     const staging = join(root, `.${name}.gone`);
     const target = join(root, name);
+    const owners = join(root, `.${name}.owners`);
     const removeAll = (): void => {
-      for (const old of [staging, target, join(root, `.${name}.owners`)]) rmSync(old, { recursive: true, force: true });
+      for (const old of [staging, target, owners]) rmSync(old, { recursive: true, force: true });
     };
     removeAll();
     try {
       mkdirSync(staging, { recursive: true });
       fill(staging);
+      // After a power failure, the final name must not lead to an incomplete copy.
+      for (const copy of [staging, owners]) flush?.(copy);
       renameSync(staging, target);
+      flush?.(target);
     } catch (error) {
       removeAll();
       throw error;
@@ -80,7 +92,10 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
       }),
     find(handle) {
       const file = metadataFile(join(root, folderName(handle)));
-      return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
+      if (!existsSync(file)) return undefined;
+      const metadata = parseJsonRecord(readFileSync(file, "utf8"));
+      if (!metadata) throw new Error(`${file} is damaged`);
+      return metadata;
     },
     restore: (handle, volumeName) => fillVolume(snapshotContents(join(root, folderName(handle))), volumeName),
     remove: (handle) => rmSync(join(root, folderName(handle)), { recursive: true, force: true }),

@@ -263,6 +263,23 @@ async function restartWithNotes(changes: Record<string, object>, settings?: Sett
 }
 
 describe("an exam in a class", () => {
+  it("names damaged notes instead of restarting the clock, and starts the other learners", async () => {
+    await open("quiz", ["ana", "ben"]);
+    await restartWithNotes({ ana: { hasCome: true, sitting: { usedMs: 300_000 } } });
+    const file = learnerFile("ana", "notes.json");
+    const intact = readFileSync(file, "utf8");
+    for (const damaged of ["", "{}", intact.slice(0, -9)]) {
+      await opened.stop();
+      writeFileSync(file, damaged);
+      await resume();
+      expect(opened.failed.map(({ error }) => error.message)).toEqual([expect.stringContaining(`${file} is damaged`)]);
+      expect([opened.learners.length, readFileSync(file, "utf8")]).toEqual([1, damaged]);
+    }
+    writeFileSync(file, `\ufeff${intact}`);
+    await restart();
+    expect(await clocks()).toMatchObject([{ minutesLeft: 5 }, { state: "unopened" }]);
+  });
+
   it("starts a learner's clock when that learner opens it, and lets only the teacher extend it", async () => {
     await open("quiz", ["ana", "ben"]);
     await at(`${opened.boardLink}/ana`).request("/lab");

@@ -67,6 +67,7 @@ it.each<[string, () => unknown, RegExp]>([
     "the last folder cannot be replaced",
     () => {
       mkdirSync(at("snapshots/a/volumes", VOLUME), { recursive: true });
+      rmSync(at("volumes"), { recursive: true });
       writeFileSync(at("volumes"), "");
     },
     /nothing has changed: ENOTDIR/,
@@ -158,6 +159,7 @@ it("a restore leaves files alone that do not belong to the cluster", async () =>
 it("a snapshot contains the files of a folder that is a symbolic link", async () => {
   const file = at("elsewhere", VOLUME, "word");
   mkdirSync(path.dirname(file), { recursive: true });
+  rmSync(at("volumes"), { recursive: true });
   symlinkSync(at("elsewhere"), at("volumes"));
   writeFileSync(file, "saved");
   await post("snapshots?name=b");
