@@ -12,6 +12,7 @@ import { type FoundCluster, findCluster, findClusterAtServer, findInMemory } fro
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
 import { describeKnownClusters } from "./known-clusters.js";
 import { isFolderInUse } from "./ownership.js";
+import { hasRecordedIdentity } from "./process-identity.js";
 import { unregisterCluster } from "./registry.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "./wait.js";
 
@@ -35,7 +36,7 @@ export function downCommand(): Command {
         "also delete the cluster's objects, volumes and snapshots, and remove it from kubeconfigs",
       ).conflicts("kubeconfig"),
     )
-    .option("--force", "stop even if the data of a pod cannot be saved")
+    .option("--force", "stop even if the data of a pod cannot be saved, and kill a cluster that does not respond")
     .option("-y, --yes", "delete without asking for confirmation")
     .addHelpText(
       "after",
@@ -79,7 +80,7 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
     print(`there is no cluster in ${state}`);
     return printStderr(...describeKnownClusters());
   }
-  if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
+  if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster, flags);
   if (cluster.status.status !== "stopped") await stop(cluster, flags);
   else if (!flags.delete) print("mockube is not running");
   if (flags.delete) await deleteAndReport(state);
@@ -107,7 +108,7 @@ async function describeOtherContext(state: string): Promise<string> {
  * Stops a detached in-memory cluster, which can be found only through its kubeconfig. If several clusters share the
  * file, each call stops one.
  */
-async function stopByKubeconfig(file: string, current: FoundCluster): Promise<void> {
+async function stopByKubeconfig(file: string, current: FoundCluster, { force }: DownFlags): Promise<void> {
   const { readContexts, useContext } = await import("../../client/kubeconfig/contexts.js");
   const config = readContexts(file);
   const currentPid = config.contexts.find(({ name }) => name === config.current)?.owner?.pid;
@@ -116,7 +117,8 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
 
   const target = current.status.status === "stopped" ? otherDetachedClusters.shift() : current;
   if (!target) return print("mockube is not running");
-  await stop(target, {});
+  // A cluster that does not respond cannot report its process.
+  await stop({ ...target, status: { pid: currentPid, ...target.status } }, { force });
 
   // Make the next running cluster current, so that repeating the command stops it.
   const [next] = otherDetachedClusters;
@@ -131,12 +133,9 @@ async function stop(
 ): Promise<void> {
   const location = state === undefined ? `at ${url}` : `in ${state}`;
   const name = pid ? `the cluster ${location} (process ${pid})` : `the cluster ${location}`;
-  if (!access)
-    throw new UserError(
-      status === "running"
-        ? `${name} belongs to a lab, a program or an older mockube: stop that instead`
-        : `${name} does not respond${error ? ` (${error})` : ""}: end its process yourself`,
-    );
+  if (!access && status === "running")
+    throw new UserError(`${name} belongs to a lab, a program or an older mockube: stop that instead`);
+  if (!access) return killUnresponsive(name, { pid, state, error }, flags);
 
   const { code, body } = await controlRequest(access, "POST", flags.force || flags.delete ? "stop?force=true" : "stop");
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
@@ -144,15 +143,43 @@ async function stop(
   const hasStopped = async (): Promise<boolean> => {
     if (state === undefined)
       return (await findClusterAtServer(access).catch(() => undefined))?.status.status === "stopped";
-    // A different PID also counts as stopped: a supervisor has already restarted the cluster in a new process.
-    const holderPid = readProcessFile(state)?.pid;
-    return (holderPid !== undefined && holderPid !== pid) || !isFolderInUse(state);
+    return hasReleasedFolder(pid, state);
   };
   if (!(await waitUntil(hasStopped, LIFECYCLE_TIMEOUT_MS)))
     throw new UserError(`${name} has not stopped after ${LIFECYCLE_TIMEOUT_MS / 1000} s`);
   await waitUntil(async () => !isProcessRunning(pid), EXIT_TIMEOUT_MS);
   if (body.warning && !flags.delete) warn(body.warning);
   print("mockube has stopped");
+}
+
+/** A different PID also counts: a supervisor has already restarted the cluster in a new process. */
+function hasReleasedFolder(pid: number | undefined, state: string): boolean {
+  const holderPid = readProcessFile(state)?.pid;
+  return (holderPid !== undefined && holderPid !== pid) || !isFolderInUse(state);
+}
+
+async function killUnresponsive(
+  name: string,
+  { pid, state, error }: Partial<FoundCluster["status"]>,
+  { force }: Pick<DownFlags, "force">,
+): Promise<void> {
+  const problem = `${name} does not respond${error ? ` (${error})` : ""}`;
+  if (!pid || state === undefined || !hasRecordedIdentity(pid, state)) {
+    const reason = force ? ", and its process cannot be verified as this cluster's `mockube up`" : "";
+    throw new UserError(`${problem}${reason}: end its process yourself`);
+  }
+  if (!force) throw new UserError(`${problem}: add --force to kill its process`);
+
+  try {
+    // A blocked event loop never runs the handler of SIGTERM.
+    process.kill(pid, "SIGKILL");
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== "ESRCH") throw new UserError(`cannot kill process ${pid} (${code}): end it yourself`);
+  }
+  if (!(await waitUntil(async () => hasReleasedFolder(pid, state), LIFECYCLE_TIMEOUT_MS)))
+    throw new UserError(`process ${pid} was killed, but ${state} is still in use`);
+  print(`killed process ${pid}, which did not respond`, "mockube has stopped");
 }
 
 async function deleteAndReport(state: string): Promise<void> {

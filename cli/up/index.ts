@@ -2,6 +2,7 @@
  * Implements `mockube up`. With --detach, the command starts itself again as a background process. In that process
  * `launcher` is set: it is the channel to the foreground command, which prints the report and exits.
  */
+
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { Command } from "commander";
@@ -26,6 +27,7 @@ import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "../default-class-notice.js";
 import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import { findLauncher, type Launcher, startDetached } from "../lifecycle/detach.js";
+import { recordIdentity } from "../lifecycle/process-identity.js";
 import { pruneRegistry, registerCluster, unregisterCluster } from "../lifecycle/registry.js";
 import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
 import { createLog } from "../log.js";
@@ -189,6 +191,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
     throw error;
   }
 
+  if (!flags.memory) recordIdentity(flags.state);
   const ignoredFlags = await ignoredByExistingCluster(plan, cluster, options.nodePools);
   const settings = cluster.isNew
     ? requested

@@ -1,7 +1,7 @@
 /**
  * Records which process has a state folder open, and where its API server listens. The file is only a hint, because it
  * stays behind when the process is killed. To find out whether the folder is in use, mockube checks the lock on the
- * store. It never sends a signal to the recorded process.
+ * store. The recorded process is signalled only if its `identity` is verified.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -13,12 +13,14 @@ export interface ProcessRecord {
   readonly pid?: number;
   /** Missing while the cluster starts. */
   readonly url?: string;
+  /** Set by `mockube up`. See cli/lifecycle/process-identity.ts. */
+  readonly identity?: string;
 }
 
 /** Records this process's ID and URL. Call this only while this process holds the lock on the store. */
-export function writeProcessFile(folder: string, url?: string): void {
+export function writeProcessFile(folder: string, url?: string, identity?: string): void {
   try {
-    writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url })}\n`);
+    writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url, identity })}\n`);
   } catch {
     // Ignore the error. A cluster must be able to start even if the disk is full, so that the user can delete objects.
   }
@@ -35,8 +37,8 @@ export function removeProcessFile(folder: string): void {
 /** Reads the process record, or returns undefined if there is no file. An incomplete file yields an empty record. */
 export function readProcessFile(folder: string): ProcessRecord | undefined {
   try {
-    const { pid, url } = JSON.parse(readFileSync(path.join(folder, PROCESS_FILE), "utf8"));
-    return { pid: isProcessRunning(pid) ? pid : undefined, url: URL.canParse(url) ? url : undefined };
+    const { pid, url, identity } = JSON.parse(readFileSync(path.join(folder, PROCESS_FILE), "utf8"));
+    return { pid: isProcessRunning(pid) ? pid : undefined, url: URL.canParse(url) ? url : undefined, identity };
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ENOENT" ? undefined : {};
   }

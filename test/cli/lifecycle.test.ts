@@ -1,11 +1,14 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
 import fs from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { spawn as spawnInTerminal } from "@lydell/node-pty";
 import request from "supertest";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { hasRecordedIdentity } from "../../cli/lifecycle/process-identity.js";
 import type { ClusterStatus } from "../../cli/lifecycle/types.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { startCluster } from "../../cluster/index.js";
@@ -195,6 +198,58 @@ describe("mockube down", () => {
     } finally {
       await cluster.stop();
     }
+  });
+});
+
+describe("mockube down --force", () => {
+  it("kills a frozen cluster, whose objects survive", async () => {
+    const { pid, kubeconfig } = await detach();
+    await requireSuccess(
+      (await connect(kubeconfig, true)).request("POST", CONFIG_MAPS, { metadata: { name: "kept" } }),
+    );
+    process.kill(pid, "SIGSTOP");
+    expect(await cli("down", "--force")).toMatchObject({
+      code: 0,
+      stdout: `killed process ${pid}, which did not respond\nmockube has stopped\n`,
+    });
+    await detach();
+    expect((await (await connect(kubeconfig, true)).request("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
+  });
+
+  it("only names a process that it cannot verify, or was not asked to kill", async () => {
+    const cluster = await detach();
+    const bystander = spawn("sleep", ["600"]);
+    started.push(bystander.pid as number);
+    // A server that hangs up makes the cluster unresponsive without the wait for a timeout.
+    const server = createServer((socket) => socket.destroy())
+      .listen(0, "127.0.0.1")
+      .unref();
+    await once(server, "listening");
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const file = path.join(state, "process.json");
+    const record = JSON.parse(fs.readFileSync(file, "utf8"));
+
+    write(file, JSON.stringify({ ...record, url }));
+    expect((await cli("down", "--delete", "--yes")).stderr).toContain("add --force to kill its process");
+    for (const change of [
+      { pid: bystander.pid },
+      { identity: `other-host${record.identity}` },
+      { identity: undefined },
+    ]) {
+      write(file, JSON.stringify({ ...record, url, ...change }));
+      expect(await cli("down", "--force")).toMatchObject({
+        code: 1,
+        stderr: expect.stringMatching(new RegExp(`process ${change.pid ?? cluster.pid}.*cannot be verified`)),
+      });
+    }
+    server.close();
+
+    write(file, JSON.stringify(record));
+    const copy = path.join(home, "copy");
+    fs.cpSync(state, copy, { recursive: true });
+    expect([state, copy].map((folder) => hasRecordedIdentity(cluster.pid, folder))).toEqual([true, false]);
+    expect(await status()).toEqual(cluster);
+    expect(bystander.signalCode).toBeNull();
   });
 });
 
