@@ -1,4 +1,4 @@
-import { type DnsHandler, type DnsPlugin, type DnsRequest, mapAnswer } from "./plugin.js";
+import { answerWithinLimit, type DnsHandler, type DnsPlugin, type DnsRequest, mapAnswer } from "./plugin.js";
 import { PLUGIN_ORDER } from "./plugins/registry.js";
 import { emptyAnswer, RCODE, TYPE } from "./wire/records.js";
 
@@ -37,7 +37,7 @@ function chain(plugins: readonly DnsPlugin[], fallback?: DnsHandler): DnsHandler
   const noNextPlugin: DnsHandler = () =>
     emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, isCacheable: true });
   return plugins.reduceRight<DnsHandler>(
-    (next, plugin) => (request) => plugin.serve(request, next),
+    (next, plugin) => (request) => answerWithinLimit(plugin.name, () => plugin.serve(request, next)),
     fallback ?? noNextPlugin,
   );
 }

@@ -1,10 +1,11 @@
+import { PatternLimitError, tryWithPatternLimit } from "../api/regexp/limit.js";
 import type { Clock, Logger } from "../client/component/types.js";
 import type { CorefileDirective, ServerBlock } from "./corefile/directive.js";
 import type { Metrics } from "./metrics.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 import type { Edns, Transport } from "./wire/message.js";
-import { CLASS_IN, type DnsAnswer, type DnsQuestion, RCODE, splitLabels } from "./wire/records.js";
+import { CLASS_IN, type DnsAnswer, type DnsQuestion, emptyAnswer, RCODE, splitLabels } from "./wire/records.js";
 
 /** A question that passes through the plugins. */
 export interface DnsRequest {
@@ -102,6 +103,16 @@ export const nestedRequest = (request: DnsRequest, target: string): DnsRequest =
   question: { ...request.question, labels: splitLabels(target), class: CLASS_IN },
   depth: request.depth + 1,
 });
+
+/** Runs a plugin's code, and answers SERVFAIL if the patterns of the Corefile take too long. */
+export function answerWithinLimit(
+  plugin: string,
+  serve: () => DnsAnswer | Promise<DnsAnswer>,
+): DnsAnswer | Promise<DnsAnswer> {
+  const answer = tryWithPatternLimit("query", serve);
+  if (!(answer instanceof PatternLimitError)) return answer;
+  return emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugin}: ${answer.message}`, answeredBy: plugin });
+}
 
 /** Applies `transform` to an answer, synchronously unless the answer is a promise. */
 export function mapAnswer(

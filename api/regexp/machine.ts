@@ -3,6 +3,7 @@
  * ("steps"), and its transitions are cached by character class. `find` simulates the NFA with prioritized threads,
  * because it needs the position of the match. A "rune" is a code point.
  */
+import { countMatchSteps } from "./limit.js";
 import type { RegExpProgram } from "./program.js";
 import { containsRune, MAX_RUNE, WORD_RANGES } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
@@ -163,6 +164,7 @@ export class RegExpMachine {
 
   /** Marks all instructions as unvisited by incrementing the generation, and enforces the work limit. */
   private nextGeneration(): void {
+    countMatchSteps(this.instructionCount);
     if (this.work > MAX_WORK) throw new RegExpError("pattern takes too long on this text");
     if (++this.generation < 0xffffffff) return;
     // Start over before the generation overflows its 32 bits.

@@ -2,6 +2,7 @@
  * The nginx images: the `nginx` command, Docker's entry point script and the image's files. The code in nginx/ parses
  * the configuration and answers requests. A site is a `server` block.
  */
+import { isMatchPauseDue } from "../../api/regexp/limit.js";
 import { SystemError } from "../errors.js";
 import type { ProcessUser } from "../files/files.js";
 import { executable, file, folder, link, mergeFolders } from "../files/layer.js";
@@ -126,10 +127,8 @@ function accessLogEntry({ request, process }: NginxRequest, status: number, body
 }
 
 /** Lists the files that log a request. Entries for a syslog server are dropped. Source: ngx_http_log_set_log. */
-function accessLogFiles({ site, request }: NginxRequest): string[] {
-  const targets = effectiveDirectives(site, selectLocation(site, request.path), "access_log").map(
-    ({ args }) => args[0],
-  );
+function accessLogFiles({ site, location }: NginxRequest): string[] {
+  const targets = effectiveDirectives(site, location, "access_log").map(({ args }) => args[0]);
   if (targets.length === 0) return ["/var/log/nginx/access.log"];
   return targets.includes("off") ? [] : targets.filter((target) => !target.startsWith("syslog:"));
 }
@@ -161,10 +160,12 @@ const createHandler = (
   // connections.
   let connections = 0;
   return async (request, process) => {
+    if (isMatchPauseDue()) await process.turn();
     connections++;
     const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
     const context: NginxRequest = {
       site,
+      location: selectLocation(site, request.path),
       port,
       isSecure: identities.has(port),
       request,

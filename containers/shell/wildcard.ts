@@ -1,7 +1,10 @@
+import { withPatternLimit } from "../../api/regexp/limit.js";
 import { compileGlob, matchesGlob } from "./language/pattern.js";
+import { CommandError } from "./options.js";
 
 /** Compiles a glob with `*`, `?` and `[a-z]` into a predicate on entire strings, like fnmatch. */
 export function compileWildcard(pattern: string, { ignoreCase = false } = {}): (text: string) => boolean {
   const glob = compileGlob(ignoreCase ? pattern.toLowerCase() : pattern);
-  return (text) => matchesGlob(glob, ignoreCase ? text.toLowerCase() : text);
+  return (text) =>
+    withPatternLimit("command", () => matchesGlob(glob, ignoreCase ? text.toLowerCase() : text), CommandError);
 }

@@ -1,3 +1,4 @@
+import { LimitedRegExp } from "../../api/regexp/backtracking/index.js";
 import { POSIX_CLASSES } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
@@ -20,7 +21,7 @@ const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
  * Converts a Go regular expression (RE2) to JavaScript. Throws a CorefileError for `line` if the syntax has no
  * equivalent.
  */
-export function compileGoRegexp(text: string, line: number): RegExp {
+export function compileGoRegexp(text: string, line: number): LimitedRegExp {
   const parseError = (reason: string): CorefileError =>
     new CorefileError(line, `error parsing regexp: ${reason}: \`${text}\``);
 
@@ -44,7 +45,7 @@ export function compileGoRegexp(text: string, line: number): RegExp {
     // Match every escape sequence, so that an escaped backslash is consumed whole.
     .replace(/\\./g, (sequence) => ANCHORS[sequence] ?? sequence);
   try {
-    return new RegExp(source, `${flags.replace("m", "")}${flags.includes("m") ? "m" : ""}`);
+    return new LimitedRegExp(source, `${flags.replace("m", "")}${flags.includes("m") ? "m" : ""}`);
   } catch (error) {
     throw parseError((error as Error).message.replace(/^Invalid regular expression: /, ""));
   }

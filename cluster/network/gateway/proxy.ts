@@ -2,11 +2,13 @@
  * Answers the requests that reach a Gateway. It reads the current objects through indexes, so there is no routing
  * table to rebuild, and a request costs the same however many other hosts have routes.
  */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { writeResponseHead } from "../../../api/http/outgoing.js";
 import { parseDuration } from "../../../api/kinds/time.js";
+import { withPatternLimit } from "../../../api/regexp/limit.js";
 import { keyOf } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import type { Clock } from "../../../client/component/types.js";
@@ -135,7 +137,7 @@ export class GatewayProxy {
   private async respond(message: IncomingMessage, response: ServerResponse, arrival: GatewayArrival): Promise<void> {
     const request = parseRequest(message);
     const listener = selectListener(arrival, request.host);
-    const matched = this.findRule(arrival.gateway, listener, request);
+    const matched = withPatternLimit("request", () => this.findRule(arrival.gateway, listener, request));
     await this.applyRule(message, response, arrival, { ...matched, request, listener }).catch((error) => {
       if (!(error instanceof UnsendableError)) throw error;
       throw new GatewayError(500, `HTTPRoute ${keyOf(matched.route)}: ${error.message}`);

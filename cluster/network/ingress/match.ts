@@ -1,5 +1,7 @@
 /** Pure functions that find the Ingress rule for a request. */
-import { goRegExp, RegExpError } from "../../../api/regexp/index.js";
+
+import { goRegExp, RegExpError, regExpError } from "../../../api/regexp/index.js";
+import { failAtPatternLimit } from "../../../api/regexp/limit.js";
 import type { ServiceBackend } from "../reverse-proxy/endpoints.js";
 import { ANY_HOST, type IngressHost, type IngressPath, toWildcard } from "./table.js";
 
@@ -45,10 +47,13 @@ function matchPattern(pattern: string, path: string): readonly string[] | undefi
     return ending ? ending.captureGroups(path.slice(prefix.length)) : [];
   }
 
+  const source = `(?i)^${pattern}`;
+  if (regExpError(source)) return undefined;
   try {
-    return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;
+    return goRegExp(source).test(path) ? [] : undefined;
   } catch (error) {
-    if (error instanceof RegExpError) return undefined;
+    // The matcher has reached its own limit, which says nothing about whether the path matches.
+    if (error instanceof RegExpError) failAtPatternLimit();
     throw error;
   }
 }

@@ -1,9 +1,11 @@
 /** Proxies requests as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
+
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { escapePath } from "../../../api/machinery/url.js";
+import { PatternLimitError, tryWithPatternLimit } from "../../../api/regexp/limit.js";
 import { defaultStatusPage } from "../../../containers/images/nginx/messages.js";
 import type { ProxyHeaders } from "../../../server/proxy/headers.js";
 import type { BackendAddress, ServiceBackend } from "../reverse-proxy/endpoints.js";
@@ -129,7 +131,8 @@ export function createIngressProxy({ getRoutingTable, endpoints, connect, secure
     const requestTarget = parseRequestTarget(request);
     if (!requestTarget) return sendErrorPage(response, 400);
     const site = matchHost(getRoutingTable(), requestTarget.host);
-    const route = matchRoute(site, requestTarget.path);
+    const route = tryWithPatternLimit("request", () => matchRoute(site, requestTarget.path));
+    if (route instanceof PatternLimitError) return void response.writeHead(500).end(`${route.message}\n`);
     if (Number(request.headers["content-length"] ?? 0) > (route?.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES))
       return sendPayloadTooLarge(request, response);
 

@@ -17,6 +17,7 @@ import { effectiveDirectives, type NginxLocation, type NginxSite, selectLocation
 
 export interface NginxRequest {
   readonly site: NginxSite;
+  readonly location: NginxLocation | undefined;
   readonly port: number;
   readonly isSecure: boolean;
   readonly request: WebRequest;
@@ -95,8 +96,8 @@ function variableValue(name: string, context: NginxRequest, extraVariables: Read
   if (name.startsWith("http_"))
     return String(context.request.headers[name.slice("http_".length).replaceAll("_", "-")] ?? "");
 
-  const { site, request } = context;
-  const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
+  const { site, location } = context;
+  const scopes = [location?.directives ?? [], site.outerDirectives.at(-1) ?? []];
   const setDirective = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
   // While expanding a variable's value, treat references to that same variable as empty. This prevents infinite
   // recursion.
@@ -211,15 +212,15 @@ function tryFiles(
 const HTTP_TO_HTTPS = 497;
 
 export function handleLocation(context: NginxRequest): LocationResult {
-  const { site, request } = context;
+  const { site, location, request } = context;
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
-  const location = selectLocation(site, request.path);
   const defaultType = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
   // A `return` in the `server` block takes precedence over one in the location.
   const returnDirective =
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
   if (returnDirective) return { ...handleReturn(context, returnDirective, defaultType), location };
+  if (location?.matchError) return { status: 500, errorLogMessage: location.matchError };
   const proxyPass = location?.directives.find(({ name }) => name === "proxy_pass");
   // This status is never sent. The caller sees `proxyPass`, and proxies the request instead.
   if (proxyPass) return { status: 502, location, proxyPass };
@@ -249,7 +250,9 @@ function errorPage(
   const target = args.at(-1) ?? "";
   if (/^https?:/.test(target))
     return { status: args.includes("=301") ? 301 : 302, headers: { Location: expandHeader(target, context) } };
-  const customPage = serveStatic(context, selectLocation(context.site, target), target, "text/html");
+  const pageLocation = selectLocation(context.site, target);
+  if (pageLocation?.matchError) return { status: 500, errorLogMessage: pageLocation.matchError };
+  const customPage = serveStatic(context, pageLocation, target, "text/html");
   if (customPage.status !== 200 || customPage.body === undefined) return undefined;
   // `=404` replaces the status, and a bare `=` takes that of the page.
   const override = args.at(-2) ?? "";

@@ -1,10 +1,14 @@
 /** Selects the `server` and `location` blocks for a request. */
+import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
+import { PatternLimitError, tryWithPatternLimit, withPatternLimit } from "../../../api/regexp/limit.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 
 export interface NginxLocation {
   readonly kind: "prefix" | "exact" | "regex";
   readonly path: string;
-  readonly regex?: RegExp;
+  readonly regex?: LimitedRegExp;
+  /** Set if the search for a location gave up at this one. Its directives then do not apply. */
+  readonly matchError?: string;
   /**
    * Whether the location has the `^~` modifier. If it is the longest matching prefix, regular expressions are not
    * tried.
@@ -43,7 +47,7 @@ function parseLocation({ args, block = [], sourceLocation }: NginxDirective): Ng
   const [first = "", path = first] = args;
   if (first === "~" || first === "~*") {
     try {
-      return { kind: "regex", path, regex: new RegExp(path, first === "~*" ? "i" : ""), directives: block };
+      return { kind: "regex", path, regex: new LimitedRegExp(path, first === "~*" ? "i" : ""), directives: block };
     } catch {
       throw new NginxConfigError(`pcre2_compile() failed: "${path}" in ${sourceLocation}`);
     }
@@ -148,5 +152,19 @@ export function selectLocation({ locations }: NginxSite, path: string): NginxLoc
     if (!longestPrefix || location.path.length > longestPrefix.path.length) longestPrefix = location;
   }
   if (longestPrefix?.isFinal) return longestPrefix;
-  return locations.find((location) => location.regex?.test(path)) ?? longestPrefix;
+  return withPatternLimit("request", () => findRegexLocation(locations, path)) ?? longestPrefix;
+}
+
+function findRegexLocation(locations: readonly NginxLocation[], path: string): NginxLocation | undefined {
+  for (const location of locations) {
+    const result = tryWithPatternLimit("request", () => location.regex?.test(path));
+    if (result instanceof PatternLimitError)
+      return {
+        ...location,
+        directives: [],
+        matchError: `matching "${path}" using "${location.path}" failed: ${result.message}`,
+      };
+    if (result) return location;
+  }
+  return undefined;
 }

@@ -1,5 +1,7 @@
 /** One server: its data, and how it runs commands. */
+
 import type { Duplex } from "node:stream";
+import { withPatternLimit } from "../../../api/regexp/limit.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { BlockedClients } from "./blocked-clients.js";
@@ -28,6 +30,12 @@ import { RedisReplicas } from "./replicas.js";
 import { RedisSession } from "./session.js";
 import { newId, ReplicationStream } from "./stream.js";
 import { isRealCommand, unsimulatedError } from "./unsimulated.js";
+
+class RedisPatternError extends RedisError {
+  constructor(message: string) {
+    super(`ERR ${message}`);
+  }
+}
 
 const COMMANDS = buildCommandTable([
   STRINGS,
@@ -141,7 +149,7 @@ export class RedisServer {
   handleCommand(session: RedisSession, argv: readonly string[]): RedisResult {
     this.totalCommandsReceived++;
     try {
-      return this.run(session, argv);
+      return withPatternLimit("command", () => this.run(session, argv), RedisPatternError);
     } catch (error) {
       // A SystemError means that the server could not write to its data folder.
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);

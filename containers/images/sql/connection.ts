@@ -2,8 +2,10 @@
  * Runs translated statements in SQLite, with limits on time and size. It also registers the SQL functions and
  * collations that those statements use.
  */
+
 import { createHash } from "node:crypto";
 import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
+import { startCpuStopwatch } from "../../../api/machinery/cpu-stopwatch.js";
 import { type AutoIncrementTarget, IdAllocator } from "./auto-increment.js";
 import { COLLATIONS } from "./collations.js";
 import { fail, SqlError } from "./errors.js";
@@ -42,22 +44,6 @@ export interface SqlEvent {
   readonly seed: string;
   readonly checksForeignKeys: boolean;
   readonly autoIncrement?: AutoIncrementTarget;
-}
-
-/**
- * Starts a stopwatch. The returned function estimates the CPU time that this thread has used since, in milliseconds.
- * Wall time is too high on a busy machine, and the process's CPU time includes other threads, so the smaller of the two
- * is used.
- */
-export function startCpuStopwatch(): () => number {
-  const [start, usage] = [performance.now(), process.cpuUsage()];
-  return () => {
-    const wallMs = performance.now() - start;
-    // For a short interval, the wall time is used without measuring the CPU time.
-    if (wallMs < 10) return wallMs;
-    const { user, system } = process.cpuUsage(usage);
-    return Math.min(wallMs, (user + system) / 1000);
-  };
 }
 
 const failTooLarge = (): never =>
@@ -157,7 +143,8 @@ export class SqlConnection {
       const xFunc = (callContext: number, ...args: unknown[]) => {
         try {
           // SQLite checks the deadline only in loops, so check it here for long expressions
-          if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.toSqlError("SQLITE_INTERRUPT");
+          const mayBeSlow = name === "is_like" || String(args[0]).length > 1000;
+          if (mayBeSlow && this.isPastDeadline()) throw this.toSqlError("SQLITE_INTERRUPT");
           const result = args.includes(null) ? null : run(...(args as never[]));
           return this.passResult(callContext, result);
         } catch (error) {

@@ -2,13 +2,15 @@
  * Runs the statements of one client connection. Each is translated into a plan of SQLite statements. A session that
  * writes holds the store's single write lock until its transaction ends, and collects events for the binary log.
  */
+
 import { randomUUID } from "node:crypto";
+import { startCpuStopwatch } from "../../../api/machinery/cpu-stopwatch.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { isGranted, type SqlUser, translateDatabase, translateGrant, translateUser } from "./accounts.js";
 import { explainViolation, translateDelete, translateInsert, translateUpdate } from "./changes.js";
 import { answerConstantSelect, type SqlReply } from "./channel.js";
-import { MAX_RESULT_SIZE, type SqlEvent, startCpuStopwatch } from "./connection.js";
+import { MAX_RESULT_SIZE, type SqlEvent } from "./connection.js";
 import { alterTable, createIndex, createTable, dropTable, truncateTable } from "./definitions.js";
 import { fail, SqlError } from "./errors.js";
 import { type BinlogEvent, type DefinitionEvent, MAX_ROW_BYTES, RowRecorder, toLogText } from "./events.js";

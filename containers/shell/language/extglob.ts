@@ -2,10 +2,13 @@
  * Matches the extended glob patterns that bash enables with `shopt -s extglob`: `@(a|b)`, `?(a)`, `*(a)`, `+(a)` and
  * `!(a)`.
  */
+
+import { countMatchSteps, shouldYieldAfterMatching, withPatternLimit } from "../../../api/regexp/limit.js";
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
 import { compileGlob, type GlobPattern, matchesGlob, type PatternCharacter, parsePatternCharacter } from "./pattern.js";
 import type { Shell } from "./shell.js";
+import { type Steps, wait } from "./steps.js";
 
 type PatternNode =
   | { readonly kind: "character"; readonly unit: PatternCharacter }
@@ -14,8 +17,11 @@ type PatternNode =
 
 type MatchPositions = ReadonlySet<number>;
 
-/** The maximum number of steps in one match. Without a limit, nested groups could take exponential time. */
-const MAX_STEPS = 5_000_000;
+/** A position in a set costs about as much as this many steps of the other matchers. */
+const STEPS_PER_POSITION = 10;
+
+/** Puts the matches of one expansion or test under one limit. Throws ShellError. */
+export const withShellPatternLimit = <T>(match: () => T): T => withPatternLimit("command", match, ShellError);
 
 const hasGroup = (text: string): boolean => /(?:^|[^\\])[?*+@!]\(/.test(text);
 
@@ -59,8 +65,6 @@ function parseAlternatives(text: string, from: number, isInGroup: boolean): Patt
  * Matches without backtracking. Each step maps the set of offsets where a node may start to the set where it can end.
  */
 class GroupSearch {
-  private steps = 0;
-
   constructor(private readonly text: string) {}
 
   matchSequence(nodes: readonly PatternNode[], from: MatchPositions): MatchPositions {
@@ -73,8 +77,7 @@ class GroupSearch {
   }
 
   private matchNode(node: PatternNode, from: MatchPositions): MatchPositions {
-    this.steps += from.size;
-    if (this.steps > MAX_STEPS) throw new ShellError("pattern takes too long");
+    countMatchSteps(from.size * STEPS_PER_POSITION);
     if (node.kind === "star") return this.positionsFrom(Math.min(...from));
     if (node.kind === "character") return this.matchCharacter(node.unit, from);
     return this.matchGroup(node.operator, node.choices, from);
@@ -122,7 +125,7 @@ class GroupSearch {
   }
 
   private positionsFrom(start: number): MatchPositions {
-    this.steps += this.text.length - start;
+    countMatchSteps((this.text.length - start) * STEPS_PER_POSITION);
     return new Set(Array.from({ length: this.text.length - start + 1 }, (_, i) => start + i));
   }
 }
@@ -145,7 +148,15 @@ export const isExtglobPattern = ({ shoptOptions }: Shell, text: string): boolean
   shoptOptions.has("extglob") && hasGroup(text);
 
 /** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */
-export function matchesPattern(shell: Shell, pattern: string, text: string, isTest = false): boolean {
-  if (!shell.shoptOptions.has("nocasematch")) return matchesGlob(compileShellPattern(shell, pattern, isTest), text);
-  return matchesGlob(compileShellPattern(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
+export function* matchesPattern(shell: Shell, pattern: string, text: string, isTest = false): Steps<boolean> {
+  yield* yieldAfterMatching(shell);
+  const ignoresCase = shell.shoptOptions.has("nocasematch");
+  const glob = compileShellPattern(shell, ignoresCase ? pattern.toLowerCase() : pattern, isTest);
+  return withShellPatternLimit(() => matchesGlob(glob, ignoresCase ? text.toLowerCase() : text));
+}
+
+/** Lets other work run if earlier matches were slow. Otherwise, the shell yields only in loops and calls. */
+export function* yieldAfterMatching({ process }: Shell): Steps<void> {
+  const turn = shouldYieldAfterMatching() && process.turn();
+  if (turn) yield* wait(turn);
 }

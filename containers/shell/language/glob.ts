@@ -1,6 +1,6 @@
 import { OutOfMemory } from "../../errors.js";
 import { tryCall } from "../complain.js";
-import { compileShellPattern, isExtglobPattern } from "./extglob.js";
+import { compileShellPattern, isExtglobPattern, withShellPatternLimit } from "./extglob.js";
 import { hasGlobCharacters, matchesGlob, unescapeGlob } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
@@ -18,7 +18,7 @@ export function expandGlob(shell: Shell, pattern: string): string[] {
   const components = pattern.split("/").filter((component, i, all) => component !== "" || i === all.length - 1);
   for (const [i, component] of components.entries()) {
     const isLast = i === components.length - 1;
-    paths = expandComponent(shell, paths, component, isLast);
+    paths = withShellPatternLimit(() => expandComponent(shell, paths, component, isLast));
     if (paths.length > MAX_MATCHES) throw new OutOfMemory();
   }
   return paths.filter((path) => tryCall(() => files.lstat(path)));

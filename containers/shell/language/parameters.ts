@@ -5,7 +5,7 @@
 import { forDialect } from "./dialect.js";
 import { FATAL_STATUS, ShellError, UnsetVariableError, unsimulatedError } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
-import { compileShellPattern } from "./extglob.js";
+import { compileShellPattern, withShellPatternLimit, yieldAfterMatching } from "./extglob.js";
 import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "./pattern.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
@@ -151,8 +151,10 @@ function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: P
   const pattern =
     word && word.plain !== "" ? compileShellPattern(shell, yield* expandToPattern(shell, word)) : undefined;
   const convertChar = (char: string): string => (!pattern || matchesGlob(pattern, char) ? change(char) : char);
-  return mapValue(value, (text) =>
-    operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
+  return withShellPatternLimit(() =>
+    mapValue(value, (text) =>
+      operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
+    ),
   );
 }
 
@@ -243,9 +245,11 @@ function* applyPatternOperator(
   value: ParameterValue,
 ): Steps<ParameterValue> {
   const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
-  if (!operator.startsWith("/")) return mapValue(value, (text) => trimPattern(text, pattern, operator));
+  yield* yieldAfterMatching(shell);
+  if (!operator.startsWith("/"))
+    return withShellPatternLimit(() => mapValue(value, (text) => trimPattern(text, pattern, operator)));
   const replacement = second ? yield* expandToString(shell, second) : "";
-  return mapValue(value, (text) => replacePattern(text, pattern, replacement, operator));
+  return withShellPatternLimit(() => mapValue(value, (text) => replacePattern(text, pattern, replacement, operator)));
 }
 
 /** Evaluates a parameter expansion. For forms such as `${x:-word}`, it may return the word for the caller to expand. */

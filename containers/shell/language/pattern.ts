@@ -2,6 +2,7 @@
  * Matches shell patterns: `*`, `?`, `[a-z]` and backslash escapes. A pattern is split into segments at each `*`. No
  * backtracking is needed, because a segment's earliest match leaves the most room for the later segments.
  */
+import { countMatchSteps } from "../../../api/regexp/limit.js";
 import { memoize } from "../memoize.js";
 
 /** Matches one character, by equality or with a predicate. Undefined matches any character. */
@@ -91,7 +92,11 @@ function parseBracketExpression(
     tests.push(test);
     index = end;
   } while (text[index] !== "]");
-  return { unit: (char) => tests.some((test) => test(char)) !== isNegated, end: index + 1 };
+  const unit = (char: string): boolean => {
+    countMatchSteps(tests.length);
+    return tests.some((test) => test(char)) !== isNegated;
+  };
+  return { unit, end: index + 1 };
 }
 
 /** Parses a pattern element that matches one character. */
@@ -126,6 +131,7 @@ export const compileGlob = memoize((text): GlobPattern => {
 
 /** Matches a segment at a position. Returns the end of the match, or -1. */
 function matchSegment(segment: Segment, text: string, index: number): number {
+  countMatchSteps(1 + segment.units.length);
   if (segment.text !== undefined) return text.startsWith(segment.text, index) ? index + segment.text.length : -1;
   let end = index;
   for (const unit of segment.units) {

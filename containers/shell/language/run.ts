@@ -424,7 +424,7 @@ function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<num
 
 function* matchesAnyPattern(shell: Shell, patterns: readonly ShellWord[], text: string): Steps<boolean> {
   for (const pattern of patterns) {
-    if (matchesPattern(shell, yield* expandToPattern(shell, pattern), text)) return true;
+    if (yield* matchesPattern(shell, yield* expandToPattern(shell, pattern), text)) return true;
   }
   return false;
 }

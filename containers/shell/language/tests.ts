@@ -8,7 +8,7 @@ import { Regex, RegexError } from "../text/regex.js";
 import { decode, encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString, resolveSubscript } from "./expansion.js";
-import { matchesPattern } from "./extglob.js";
+import { matchesPattern, withShellPatternLimit, yieldAfterMatching } from "./extglob.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { ShellWord, TestExpression } from "./tree.js";
@@ -117,7 +117,7 @@ function* evaluateComparison(shell: Shell, operator: string, left: ShellWord, ri
   const text = yield* expandToString(shell, left);
   if (operator === "=~") return yield* matchesRegex(shell, text, right);
   if (operator === "=" || operator === "==" || operator === "!=") {
-    const isMatch = matchesPattern(shell, yield* expandToPattern(shell, right), text, true);
+    const isMatch = yield* matchesPattern(shell, yield* expandToPattern(shell, right), text, true);
     return operator === "!=" ? !isMatch : isMatch;
   }
   return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
@@ -136,9 +136,10 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
     const value = part.kind === "text" ? part.text : yield* expandToString(shell, { parts: [part] });
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
+  yield* yieldAfterMatching(shell);
   try {
     const compile = shell.shoptOptions.has("nocasematch") ? compileCaselessRegex : compileRegex;
-    const match = compile(source).find(fromBytes(encode(text)));
+    const match = withShellPatternLimit(() => compile(source).find(fromBytes(encode(text))));
     const groups = Array.from(match?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
     shell.variables.setItems("BASH_REMATCH", new Map(groups));
     return match !== undefined;

@@ -3,7 +3,7 @@ import { parseSignal } from "../../kernel/signals.js";
 import type { Process, ProcessInfo, Program } from "../../program.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { toBinaryString } from "../text/bytes.js";
-import { Regex } from "../text/regex.js";
+import { Regex, withRegexLimit } from "../text/regex.js";
 import { lookUpId, readUsers } from "../users.js";
 import { commandOf, shortName } from "./ps.js";
 
@@ -24,9 +24,11 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
     regex.test(toBinaryString(options.has("f") ? commandOf(info) : shortName(info))) &&
     (user === undefined || info.uid === uid) &&
     (!options.has("P") || info.parent === Number(options.value("P")));
-  const matching = process.machine
-    .processes()
-    .filter((info) => info.pid !== process.pid && (options.has("v") ? !matches(info) : matches(info)));
+  const matching = withRegexLimit(() =>
+    process.machine
+      .processes()
+      .filter((info) => info.pid !== process.pid && (options.has("v") ? !matches(info) : matches(info))),
+  );
 
   // -n selects only the newest process, and -o only the oldest.
   if (options.has("n")) return matching.slice(-1);

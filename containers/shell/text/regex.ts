@@ -1,8 +1,10 @@
 /**
  * POSIX regular expressions for binary strings (see bytes.ts). JavaScript's engine can take exponential time, so it is
  * used only if the estimated backtracking is small. Otherwise, a linear-time matcher runs. That matcher does not
- * support back references, so an expression that has them is refused if it could take too long.
+ * support back references, so an expression that has them runs in the backtracking matcher, which has a limit.
  */
+import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
+import { countMatchSteps, withPatternLimit } from "../../../api/regexp/limit.js";
 import { childNodes, expandedSize, getTextLimit, isAmbiguous } from "./regex/cost.js";
 import { toJavaScriptSource } from "./regex/javascript.js";
 import { PikeVm } from "./regex/linear.js";
@@ -22,6 +24,14 @@ export interface RegexMatch {
 const MAX_ATTEMPTS = 10_000_000;
 /** The size limit for an expression, far above that of any practical pattern. */
 const MAX_EXPRESSION_SIZE = 20_000;
+
+/** In a larger expression, one attempt takes longer, so fewer are allowed. */
+const ORDINARY_EXPRESSION_SIZE = 200;
+/** The estimate leaves out the time to compare a back reference, which grows with the text. */
+const MAX_BACK_REFERENCE_TEXT = 1000;
+
+/** Puts several searches under one limit. Throws RegexError. */
+export const withRegexLimit = <T>(search: () => T): T => withPatternLimit("command", search, RegexError);
 
 const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || childNodes(node).some(hasBackReference);
 
@@ -49,6 +59,7 @@ export class Regex {
   private readonly node: RegexNode;
   private readonly hasBackReference: boolean;
   private linear: PikeVm | undefined;
+  private backtracking: LimitedRegExp | undefined;
 
   /** Compiles an expression. Throws RegexError if it is invalid. */
   constructor(source: string, syntax: RegexSyntax = {}) {
@@ -59,13 +70,15 @@ export class Regex {
     } catch (error) {
       throw error instanceof RegexError ? new RegexError(`bad regex '${source}': ${error.message}`) : error;
     }
-    if (expandedSize(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
+    const size = expandedSize(this.node);
+    if (size > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
 
     this.groupCount = parser.groupCount;
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
     const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
-    this.maxFastLength = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
+    const textLimit = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS / Math.max(1, size / ORDINARY_EXPRESSION_SIZE));
+    this.maxFastLength = this.hasBackReference ? Math.min(textLimit, MAX_BACK_REFERENCE_TEXT) : textLimit;
 
     // The sticky flag `y` tries only one start position.
     const searchFlag = isAnchored ? "y" : "g";
@@ -74,17 +87,30 @@ export class Regex {
   }
 
   test(text: string): boolean {
-    if (this.needsLinearMatcher(text)) return this.linearMatcher().find(text, 0) !== undefined;
+    if (text.length > this.maxFastLength) return this.findWithinLimit(text, 0) !== undefined;
+    this.countFastSearch(text);
     this.expression.lastIndex = 0;
     return this.expression.test(text);
   }
 
   /** Finds the leftmost-longest match at or after `from`. `^` still matches only at the start of the string. */
   find(text: string, from = 0): RegexMatch | undefined {
-    if (this.isAmbiguous || this.needsLinearMatcher(text)) return this.findWithLinearMatcher(text, from);
+    if (this.isAmbiguous || text.length > this.maxFastLength) return this.findWithinLimit(text, from);
+    // The estimate covers all start positions, and so the later searches of the same text.
+    if (from === 0) this.countFastSearch(text);
     this.expression.lastIndex = from;
     const match = this.expression.exec(text);
     return match ? { start: match.index, end: match.index + match[0].length, groups: match } : undefined;
+  }
+
+  private countFastSearch(text: string): void {
+    countMatchSteps(Math.ceil((MAX_ATTEMPTS * text.length) / this.maxFastLength));
+  }
+
+  private findWithinLimit(text: string, from: number): RegexMatch | undefined {
+    return withRegexLimit(() =>
+      this.hasBackReference ? this.backtrackingMatcher().find(text, from) : this.findWithLinearMatcher(text, from),
+    );
   }
 
   private findWithLinearMatcher(text: string, from: number): RegexMatch | undefined {
@@ -97,14 +123,13 @@ export class Regex {
     return { start: offsets[0], end: offsets[1], groups };
   }
 
-  /**
-   * Whether the text is too long for JavaScript's engine. Throws if it is too long and the expression has back
-   * references, because the linear matcher does not support them.
-   */
-  private needsLinearMatcher(text: string): boolean {
-    if (text.length <= this.maxFastLength) return false;
-    if (this.hasBackReference) throw new RegexError("Regular expression too big");
-    return true;
+  private backtrackingMatcher(): LimitedRegExp {
+    try {
+      this.backtracking ??= new LimitedRegExp(this.expression.source, this.expression.ignoreCase ? "i" : "");
+      return this.backtracking;
+    } catch (error) {
+      throw error instanceof SyntaxError ? new RegexError("Regular expression too big") : error;
+    }
   }
 
   private linearMatcher(): PikeVm {

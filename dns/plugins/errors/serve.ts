@@ -1,9 +1,11 @@
+import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
+import { PatternLimitError, tryWithPatternLimit } from "../../../api/regexp/limit.js";
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { typeName } from "../../wire/types.js";
 
 /** A `consolidate` rule. Errors that match its pattern are counted and logged as one line per period. */
 export interface Consolidation {
-  readonly pattern: RegExp;
+  readonly pattern: Pick<LimitedRegExp, "test">;
   readonly patternText: string;
   readonly period: { readonly ms: number; readonly text: string };
   readonly level: DnsLogLevel;
@@ -52,8 +54,11 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
         if (error === undefined || answer.isErrorHandled) return answer;
 
         const line = `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`;
-        const ruleIndex = consolidations.findIndex(({ pattern }) => pattern.test(error));
-        if (ruleIndex < 0) print("error", line);
+        const ruleIndex = tryWithPatternLimit("query", () =>
+          consolidations.findIndex(({ pattern }) => pattern.test(error)),
+        );
+        if (ruleIndex instanceof PatternLimitError) print("error", `${line} (not consolidated: ${ruleIndex.message})`);
+        else if (ruleIndex < 0) print("error", line);
         else consolidate(ruleIndex, line);
 
         // Bypass the response cache, so that every failure is logged.

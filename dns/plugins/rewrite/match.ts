@@ -1,3 +1,4 @@
+import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { CorefileError } from "../../corefile/directive.js";
 import { compileGoRegexp } from "../../corefile/regexp.js";
 import { normalizeZone } from "../../corefile/zones.js";
@@ -21,21 +22,15 @@ function substituteGroups(text: string, groups: readonly (string | undefined)[])
   return groups.reduce<string>((filled, group, i) => filled.replaceAll(`{${i}}`, group ?? ""), text);
 }
 
-function countGroups(pattern: RegExp): number {
-  // An empty alternative makes any pattern match "". The result holds the whole match, and one element for each group.
-  const match = new RegExp(`${pattern.source}|`).exec("");
-  return match ? match.length - 1 : 0;
-}
-
 /** Counts the distinct placeholders from `{0}` to `{100}`. */
 const countPlaceholders = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
 
 /** Reads a pattern, and checks that `to` only uses groups that exist. Throws CorefileError. */
-export function parsePattern(from: string, to: string, line: number): RegExp {
+export function parsePattern(from: string, to: string, line: number): LimitedRegExp {
   if (from.length > MAX_REGEXP_LENGTH)
     throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP_LENGTH}`);
   const pattern = compileGoRegexp(from, line);
-  if (countPlaceholders(to) > countGroups(pattern)) {
+  if (countPlaceholders(to) > pattern.groupCount) {
     throw new CorefileError(
       line,
       `the rewrite regex pattern (${to}) uses more subexpressions than its corresponding matching regex pattern (${from})`,
@@ -45,9 +40,9 @@ export function parsePattern(from: string, to: string, line: number): RegExp {
 }
 
 /** Replaces the whole name if any part of it matches the pattern. */
-export const byPattern = (pattern: RegExp, to: string): NameReplacer => {
+export const byPattern = (pattern: LimitedRegExp, to: string): NameReplacer => {
   return (name) => {
-    const groups = pattern.exec(name);
+    const groups = pattern.find(name)?.groups;
     return groups ? substituteGroups(to, groups) : undefined;
   };
 };

@@ -1,5 +1,5 @@
 import { isDomainName } from "../../corefile/zones.js";
-import { type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
+import { answerWithinLimit, type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
 import { emptyAnswer, RCODE, splitLabels, withoutTrailingDot } from "../../wire/records.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
@@ -54,7 +54,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
     };
     const nextRequest: DnsRequest = { ...request, name: name.toLowerCase(), question };
     return mapAnswer(next(nextRequest), (answer) =>
-      responseRules.length > 0 ? rewriteAnswer(answer, responseRules) : answer,
+      responseRules.length > 0 ? answerWithinLimit("rewrite", () => rewriteAnswer(answer, responseRules)) : answer,
     );
   },
 });

@@ -1,3 +1,4 @@
+import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { isInZone } from "../../corefile/zones.js";
 import { type DnsHandler, type DnsPlugin, type DnsRequest, nestedRequest } from "../../plugin.js";
 import {
@@ -19,7 +20,7 @@ export interface Template {
   /** The query class to match. 255 (ANY) matches every class. */
   readonly class: number;
   readonly type: number;
-  readonly patterns: readonly { readonly pattern: RegExp; readonly source: string }[];
+  readonly patterns: readonly { readonly pattern: LimitedRegExp; readonly source: string }[];
   readonly answers: readonly AnswerTemplate[];
   readonly authorities: readonly AnswerTemplate[];
   readonly additionals: readonly AnswerTemplate[];
@@ -53,10 +54,10 @@ function matchTemplate(
   const name = `${request.name}.`;
   const { type: queryType, class: queryClass } = request.question;
   for (const { pattern, source } of patterns) {
-    const result = pattern.exec(name);
+    const result = pattern.find(name);
     if (!result) continue;
-    const Match = Array.from(result, (group) => group ?? "");
-    const named = Object.entries(result.groups ?? {}).map(([key, value]) => [key, value ?? ""] as const);
+    const Match = result.groups.map((group) => group ?? "");
+    const named = [...result.namedGroups].map(([key, value]) => [key, value ?? ""] as const);
     return {
       Zone: `${zone}.`,
       Name: name,

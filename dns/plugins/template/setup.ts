@@ -1,3 +1,4 @@
+import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argError, expectArgs, type PropertyReaders, parseProperties, requiredArgs } from "../../corefile/read.js";
 import { compileGoRegexp } from "../../corefile/regexp.js";
@@ -79,7 +80,9 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
   };
   const parsed = parseProperties(directive, defaults, PROPERTIES, propertyError);
   // A template without `match` applies to every name.
-  return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, source: ".*" }] };
+  return parsed.patterns.length > 0
+    ? parsed
+    : { ...parsed, patterns: [{ pattern: new LimitedRegExp(".*"), source: ".*" }] };
 }
 
 export const setup: PluginSetup = (_directive, { block, resolve, metrics, serverLabel }, directives) => {

@@ -78,7 +78,7 @@ describe("regular expressions", () => {
     const text = `${"a".repeat(20_000)}!`;
     for (const source of ["(a+)+b", "(a|a)*b", "(a*)*b", "a*a*a*a*a*b", "(.*)(.*)(.*)(.*)(.*)[0-9]"])
       expect(new Regex(source, { extended: true }).test(text)).toBe(false);
-    expect(() => new Regex("(a*)(a*)(a*)\\1b", { extended: true }).test(text)).toThrow("Regular expression too big");
+    expect(() => new Regex("(a*)(a*)(a*)\\1b", { extended: true }).test(text)).toThrow("takes too long");
     expect(() => new Regex("((a{1000}){1000}){1000}", { extended: true })).toThrow("Regular expression too big");
   });
 });

@@ -26,6 +26,14 @@ describe("less", () => {
     expect(await shown("less f", keys)).toEqual(expected);
   });
 
+  it.each([
+    ["less", "/a*a*a*a*[bc]\r"],
+    ["vi", ":%s/a*a*a*a*[bc]/x/\r"],
+  ])("reports a search that is slow over many lines, in %s", async (program, keys) => {
+    const screen = await shown(`yes ${"a".repeat(50)} | head -n 20000 > slow; ${program} slow`, [keys]);
+    expect(screen.at(-1)).toMatch(/takes too long|match limit/);
+  });
+
   it("pages a pipe that is still open", async () => {
     expect(await shown("cat f | less", ["G"])).toEqual([...lines(27), "(END)"]);
     expect(await shown("{ cat f; sleep 1000; } | less", ["G"])).toEqual([

@@ -385,6 +385,15 @@ export const SCENARIOS: Record<string, (field: Field) => Setup> = {
   sed: filter('sed -nE "s,$0,&,p"'),
   awk: filter(`awk -v p="$0" '$0 ~ p'`),
   jq: filter(`jq -R --arg p "$0" 'select(test($p))'`),
+  MongoDB(field) {
+    const pattern = JSON.stringify(field("pattern", "png", PATTERNS));
+    const script = `db.files.insertOne({ name: "${NEAR_MATCH}" }); db.files.findOne({ name: { $regex: ${pattern} } })`;
+    return {
+      objects: [pod("db", { image: "mongo" })],
+      use: execIn("db", "mongosh", "--quiet", "--eval", script),
+      expected: "$regex is not simulated",
+    };
+  },
   SQL: (field) => ({
     objects: [
       pod("db", {

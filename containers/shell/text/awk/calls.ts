@@ -1,7 +1,7 @@
 /** awk's built-in functions that modify variables, or take arrays or regular expressions. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { CommandError } from "../../options.js";
-import { Regex } from "../regex.js";
+import { Regex, withRegexLimit } from "../regex.js";
 import { replace } from "../sed/replace.js";
 import type { ReplacementPart } from "../sed/script.js";
 import type { ExpressionCompiler } from "./compiler.js";
@@ -122,7 +122,7 @@ function compileSubstitute(
     const parts = parseReplacement(machine.popText());
     const regex = machine.regex(machine.stack.pop());
     const before = machine.toText(storage ? storage.load(machine) : machine.pop());
-    const result = replace(before, regex, { parts, isGlobal, nth: 1 });
+    const result = withRegexLimit(() => replace(before, regex, { parts, isGlobal, nth: 1 }));
     // The target's array key or field number is still on the stack. `store` pops it, so pop it here if nothing is
     // stored.
     if (result && storage) storage.store(machine, result.text);

@@ -1,3 +1,4 @@
+import { shouldYieldAfterMatching } from "../../../../api/regexp/limit.js";
 import { SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
@@ -236,7 +237,7 @@ export class AwkMachine {
       if (wait) return wait;
 
       this.stepsLeft--;
-      if (this.stepsLeft > 0) continue;
+      if (this.stepsLeft > 0 && !shouldYieldAfterMatching()) continue;
       this.stepsLeft = STEPS_PER_YIELD;
       const turn = this.process.turn();
       if (turn) return turn;

@@ -1,6 +1,7 @@
 import { OutOfMemory } from "../../../errors.js";
 import { CommandError } from "../../options.js";
 import { MAX_VALUE_LENGTH } from "../bytes.js";
+import { withRegexLimit } from "../regex.js";
 import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
 
 /** A limit on field numbers, far above that of any real record. */
@@ -20,12 +21,14 @@ export function splitFields(
   const regex = typeof separator === "string" ? toRegex(separator) : separator;
   const parts: string[] = [];
   let from = 0;
-  // Advance by at least one character after each match, because a match may be empty.
-  for (let match = regex.find(text); match; match = regex.find(text, Math.max(match.end, match.start + 1))) {
-    if (match.end === match.start) continue;
-    parts.push(text.slice(from, match.start));
-    from = match.end;
-  }
+  withRegexLimit(() => {
+    // Advance by at least one character after each match, because a match may be empty.
+    for (let match = regex.find(text); match; match = regex.find(text, Math.max(match.end, match.start + 1))) {
+      if (match.end === match.start) continue;
+      parts.push(text.slice(from, match.start));
+      from = match.end;
+    }
+  });
   parts.push(text.slice(from));
   return parts;
 }

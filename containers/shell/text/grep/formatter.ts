@@ -1,6 +1,6 @@
 /** Formats grep's output. */
 import { toBinaryString } from "../bytes.js";
-import type { RegexMatch } from "../regex.js";
+import { type RegexMatch, withRegexLimit } from "../regex.js";
 import type { GrepSearch } from "./options.js";
 
 /** The leftmost-longest match at or after `from`. */
@@ -18,13 +18,19 @@ function findNextMatch(search: GrepSearch, line: string, from: number): RegexMat
 /** Returns the index to continue searching from. It steps past an empty match, which would otherwise be found again. */
 const indexAfter = ({ start, end }: RegexMatch): number => (end > start ? end : end + 1);
 
-function* matchedParts(search: GrepSearch, line: string): Generator<string> {
-  for (let index = 0; index <= line.length; ) {
+function findNonEmptyMatch(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
+  for (let index = from; index <= line.length; ) {
     const match = findNextMatch(search, line, index);
-    if (!match) return;
-    if (match.end > match.start) yield line.slice(match.start, match.end);
+    if (!match || match.end > match.start) return match;
     index = indexAfter(match);
   }
+  return undefined;
+}
+
+function* matchedParts(search: GrepSearch, line: string): Generator<string> {
+  const findFrom = (from: number): RegexMatch | undefined =>
+    withRegexLimit(() => findNonEmptyMatch(search, line, from));
+  for (let match = findFrom(0); match; match = findFrom(match.end)) yield line.slice(match.start, match.end);
 }
 
 /** Colours the matches in a line. */
@@ -65,7 +71,7 @@ export class GrepFormatter {
   }
 
   selectedLine(lineNumber: number, line: string): string {
-    const text = this.isInverted ? line : highlightMatches(this.search, line);
+    const text = this.isInverted ? line : withRegexLimit(() => highlightMatches(this.search, line));
     return this.linePrefix(lineNumber, ":") + text + this.terminator;
   }
 

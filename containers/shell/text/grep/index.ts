@@ -1,9 +1,11 @@
+import { isMatchPauseDue, shouldYieldAfterMatching } from "../../../../api/regexp/limit.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { commandName, printError, withErrorExitCode } from "../../complain.js";
 import { openInput } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { BufferedOutput, lineBatches } from "../bytes.js";
+import { withRegexLimit } from "../regex.js";
 import { BeforeContext } from "./before-context.js";
 import { GrepFormatter } from "./formatter.js";
 import { type GrepSearch, parseGrepArgs } from "./options.js";
@@ -14,7 +16,8 @@ const MAX_DEPTH = 200;
 
 /** Returns a test for whether grep selects a line: one that matches a pattern, or with `-v` one that matches none. */
 function createLineSelector({ patterns, hasOption }: GrepSearch): (line: string) => boolean {
-  const matches = (line: string): boolean => patterns.some((pattern) => pattern.test(line));
+  const matchesAny = (line: string): boolean => withRegexLimit(() => patterns.some((pattern) => pattern.test(line)));
+  const matches = patterns.length === 1 ? (line: string) => patterns[0].test(line) : matchesAny;
   return hasOption("v") ? (line) => !matches(line) : matches;
 }
 
@@ -66,7 +69,10 @@ class GrepFileScan {
       showsOnlyMatches ? this.printMatchingParts(line) : this.printSelectedLine(line);
 
     for (const line of lines) {
-      await this.process.turn();
+      const turn = this.process.turn();
+      if (turn) await turn;
+      // Another program may have resumed first, and made a slow match.
+      if (isMatchPauseDue()) await this.process.turn();
       this.lineNumber++;
       if (this.matchCount < maxCount && isSelected(line)) {
         this.recordMatch();
@@ -102,7 +108,10 @@ class GrepFileScan {
   }
 
   private async printMatchingParts(line: string): Promise<void> {
-    for (const text of this.formatter.onlyMatches(this.lineNumber, line)) await this.out.add(text);
+    for (const text of this.formatter.onlyMatches(this.lineNumber, line)) {
+      await this.out.add(text);
+      if (shouldYieldAfterMatching()) await this.process.turn();
+    }
   }
 
   /** Prints a selected line, preceded by a group separator and context lines where they apply. */

@@ -66,7 +66,7 @@ export class JqEvaluator implements JqContext {
     readonly host: JqContext["host"],
   ) {}
 
-  *results(value: JqJson): Generator<JqJson> {
+  *results(value: JqJson): Generator<JqJson, void> {
     this.steps = 0;
     for (const item of this.run(this.filter, undefined, { value })) {
       yield item.value;

@@ -1,3 +1,4 @@
+import { PatternLimitError, shouldYieldAfterMatching, withPatternLimit } from "../../../../api/regexp/limit.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { UsageError } from "../../options.js";
@@ -123,7 +124,11 @@ class Jq {
   private async runFilter(value: JqJson): Promise<void> {
     const { hasOption } = this.options;
     try {
-      for (const result of this.evaluator.results(value)) {
+      if (shouldYieldAfterMatching()) await this.process.turn();
+      const results = this.evaluator.results(value);
+      for (;;) {
+        const { done, value: result } = withPatternLimit("command", () => results.next());
+        if (done) return;
         this.lastResult = result;
         const isRaw = (hasOption("r") || hasOption("j")) && typeof result === "string";
         const text = isRaw ? result : stringifyJson(result, this.layout);
@@ -158,6 +163,8 @@ async function reportStop(process: Process, error: unknown, filter: string): Pro
     const location = error.message.includes(", line") ? "" : `, line 1:\n${filter}`;
     return reportError(`${error.message}${location}\njq: 1 compile error`, 3);
   }
+  // This is not a JqError, or `try` and `?` would turn it into a wrong result.
+  if (error instanceof PatternLimitError) return reportError(error.message, 5);
   // A stack overflow throws a RangeError.
   if (error instanceof RangeError) return reportError("the filter calls itself too often", 5);
   if (!(error instanceof UsageError)) throw error;

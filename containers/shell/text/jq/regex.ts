@@ -1,31 +1,12 @@
+import { type LimitedMatch, LimitedRegExp } from "../../../../api/regexp/backtracking/index.js";
+import { countMatchSteps } from "../../../../api/regexp/limit.js";
+import { memoize } from "../../memoize.js";
 import { type JqJson, type JsonObject, objectOf, typeOf } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 
-/** Inputs up to this length skip the check for catastrophic backtracking. */
-const MAX_UNCHECKED_LENGTH = 24;
+const compilerFor = memoize((flags) => memoize((source) => new LimitedRegExp(source, flags)));
 
-/** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
-function hasNestedQuantifier(source: string): boolean {
-  // A stack with an entry for the top level and each open group: whether it contains a quantifier or an alternation.
-  const groupHasRepeat: boolean[] = [false];
-  // Whether the previous token closed a group that contains a quantifier or an alternation.
-  let isAfterRepeatingGroup = false;
-  // A token is an escape, a character class, a `{min,max}` quantifier or a single character.
-  for (const [token] of source.matchAll(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[()*+|]|\{\d+,\d*\}|./gs)) {
-    const isQuantifier = /^(?:[*+]|\{)/.test(token);
-    if (isQuantifier && isAfterRepeatingGroup) return true;
-
-    isAfterRepeatingGroup = false;
-    if (token === "(") groupHasRepeat.push(false);
-    else if (token === ")" && groupHasRepeat.length > 1) isAfterRepeatingGroup = groupHasRepeat.pop() === true;
-
-    // A group also contains whatever its nested groups contain.
-    if (isQuantifier || token === "|" || isAfterRepeatingGroup) groupHasRepeat[groupHasRepeat.length - 1] = true;
-  }
-  return false;
-}
-
-function compile(source: string, flags: string): RegExp {
+function compile(source: string, flags: string): LimitedRegExp {
   const invalid = /[^gimnpslx]/.exec(flags);
   if (invalid) throw new JqError(`${flags} is not a valid modifier string`);
   // With the flag `x`, whitespace and comments in the pattern are ignored.
@@ -34,13 +15,18 @@ function compile(source: string, flags: string): RegExp {
   // With the flag `s` or `p`, `.` also matches newlines.
   const dotAllFlag = /[sp]/.test(flags) ? "s" : "";
   try {
-    return new RegExp(text, `gdu${ignoreCaseFlag}${dotAllFlag}`);
-  } catch {
+    return compilerFor(`u${ignoreCaseFlag}${dotAllFlag}`)(text);
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
     throw new JqError(`${source} (at offset 0) is not a valid regex`);
   }
 }
 
-const countCodePoints = (text: string): number => [...text].length;
+function countCodePoints(text: string): number {
+  countMatchSteps(text.length);
+  return /[\ud800-\udbff]/.test(text) ? [...text].length : text.length;
+}
+
 const describeCapture = (
   text: string,
   index: number | undefined,
@@ -52,33 +38,24 @@ const describeCapture = (
 });
 
 /** A match in the format of jq's `match`, with offsets in code points. */
-export function describeMatch(match: RegExpExecArray): JsonObject {
-  const text = match.input;
-  const names = Object.keys(match.groups ?? {});
-  const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
-    const groupStart = match.indices?.[i + 1]?.[0];
-    // A match does not map group numbers to names, so find the named group with the same offset and text.
-    const name = names.find(
-      (groupName) => match.indices?.groups?.[groupName]?.[0] === groupStart && match.groups?.[groupName] === group,
-    );
-    return objectOf({ ...describeCapture(text, groupStart, group), name: name ?? null });
-  });
-  return objectOf({ ...describeCapture(text, match.index, match[0]), captures });
+export function describeMatch({ input, groups, groupStarts, groupNames }: LimitedMatch): JsonObject {
+  const [whole, ...parts] = groups.map((group, i) => describeCapture(input, groupStarts[i], group));
+  const captures = parts.map((part, i) => objectOf({ ...part, name: groupNames[i + 1] ?? null }));
+  return objectOf({ ...whole, captures });
 }
 
 /** Yields the first match, or all of them with the flag `g`. */
-export function* findMatches(text: JqJson, pattern: JqJson, flags: JqJson): Generator<RegExpExecArray> {
+export function* findMatches(text: JqJson, pattern: JqJson, flags: JqJson): Generator<LimitedMatch> {
   if (typeof text !== "string") throw new JqError(`${describeValue(text)} cannot be matched, as it is not a string`);
   if (typeof pattern !== "string")
     throw new JqError(`${describeValue(pattern)} cannot be matched, as it is not a string`);
   if (flags !== null && typeof flags !== "string")
     throw new JqError(`${describeValue(flags)} is not a string (${typeOf(flags)})`);
-  if (text.length > MAX_UNCHECKED_LENGTH && hasNestedQuantifier(pattern))
-    throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
 
   const regex = compile(pattern, flags ?? "");
   const isGlobal = (flags ?? "").includes("g");
-  for (const match of text.matchAll(regex)) {
+  // Advance by at least one character after each match, because a match may be empty.
+  for (let match = regex.find(text); match; match = regex.find(text, Math.max(match.end, match.start + 1))) {
     yield match;
     if (!isGlobal) return;
   }

@@ -8,7 +8,7 @@ import { suffixWithin, textWidth } from "../../terminal/width.js";
 import { renderRow } from "../editors/characters.js";
 import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
 import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
-import { Regex, RegexError } from "../regex.js";
+import { Regex, RegexError, withRegexLimit } from "../regex.js";
 
 const TAB_WIDTH = 8;
 /** The width of a line number, without the space after it. */
@@ -93,6 +93,22 @@ export class LessPager implements FullScreen {
   }
 
   render(size: WindowSize): ScreenFrame {
+    return this.trySearch(() => this.renderFrame(size)) ?? this.renderFrame(size);
+  }
+
+  /** At the limit, shows the error and forgets the pattern, because every new frame would search for it again. */
+  private trySearch<T>(run: () => T): T | undefined {
+    try {
+      return withRegexLimit(run);
+    } catch (error) {
+      if (!(error instanceof RegexError)) throw error;
+      this.search = undefined;
+      this.message = error.message;
+      return undefined;
+    }
+  }
+
+  private renderFrame(size: WindowSize): ScreenFrame {
     this.size = size;
     const { height, prompt } = this;
     const text: string[] = [];
@@ -185,6 +201,10 @@ export class LessPager implements FullScreen {
   }
 
   findNext(isReversed = false): void {
+    this.trySearch(() => this.goToMatch(isReversed));
+  }
+
+  private goToMatch(isReversed: boolean): void {
     const { search, lines } = this;
     if (!search) {
       this.message = "No previous regular expression";
@@ -255,9 +275,10 @@ export class LessPager implements FullScreen {
           text: pattern,
           isBackward,
         };
-      // `findNext` starts below the top line, so check the top line first. If it matches, stay there.
-      if (!isBackward && this.search?.find(this.lines[this.top.line] ?? "").length) return;
-      this.findNext();
+      this.trySearch(() => {
+        // `goToMatch` starts below the top line, so check the top line first. If it matches, stay there.
+        if (isBackward || !this.search?.find(this.lines[this.top.line] ?? "").length) this.goToMatch(false);
+      });
     } catch (error) {
       if (!(error instanceof RegexError)) throw error;
       this.message = error.message;

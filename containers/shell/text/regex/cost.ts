@@ -38,8 +38,18 @@ function areDisjoint(left: RegexNode, right: RegexNode): boolean {
   return false;
 }
 
-const areAllDisjoint = (nodes: readonly RegexNode[]): boolean =>
-  nodes.every((node, i) => nodes.slice(i + 1).every((other) => areDisjoint(node, other)));
+/** Comparing all pairs takes quadratic time, so a longer list of alternatives is assumed to overlap. */
+const MAX_COMPARED_ALTERNATIVES = 300;
+const disjointResults = new WeakMap<readonly RegexNode[], boolean>();
+
+function areAllDisjoint(nodes: readonly RegexNode[]): boolean {
+  if (nodes.length > MAX_COMPARED_ALTERNATIVES) return false;
+  const result =
+    disjointResults.get(nodes) ??
+    nodes.every((node, i) => nodes.slice(i + 1).every((other) => areDisjoint(node, other)));
+  disjointResults.set(nodes, result);
+  return result;
+}
 
 /**
  * Whether the expression has alternatives that could match at the same position, as in `a|ab`. The first alternative
@@ -64,7 +74,8 @@ function countMatchAttempts(node: RegexNode, length: number): number {
   const maxRepeats = Math.min(node.max, length);
   const minRepeats = Math.min(node.min, maxRepeats);
   const possibleRepeatCounts = maxRepeats - minRepeats + 1;
-  const worstCaseAttempts = countMatchAttempts(node.node, length) ** maxRepeats;
+  // Required repetitions may be empty, so the length of the text does not limit their number.
+  const worstCaseAttempts = countMatchAttempts(node.node, length) ** Math.max(maxRepeats, node.min);
   return possibleRepeatCounts * worstCaseAttempts;
 }
 
@@ -77,19 +88,21 @@ const countChainedRepeats = (node: RegexNode): number => {
   return node.kind === "repeat" && node.max === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
-/** Estimates the length of the longest text that needs at most `maxAttempts` backtracking attempts. */
+/** Estimates the length of the longest text that needs at most `maxAttempts` backtracking attempts, or -1. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, maxAttempts: number): number {
   // `countMatchAttempts` estimates n^k attempts for k concatenated repetitions on n bytes. They can only split the text
-  // in about n^k / k! ways, so divide by k!. An unanchored search counts as one more repetition.
-  const overcountFactor = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
+  // in about (n + k/2)^k / k! ways. An unanchored search counts as one more repetition.
+  const repeatCount = countChainedRepeats(node);
+  const overcountFactor = factorial(repeatCount + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean => {
     const startPositions = isAnchored ? 1 : length;
-    return (countMatchAttempts(node, length) * startPositions) / overcountFactor <= maxAttempts;
+    const attempts = countMatchAttempts(node, length + Math.floor(repeatCount / 2));
+    return (attempts * startPositions) / overcountFactor <= maxAttempts;
   };
 
   // Try growing lengths, from 8 bytes to about 1 GiB.
   let length = 8;
-  if (!isFast(length)) return 0;
+  if (!isFast(length)) return -1;
   while (length < 2 ** 30 && isFast(length * 1.5)) length *= 1.5;
   return length;
 }

@@ -1,4 +1,5 @@
-import { type RegexAnchor, RegexError, type RegexNode } from "./parse.js";
+import { countMatchSteps } from "../../../../api/regexp/limit.js";
+import type { RegexAnchor, RegexNode } from "./parse.js";
 import { type ByteSet, isWord } from "./sets.js";
 
 type RegexInstruction =
@@ -23,9 +24,6 @@ interface RegexThread {
   readonly captures: CaptureMark | undefined;
 }
 
-/** The step limit for one search, which takes about half a second to reach. */
-const MAX_WORK = 20_000_000;
-
 interface PikeMatch {
   readonly start: number;
   readonly end: number;
@@ -40,7 +38,6 @@ class PikeSearch {
   /** For each instruction, the last position at which a thread reached it. */
   private readonly lastVisitedAt: Int32Array;
   private best: PikeMatch | undefined;
-  private work = 0;
 
   constructor(
     private readonly instructions: readonly RegexInstruction[],
@@ -54,6 +51,7 @@ class PikeSearch {
     for (let position = from; position <= this.text.length; position++) {
       if (!this.best) threads.push({ step: 0, start: position, captures: undefined });
       if (threads.length === 0) break;
+      countMatchSteps(this.instructions.length);
       threads = this.advance(threads, position);
     }
     return this.best;
@@ -67,8 +65,6 @@ class PikeSearch {
       const startsAfterBest = this.best !== undefined && thread.start > this.best.start;
       if (startsAfterBest || this.lastVisitedAt[thread.step] === position) continue;
       this.lastVisitedAt[thread.step] = position;
-      this.work++;
-      if (this.work > MAX_WORK) throw new RegexError("Regular expression too big");
       this.execute(thread, position, stack, next);
     }
     return next;

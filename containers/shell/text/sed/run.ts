@@ -1,10 +1,11 @@
+import { shouldYieldAfterMatching } from "../../../../api/regexp/limit.js";
 import { OutOfMemory, SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { openInput } from "../../streams.js";
 import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../bytes.js";
-import type { Regex } from "../regex.js";
+import { type Regex, withRegexLimit } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
@@ -221,7 +222,9 @@ export class Sed {
   }
 
   private async substitute(substitution: Substitution): Promise<void> {
-    const result = replace(this.pattern, this.resolveRegex(substitution.regex), substitution)?.text;
+    if (shouldYieldAfterMatching()) await this.process.turn();
+    const regex = this.resolveRegex(substitution.regex);
+    const result = withRegexLimit(() => replace(this.pattern, regex, substitution))?.text;
     if (result === undefined) return;
     if (result.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     this.pattern = result;
@@ -239,6 +242,7 @@ export class Sed {
   }
 
   private async matchesAddress(address: SedAddress): Promise<boolean> {
+    if (shouldYieldAfterMatching()) await this.process.turn();
     const { lineNumber } = this.source;
     if (address.kind === "line") return lineNumber === address.line;
     if (address.kind === "last") return this.source.isLast();

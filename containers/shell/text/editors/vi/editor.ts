@@ -1,7 +1,7 @@
 /** vi's main loop. It dispatches keys to commands, and records the last change for `.`. */
 import type { WindowSize } from "../../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../../terminal/full-screen.js";
-import { RegexError } from "../../regex.js";
+import { RegexError, withRegexLimit } from "../../regex.js";
 import { TextTooLong } from "../buffer.js";
 import type { EditorFiles } from "../file.js";
 import { runCommandLine } from "./command-line.js";
@@ -59,7 +59,7 @@ export class ViEditor implements FullScreen {
 
   /** Runs a command line, such as a line of `~/.vimrc`. */
   runCommandLine(text: string): void {
-    this.vi.showErrors(() => runCommandLine(this.vi, text).next());
+    this.vi.showErrors(() => withRegexLimit(() => runCommandLine(this.vi, text).next()));
   }
 
   press(name: string, text?: string): void {
@@ -83,7 +83,7 @@ export class ViEditor implements FullScreen {
 
   private feedKey(key: ViKey): void {
     this.keys.push(key);
-    this.steps.next(key);
+    withRegexLimit(() => this.steps.next(key));
   }
 
   private *run(): ViSteps<void> {

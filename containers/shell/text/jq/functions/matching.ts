@@ -1,26 +1,27 @@
 /** Functions that search a string with a regular expression. */
+import type { LimitedMatch } from "../../../../../api/regexp/backtracking/index.js";
 import { isArray, type JqJson } from "../json.js";
 import { calculate } from "../operators.js";
 import { describeMatch, findMatches } from "../regex.js";
 import { combineResults, type JqFunction, type JqFunctions, valuesOf, withValues } from "./function.js";
 
-const findAll = (text: JqJson, pattern: JqJson, flags: JqJson = null): Iterable<RegExpExecArray> =>
+const findAll = (text: JqJson, pattern: JqJson, flags: JqJson = null): Iterable<LimitedMatch> =>
   findMatches(text, pattern, calculate("+", "g", flags));
 
 /** Without an argument for the flags, the pattern may be the pair `[pattern, flags]`. */
-function find(text: JqJson, pattern: JqJson, flags?: JqJson): Generator<RegExpExecArray> {
+function find(text: JqJson, pattern: JqJson, flags?: JqJson): Generator<LimitedMatch> {
   if (flags === undefined && isArray(pattern)) return findMatches(text, pattern[0] ?? null, pattern[1] ?? null);
   return findMatches(text, pattern, flags ?? null);
 }
 
-const namedGroups = ({ groups = {} }: RegExpExecArray): JqJson =>
-  new Map(Object.entries(groups).map(([name, text]) => [name, text ?? null]));
+const namedGroups = (match: LimitedMatch): JqJson =>
+  new Map([...match.namedGroups].map(([name, text]) => [name, text ?? null]));
 
-const textOrGroups = ([text, ...groups]: RegExpExecArray): JqJson =>
+const textOrGroups = ({ groups: [text = "", ...groups] }: LimitedMatch): JqJson =>
   groups.length === 0 ? text : groups.map((group) => group ?? null);
 
 /** Creates a function with one result for each match. */
-const forEachMatch = (search: typeof findAll, describe: (match: RegExpExecArray) => JqJson): JqFunction =>
+const forEachMatch = (search: typeof findAll, describe: (match: LimitedMatch) => JqJson): JqFunction =>
   withValues(function* (text, pattern, flags) {
     for (const match of search(text, pattern, flags)) yield describe(match);
   });
@@ -30,8 +31,8 @@ function split(text: JqJson, pattern: JqJson, flags?: JqJson): string[] {
   const parts: string[] = [];
   let position = 0;
   for (const match of findAll(text, pattern, flags)) {
-    parts.push(match.input.slice(position, match.index));
-    position = match.index + match[0].length;
+    parts.push(match.input.slice(position, match.start));
+    position = match.end;
   }
   return [...parts, (text as string).slice(position)];
 }
@@ -43,10 +44,10 @@ const substitution = (search: typeof findAll): JqFunction =>
       const versions: JqJson[] = [];
       let position = 0;
       for (const match of search(text, pattern, flags)) {
-        const kept = match.input.slice(position, match.index);
+        const kept = match.input.slice(position, match.start);
         for (const [i, inserted] of [...valuesOf(replacement, namedGroups(match))].entries())
           versions[i] = calculate("+", versions[i] ?? "", calculate("+", kept, inserted));
-        position = match.index + match[0].length;
+        position = match.end;
       }
       if (versions.length === 0) yield { value: text };
       for (const version of versions) yield { value: calculate("+", version, (text as string).slice(position)) };
