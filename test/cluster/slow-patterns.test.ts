@@ -12,6 +12,9 @@ const SITE = String.raw`server {
 const COREFILE = `.:53 {
   errors
   rewrite name regex ^(a+)+$ example.org
+  template ANY ANY example {
+    rcode NXDOMAIN
+  }
   kubernetes cluster.local
 }`;
 /** Go's matcher needs thousands of steps for each character of this. */

@@ -1,10 +1,12 @@
 /**
  * Matches JavaScript's syntax, with backreferences and lookarounds, within the pattern limit. V8's engine cannot be
  * limited: a timeout of `node:vm` starts a thread for each call, and does not interrupt the compilation of a pattern,
- * which can take many seconds.
+ * which can take many seconds. So it gets only the searches that are known to be cheap.
  */
+
 import { countMatchSteps, withPatternLimit } from "../limit.js";
 import { acceptMatch, BacktrackingCompiler } from "./compile.js";
+import { findSafeTextLength } from "./cost.js";
 import { type BacktrackingNode, BacktrackingParser } from "./parse.js";
 import { BacktrackingSearch, type BacktrackingStep } from "./search.js";
 
@@ -12,6 +14,8 @@ const MAX_PATTERN_LENGTH = 32_768;
 const COMPILE_STEPS_PER_CHARACTER = 100;
 /** How many leaves JavaScript's engine may search for. Without repeats, so few take linear time. */
 const MAX_PREFIX_LEAVES = 16;
+/** What a search by JavaScript's engine counts for, with the longest text that it may get. */
+const MAX_NATIVE_STEPS = 100_000;
 const SKIPPED_CHARACTERS_PER_STEP = 8;
 
 export interface LimitedMatch {
@@ -41,6 +45,8 @@ function findPrefixes(node: BacktrackingNode, flags: string): string[][] {
 
 export class LimitedRegExp {
   private readonly groupNames: readonly (string | undefined)[];
+  private readonly native: RegExp;
+  private readonly maxNativeLength: number;
   private readonly first: BacktrackingStep;
   private readonly emptyRegisters: readonly number[];
   /** Skips to the next position at which a match could start. */
@@ -51,11 +57,12 @@ export class LimitedRegExp {
     if (source.length > MAX_PATTERN_LENGTH) throw new SyntaxError("the pattern is too long");
     countMatchSteps(source.length * COMPILE_STEPS_PER_CHARACTER);
     // This only checks the syntax. V8 compiles an expression when it is first used.
-    new RegExp(source, flags);
+    this.native = new RegExp(source, `${flags}dg`);
     const parser = new BacktrackingParser(source);
     const root = parser.parse(flags);
     const compiler = new BacktrackingCompiler(parser.groupNames);
     this.groupNames = parser.groupNames;
+    this.maxNativeLength = findSafeTextLength(source, root);
     this.first = compiler.compile(root, acceptMatch, false);
     this.emptyRegisters = Array.from({ length: compiler.registerCount }, () => -1);
 
@@ -76,34 +83,48 @@ export class LimitedRegExp {
 
   /** Finds the first match at or after `from`. Throws PatternLimitError. */
   find(text: string, from = 0): LimitedMatch | undefined {
+    if (text.length <= this.maxNativeLength) return this.findNatively(text, from);
     return withPatternLimit("command", () => {
       const search = new BacktrackingSearch(text, this.prefix.unicode);
       let start = this.findCandidate(text, from);
       while (start !== undefined) {
         search.position = start;
         search.registers = this.emptyRegisters;
-        if (search.run(this.first)) return this.toMatch(search, start);
+        if (search.run(this.first)) return this.toMatch(text, [start, search.position, ...search.registers.slice(2)]);
         start = this.findCandidate(text, start + 1);
       }
       return undefined;
     });
   }
 
-  private findCandidate(text: string, from: number): number | undefined {
-    const { prefix } = this;
-    const splitsCharacter = (index: number): boolean => prefix.unicode && (text.codePointAt(index - 1) ?? 0) > 0xffff;
-    prefix.lastIndex = splitsCharacter(from) ? from + 1 : from;
-    const index = prefix.exec(text)?.index;
-    countMatchSteps(1 + Math.ceil(((index ?? text.length) - from) / SKIPPED_CHARACTERS_PER_STEP));
-    return index !== undefined && splitsCharacter(index) ? index + 1 : index;
+  private findNatively(text: string, from: number): LimitedMatch | undefined {
+    // The bound covers all start positions, and so the later searches of the same text.
+    if (from === 0) countMatchSteps(Math.ceil((MAX_NATIVE_STEPS * text.length) / this.maxNativeLength));
+    this.native.lastIndex = this.toCharacterStart(text, from);
+    const ranges = this.native.exec(text)?.indices;
+    if (!ranges) return undefined;
+    const offsets: number[] = [];
+    for (const range of ranges) offsets.push(range?.[0] ?? -1, range?.[1] ?? -1);
+    return this.toMatch(text, offsets);
   }
 
-  private toMatch(search: BacktrackingSearch, start: number): LimitedMatch {
-    const { text: input, position: end } = search;
+  private findCandidate(text: string, from: number): number | undefined {
+    this.prefix.lastIndex = this.toCharacterStart(text, from);
+    const index = this.prefix.exec(text)?.index;
+    countMatchSteps(1 + Math.ceil(((index ?? text.length) - from) / SKIPPED_CHARACTERS_PER_STEP));
+    return index === undefined ? undefined : this.toCharacterStart(text, index);
+  }
+
+  /** Moves an index forward if it is inside a surrogate pair. */
+  private toCharacterStart(text: string, index: number): number {
+    return (text.codePointAt(index - 1) ?? 0) > 0xffff && this.native.unicode ? index + 1 : index;
+  }
+
+  /** `offsets` has the start and end of the match, and then of each group. */
+  private toMatch(input: string, offsets: readonly number[]): LimitedMatch {
     const { groupNames } = this;
-    const offsets = search.editRegisters();
-    offsets[0] = start;
-    offsets[1] = end;
+    const [start, end] = offsets;
+    countMatchSteps(offsets.length);
     const groupStarts = groupNames.map((_, i) => (offsets[2 * i] < 0 ? undefined : offsets[2 * i]));
     const groups = groupStarts.map((from, i) =>
       from === undefined ? undefined : input.slice(from, offsets[2 * i + 1]),

@@ -36,7 +36,9 @@ describe("the backtracking matcher", () => {
       const expected = tryRegExp(source, flags)?.exec(text);
       // Unlike the specification, V8 can start a Unicode match inside a surrogate pair.
       if (expected === undefined || (expected && flags.includes("u") && text[expected.index] === "\ude00")) continue;
-      const match = new LimitedRegExp(source, flags).find(text);
+      // A long pattern is never passed on to JavaScript's engine.
+      const padding = i % 4 === 0 ? "" : "(?:)".repeat(60);
+      const match = new LimitedRegExp(source + padding, flags).find(text);
       expect(
         [match?.start, match?.groups, match?.namedGroups.get("n")],
         JSON.stringify({ source, flags, text }),

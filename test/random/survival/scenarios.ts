@@ -366,7 +366,10 @@ export const SCENARIOS: Record<string, (field: Field) => Setup> = {
   },
 
   "the Corefile"(field) {
-    const Corefile = `.:53 {
+    const Corefile = `cluster.local:53 {
+      kubernetes
+    }
+    .:53 {
       cache ${field("ttl", 30)}
       rewrite name regex "${field("rewrite", "png", PATTERNS)}" "${field("name", `${NEAR_MATCH}.example.`)}"
       template IN A {
