@@ -81,6 +81,8 @@ export function takeMatchPauseMs(): number {
 
 /** Whether so much has been matched that a loop should offer to yield. This is cheaper than reading the clock. */
 export function shouldYieldAfterMatching(): boolean {
+  // Code within a limit cannot yield, so leave that to its caller.
+  if (activeLimit) return false;
   if (stepsUntilYield > 0) return isMatchPauseDue();
   stepsUntilYield = FREE_STEPS;
   return true;

@@ -90,7 +90,8 @@ describe("a slow pattern", () => {
 
   it.each([
     [String.raw`echo $1 | grep -E '^(a*)*\1$'`, 2],
-    ["echo $1 | sed -E 's/a|a.*b/x/g'", 1],
+    [String.raw`echo $1 | sed -E 's/^(a*)*\1$/x/'`, 1],
+    [`echo $1 | awk '{ gsub(/a|a.*b/, "x") }'`, 1],
     [`jq -n 'range(100000) | select("aaaaaaaaaaaaaaa!" | test("^(a+)+$")?)'`, 5],
     [`shopt -s extglob; echo \${1//+(a)b/x}`, 1],
   ])("fails the command %s", async (script, code) => {

@@ -17,6 +17,8 @@ const VALUES_PER_FIELD = longRunCount(Number.POSITIVE_INFINITY) || 1;
 const ALL_TIMEOUTS_MS = 65_000;
 /** After this many turns of the event loop, a request is taken to wait for a timeout. */
 const MAX_TURNS = 2000;
+/** The API accepts any ConfigMap, so this log line is how an invalid Corefile is refused. */
+const REFUSED_COREFILE = /^the Corefile .* is not used: Corefile:\d+: /;
 
 const errors: string[] = [];
 const record = (error: unknown): void => void errors.push(inspect(error, { maxStringLength: 1000 }));
@@ -38,7 +40,7 @@ beforeAll(async () => {
     environment: "kind",
     gatewayApi: true,
     publishIngress: { port: 0 },
-    log: { ...silentLog, error: (...entry) => record(entry) },
+    log: { ...silentLog, error: (...entry) => REFUSED_COREFILE.test(String(entry[1])) || record(entry) },
   });
   await origin.apply(BASE_OBJECTS);
   await origin.time.settle();

@@ -1,3 +1,4 @@
+import { shouldYieldAfterMatching } from "../../../../api/regexp/limit.js";
 import type { Regex, RegexMatch } from "../regex.js";
 import type { CaseChange, ReplacementPart, Substitution } from "./script.js";
 
@@ -57,18 +58,30 @@ function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexM
   return result;
 }
 
-/** Returns the new text and the number of replacements, or undefined if nothing matched. */
-export function replace(
+/** The new text and the number of replacements, or undefined if nothing matched. */
+type SedReplacement = { readonly text: string; readonly count: number } | undefined;
+
+/** For callers that cannot yield. They need `withRegexLimit`. */
+export function replace(...args: Parameters<typeof replaceInSteps>): SedReplacement {
+  const steps = replaceInSteps(...args);
+  let step = steps.next();
+  while (!step.done) step = steps.next();
+  return step.value;
+}
+
+/** Replaces matches, and yields whenever other work should get a turn. */
+export function* replaceInSteps(
   text: string,
   regex: Regex,
   { parts, isGlobal, nth }: Pick<Substitution, "parts" | "isGlobal" | "nth">,
-): { readonly text: string; readonly count: number } | undefined {
+): Generator<void, SedReplacement> {
   let result = "";
   let index = 0;
   let matchCount = 0;
   let previousMatchEnd = -1;
   let replacedCount = 0;
   while (index <= text.length) {
+    if (shouldYieldAfterMatching()) yield;
     const match = regex.find(text, index);
     if (!match) break;
     const isEmpty = match.end === match.start;

@@ -5,10 +5,10 @@ import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { openInput } from "../../streams.js";
 import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../bytes.js";
-import { type Regex, withRegexLimit } from "../regex.js";
+import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
-import { replace } from "./replace.js";
+import { replaceInSteps } from "./replace.js";
 import type { Action, FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
 
 function joinLines(left: string, right: string): string {
@@ -222,9 +222,10 @@ export class Sed {
   }
 
   private async substitute(substitution: Substitution): Promise<void> {
-    if (shouldYieldAfterMatching()) await this.process.turn();
-    const regex = this.resolveRegex(substitution.regex);
-    const result = withRegexLimit(() => replace(this.pattern, regex, substitution))?.text;
+    const steps = replaceInSteps(this.pattern, this.resolveRegex(substitution.regex), substitution);
+    let step = steps.next();
+    for (; !step.done; step = steps.next()) await this.process.turn();
+    const result = step.value?.text;
     if (result === undefined) return;
     if (result.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     this.pattern = result;
