@@ -3,7 +3,7 @@
  * all the matches that it makes without yielding into one `withPatternLimit`, so that many slow matches fail like one.
  * The variables of this module describe the thread, which all clusters share.
  */
-import { startCpuStopwatch } from "../machinery/cpu-stopwatch.js";
+import { startCpuStopwatch } from "./cpu-stopwatch.js";
 
 /** The CPU time for matching. Requests and DNS queries have short texts, and many of them can arrive at once. */
 const LIMITS_MS = { command: 750, request: 100, query: 10 };

@@ -57,7 +57,8 @@ export class LimitedRegExp {
     if (source.length > MAX_PATTERN_LENGTH) throw new SyntaxError("the pattern is too long");
     countMatchSteps(source.length * COMPILE_STEPS_PER_CHARACTER);
     // This only checks the syntax. V8 compiles an expression when it is first used.
-    this.native = new RegExp(source, `${flags}dg`);
+    const checked = new RegExp(source, flags);
+    this.native = new RegExp(checked, `${flags}dg`);
     const parser = new BacktrackingParser(source);
     const root = parser.parse(flags);
     const compiler = new BacktrackingCompiler(parser.groupNames);

@@ -4,7 +4,7 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { startCpuStopwatch } from "../../../api/machinery/cpu-stopwatch.js";
+import { startCpuStopwatch } from "../../../api/regexp/cpu-stopwatch.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { isGranted, type SqlUser, translateDatabase, translateGrant, translateUser } from "./accounts.js";
