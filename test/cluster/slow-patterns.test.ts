@@ -83,6 +83,16 @@ describe("a slow pattern", () => {
       expect([response.status, await response.text()]).toEqual([500, expect.stringContaining("takes too long")]);
   });
 
+  it("lets other work run between concurrent requests to a Gateway", async () => {
+    let timerCount = 0;
+    const timer = setInterval(() => timerCount++);
+    const requests = [1, 2, 3].map(() =>
+      cluster.fetch(`http://shop.example/${"a".repeat(12_000)}`).then(() => timerCount),
+    );
+    const counts = await Promise.all(requests).finally(() => clearInterval(timer));
+    expect(new Set(counts).size).toBeGreaterThan(1);
+  });
+
   it("fails one DNS query", async () => {
     expect((await bash("dig $1; dig web.default.svc.cluster.local")).stdout).toMatch(/SERVFAIL.*NOERROR/s);
     expect(dnsLog.join("\n")).toContain(`plugin/rewrite: ${LIMIT}`);

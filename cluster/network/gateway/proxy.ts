@@ -8,7 +8,7 @@ import type { Duplex } from "node:stream";
 import { UnsendableError } from "../../../api/http/headers.js";
 import { writeResponseHead } from "../../../api/http/outgoing.js";
 import { parseDuration } from "../../../api/kinds/time.js";
-import { withPatternLimit } from "../../../api/regexp/limit.js";
+import { isMatchPauseDue, withPatternLimit } from "../../../api/regexp/limit.js";
 import { keyOf } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import type { Clock } from "../../../client/component/types.js";
@@ -22,6 +22,7 @@ import type {
 } from "../../../client/helpers/gateway-api.js";
 import { ConnectError } from "../../../containers/kernel/attempts.js";
 import { type Connected, markPlaceholder } from "../../../containers/kernel/network.js";
+import { TimeSlicer } from "../../../containers/kernel/turns.js";
 import type { GatewayObjects } from "../../../controllers/gateway/objects.js";
 import { checkBackendRef } from "../../../controllers/gateway/references.js";
 import { attachedListeners, checkExtensionRefs, describeUnsupported } from "../../../controllers/gateway/routes.js";
@@ -106,6 +107,7 @@ const shortestTimeout = ({ timeouts }: HTTPRouteRule): string | undefined =>
 
 export class GatewayProxy {
   private readonly balancer = new BackendBalancer();
+  private readonly turns = new TimeSlicer();
   private readonly endpointsOf: ReturnType<typeof createEndpointResolver>;
 
   constructor(
@@ -137,6 +139,7 @@ export class GatewayProxy {
   private async respond(message: IncomingMessage, response: ServerResponse, arrival: GatewayArrival): Promise<void> {
     const request = parseRequest(message);
     const listener = selectListener(arrival, request.host);
+    if (isMatchPauseDue()) await this.turns.yieldIfDue();
     const matched = withPatternLimit("request", () => this.findRule(arrival.gateway, listener, request));
     await this.applyRule(message, response, arrival, { ...matched, request, listener }).catch((error) => {
       if (!(error instanceof UnsendableError)) throw error;

@@ -5,8 +5,9 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { escapePath } from "../../../api/machinery/url.js";
-import { PatternLimitError, tryWithPatternLimit } from "../../../api/regexp/limit.js";
+import { isMatchPauseDue, withPatternLimit } from "../../../api/regexp/limit.js";
 import { defaultStatusPage } from "../../../containers/images/nginx/messages.js";
+import { TimeSlicer } from "../../../containers/kernel/turns.js";
 import type { ProxyHeaders } from "../../../server/proxy/headers.js";
 import type { BackendAddress, ServiceBackend } from "../reverse-proxy/endpoints.js";
 import { dialUpstream, forwardableHeaders, relayExchange } from "../reverse-proxy/relay.js";
@@ -103,6 +104,7 @@ function hideServerHeaders(headers: ProxyHeaders): void {
 /** Creates the HTTP handler that routes requests to the backends of Ingresses. */
 export function createIngressProxy({ getRoutingTable, endpoints, connect, securePort }: IngressProxyOptions) {
   let roundRobinIndex = 0;
+  const turns = new TimeSlicer();
   const proxyRequest = async (
     request: IncomingMessage,
     response: ServerResponse,
@@ -130,9 +132,9 @@ export function createIngressProxy({ getRoutingTable, endpoints, connect, secure
   return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
     const requestTarget = parseRequestTarget(request);
     if (!requestTarget) return sendErrorPage(response, 400);
+    if (isMatchPauseDue()) await turns.yieldIfDue();
     const site = matchHost(getRoutingTable(), requestTarget.host);
-    const route = tryWithPatternLimit("request", () => matchRoute(site, requestTarget.path));
-    if (route instanceof PatternLimitError) return void response.writeHead(500).end(`${route.message}\n`);
+    const route = withPatternLimit("request", () => matchRoute(site, requestTarget.path));
     if (Number(request.headers["content-length"] ?? 0) > (route?.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES))
       return sendPayloadTooLarge(request, response);
 

@@ -1,5 +1,6 @@
 /** A client's connection. */
 import type { Duplex } from "node:stream";
+import { isMatchPauseDue } from "../../../api/regexp/limit.js";
 import type { SocketPeer } from "../../kernel/network.js";
 import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
@@ -98,7 +99,9 @@ export class RedisSession {
     if (this.isBlocked) return;
     let text = "";
     while (this.requests.length > 0 && !this.isQuitting && !this.isClosed) {
-      const reply = this.server.handleCommand(this, this.requests.shift() as readonly string[]);
+      // Pipelined commands with slow patterns must not add up.
+      const pause = isMatchPauseDue() ? this.server.process.turn()?.then(() => undefined) : undefined;
+      const reply = pause ?? this.server.handleCommand(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
         this.blockUntil(reply);
         break;
@@ -110,13 +113,13 @@ export class RedisSession {
   }
 
   /** Suspends request processing until a blocking command has its reply. */
-  private blockUntil(reply: Promise<RedisReply>): void {
+  private blockUntil(reply: Promise<RedisReply | undefined>): void {
     this.isBlocked = true;
     this.server.process.background(
-      reply.then((delayedReply: RedisReply) => {
+      reply.then((delayedReply) => {
         this.isBlocked = false;
         this.runGuarded(() => {
-          this.send(encode(delayedReply));
+          if (delayedReply !== undefined) this.send(encode(delayedReply));
           this.processRequests();
         });
       }),
