@@ -345,6 +345,18 @@ describe("DaemonSet rolling update", () => {
       [],
       ["p-a"],
     ],
+    [
+      "counts a node with two old pods against maxUnavailable",
+      stateWith(names, { ...all(stale), a: [pod("x", "a", stale), pod("y", "a", stale)] }, set({}, strategy(2))),
+      [],
+      ["p-b"],
+    ],
+    [
+      "counts a node with two old pods against maxSurge",
+      stateWith(names, { ...all(stale), a: [pod("x", "a", stale), pod("y", "a", stale)] }, set({}, strategy(0, 2))),
+      ["b"],
+      [],
+    ],
     ["creates a surge pod next to an old pod", stateWith(names, all(stale), set({}, SURGE)), ["a"], []],
     [
       "waits for a surge pod to become available",

@@ -56,10 +56,10 @@ const { features } = DEFAULT_RELEASE;
 describe("Deployment maxSurge and maxUnavailable", () => {
   it.each([
     [10, "25%", "25%", 3, 2],
-    [2, 0, "1%", 0, 1],
-    [1, 0, "1%", 0, 1],
-    [2, "1%", "25%", 1, 0],
-    [1, "1%", "0%", 1, 0],
+    [7, 0, "12%", 0, 1],
+    [0, 0, 0, 0, 0],
+    [6, "5%", "15%", 1, 0],
+    [9, "40%", 0, 4, 0],
     [3, 5, 9, 5, 3],
     [0, "25%", "25%", 0, 0],
     [4, "30%", "30%", 2, 1],
@@ -118,6 +118,13 @@ describe("Deployment planning", () => {
       [set("b", 5, 5, { age: 1 }), set("a", 5, 2, { age: 2 })],
       "a=2 a=0",
     ],
+    [
+      "stops at a ReplicaSet whose status lags behind its size",
+      d(6, 3, 2),
+      set("new", 4),
+      [set("a", 3, 2, { age: 9 }), set("b", 1, 2)],
+      "a=2",
+    ],
     ["ignores empty ReplicaSets", d(3), set("new", 3), [set("a", 0)], ""],
     ["skips a ReplicaSet with more available than desired replicas", d(3, 1, 1), set("new", 3), [set("a", 1, 3)], ""],
   ])("%s", (_, dep, newSet, oldSets, want) =>
@@ -175,6 +182,13 @@ describe("Deployment planning", () => {
       [set("a", 5, 5, { age: 9, max: 10 })],
       "a=2 new=3",
     ],
+    [
+      "the newer of two equal ReplicaSets when their former total is unknown",
+      d(8),
+      set("new", 3, 0),
+      [set("a", 3, 3, { age: 9 })],
+      "new=6 a=3",
+    ],
     ["all ReplicaSets to zero", d(0), set("new", 2, 0, { max: 5 }), [set("a", 3, 3, { max: 5 })], "a=0 new=0"],
     [
       "nothing when the sizes already add up",
@@ -231,6 +245,9 @@ describe("annotations of a Deployment's new ReplicaSet", () => {
       [REVISION_HISTORY]: "1,3",
     });
     expect(newSetAnnotations(annotated({}), { [REVISION_ANNOTATION]: "7" }, 5, features)).toBeUndefined();
+  });
+  it("leaves a ReplicaSet with a malformed revision alone", () => {
+    expect(newSetAnnotations(annotated({ team: "a" }), { [REVISION_ANNOTATION]: "two" }, 3, features)).toBeUndefined();
   });
   it("limits revision-history to 2,000 characters", () => {
     const long = Array.from({ length: 400 }, (_, i) => 1000 + i).join(",");

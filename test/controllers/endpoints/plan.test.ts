@@ -67,6 +67,11 @@ describe("Endpoints subsets", () => {
   });
   it("truncates to the capacity, keeping ready addresses first", () => {
     const list = (n: number, from: number) => Array.from({ length: n }, (_, i) => ({ ip: `10.${from}.0.${i}` }));
+    const shared = truncate(
+      [5, 3, 1].map((size) => ({ addresses: list(size, size) })),
+      6,
+    );
+    expect(shared.map(({ addresses }) => addresses?.length)).toEqual([4, 2, undefined]);
     const cut = truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 4);
     expect([cut[0].addresses?.length, cut[0].notReadyAddresses?.length]).toEqual([3, 1]);
     expect(truncate([{ addresses: list(3, 0), notReadyAddresses: list(2, 1) }], 2)).toEqual([

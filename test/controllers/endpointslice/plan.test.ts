@@ -225,6 +225,10 @@ describe("EndpointSlice planning", () => {
       update: [],
     });
   });
+  it("adds a new endpoint to the fullest slice that has room", () => {
+    const slices = plan(service(), many(4), [], 3).create.map((s, i) => stored(s, `s-${i}`));
+    expect(plan(service(), many(5), slices.reverse(), 6).update).toMatchObject([{ metadata: { name: "s-0" } }]);
+  });
   it("limits a slice to 100 endpoints", () => {
     expect(plan(service(), many(250)).create.map((s) => s.endpoints?.length)).toEqual([100, 100, 50]);
   });
@@ -344,6 +348,12 @@ describe("EndpointSlice mirroring", () => {
     expect(planMirror(endpoints, [slice])).toMatchObject({ create: [], update: [], delete: [] });
     expect(planMirror({ ...endpoints, subsets: [] }, [slice]).delete).toEqual([slice]);
     expect(planMirror(undefined, [slice]).delete).toEqual([slice]);
+  });
+  it("mirrors at most 1000 addresses of a subset", () => {
+    const addresses = Array.from({ length: 1007 }, (_, i) => ({ ip: `fd00::${i}` }));
+    const { create, warnings } = planMirror({ ...endpoints, subsets: [{ addresses }] }, []);
+    expect(create.map((slice) => slice.endpoints?.length)).toEqual([1000]);
+    expect(warnings).toEqual([["TooManyAddressesToMirror", expect.stringContaining(". 7 addresses were skipped")]]);
   });
   it("warns about invalid IP addresses", () => {
     const bad = {

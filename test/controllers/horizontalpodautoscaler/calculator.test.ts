@@ -76,6 +76,8 @@ describe("HPA replica calculation for a Utilization target", () => {
     ["does not scale down if missing metrics reverse the direction", 2, [400, "missing"], 60, 2, 40],
     ["counts starting pods as idle when scaling up", 3, [600, 600, "starting"], 30, 4, 60],
     ["does not scale up if starting pods reverse the direction", 3, [400, "starting", "fresh"], 30, 3, 40],
+    ["does not scale down above the target when metrics are missing", 9, [800, 800, "missing"], 40, 9, 80],
+    ["does not scale up below the target when metrics are missing", 1, [50, 50, 50, "missing"], 70, 1, 5],
     ["ignores Pending pods when scaling down", 3, [100, 100, "pending"], 50, 1, 10],
     ["ignores terminating and failed pods", 4, [600, 600, "leaving", "failed"], 30, 4, 60],
     ["counts the usage of a pod that became unready", 2, [500, "broken"], 50, 5, 125],

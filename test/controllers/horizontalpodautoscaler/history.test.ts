@@ -92,6 +92,19 @@ describe("HPA scaling behavior", () => {
       },
     ));
 
+  it("names maxReplicas when the rate allows exactly as many", () =>
+    play(3, [[15, 11, 6, READY, "TooManyReplicas"]], undefined, [1, 6]));
+
+  it("measures a policy from before the scale events of both directions", () =>
+    play(
+      6,
+      [
+        [15, 3, 3, READY, FINE],
+        [30, 12, 7, READY, "ScaleUpLimit"],
+      ],
+      { scaleUp: { ...AT_ONCE, policies: [policy("Pods", 1, 60)] }, scaleDown: AT_ONCE },
+    ));
+
   it("neither scales down nor waits with selectPolicy Disabled", () => {
     const behavior = { scaleUp: AT_ONCE, scaleDown: { ...AT_ONCE, selectPolicy: "Disabled" } };
     const allowed = normalizeDesiredReplicas(beginHistory(5, 0), {

@@ -128,6 +128,7 @@ describe("Job pod planning", () => {
       0,
       ["a"],
     ],
+    ["creates at most 500 pods at once", job({ parallelism: 730, completions: 730 }), [], 500, []],
     ["replaces a terminating pod", job(), [pod("a", { deleted: true })], 1, []],
     [
       "waits for a terminating pod with podReplacementPolicy Failed",
@@ -366,6 +367,20 @@ describe("Job pod tracking", () => {
     );
     expect(status).toEqual({ succeeded: 3, completedIndexes: "0-2", uncountedTerminatedPods: {} });
     expect(names(release)).toEqual(["a", "b", "x"]);
+  });
+  it.each([
+    ["FailureTarget", "Failed", ["a"]],
+    ["SuccessCriteriaMet", "Complete", undefined],
+  ])("releases a running pod on %s, and plans the %s condition", (type, terminalType, failedUids) => {
+    const tracking = planTracking(job(), {}, see(job(), [pod("a")]), { type, status: "True" }, NOW);
+    expect(names(tracking.podsToRelease)).toEqual(["a"]);
+    expect(tracking.status.uncountedTerminatedPods?.failed).toEqual(failedUids);
+    expect(tracking.terminalCondition?.type).toBe(terminalType);
+  });
+  it("keeps only the latest failed pod of an index", () => {
+    const of = indexed({ backoffLimitPerIndex: 5 });
+    const pods = [failed("late", { index: 2, failures: 1, ago: 3 }), failed("early", { index: 2 })];
+    expect(names(planTracking(of, {}, see(of, pods), undefined, NOW).podsToRelease)).toEqual(["early"]);
   });
   it("removes at most 500 finalizers per sync", () => {
     const pods = Array.from({ length: 600 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
